@@ -1,4 +1,5 @@
 // URLs by Go's rules: url.Parse first, then etcd's types.NewURLs, with their error texts.
+import { redacted, redactLogins } from "./redact-logins.ts";
 
 const hostCharacters = /^[A-Za-z0-9\-_.~!$&'()*+,;=:[\]<>"\u0080-\uffff]*$/;
 
@@ -40,11 +41,16 @@ export function socketPathOf(url: string): string | undefined {
 
 /**
  * Returns why etcd would refuse the URL, or undefined. It accepts unix, unixs, and http or https with a
- * port and no path.
+ * port and no path. Unlike Go's, the text contains no password.
  */
 export function urlProblem(text: string): string | undefined {
   const whole = text.split("#", 1)[0]!;
-  const wrong = (why: string): string => `parse ${JSON.stringify(text)}: ${why}`;
+  const shown = redactLogins(text);
+  const wrong = (why: string): string => {
+    // The part that the reason quotes may belong to the password.
+    const reason = shown === text ? why : why.replace(/".*"/, redacted);
+    return `parse ${JSON.stringify(shown)}: ${reason}`;
+  };
   // oxlint-disable-next-line no-control-regex -- Go's stringContainsCTLByte
   if (/[\u0000-\u001f\u007f]/.test(text)) return wrong("net/url: invalid control character in URL");
   if (whole.startsWith(":")) return wrong("missing protocol scheme");
@@ -63,12 +69,12 @@ export function urlProblem(text: string): string | undefined {
   if (fragmentProblem !== undefined) return wrong(fragmentProblem);
   if (scheme === "unix" || scheme === "unixs") return undefined;
   if (scheme !== "http" && scheme !== "https") {
-    return `URL scheme must be http, https, unix, or unixs: ${text}`;
+    return `URL scheme must be http, https, unix, or unixs: ${shown}`;
   }
   if (isOpaque || !/^(?:\[[^\]]*\]|[^:[\]]*):\d*$/.test(host)) {
-    return `URL address does not have the form "host:port": ${text}`;
+    return `URL address does not have the form "host:port": ${shown}`;
   }
-  return path === "" ? undefined : `URL must not contain a path: ${text}`;
+  return path === "" ? undefined : `URL must not contain a path: ${shown}`;
 }
 
 /** Mirrors net.JoinHostPort: an IPv6 address gets brackets. */

@@ -42,6 +42,17 @@ export { type WasmExports, wasmModule, wasmPageBytes } from "./wasm-module.ts";
 export { escapeForTerminal, terminalSafeJson } from "./escape-for-terminal.ts";
 export { editDistance } from "./edit-distance.ts";
 export { flagOfVariable, variableOfFlag } from "./flag-variable.ts";
+export {
+  type Endpoint,
+  httpUrlOf,
+  invalidEndpointText,
+  parseEndpoint,
+  parseEndpoints,
+  parseHostPort,
+  splitUrl,
+  tryParseEndpoint,
+} from "./endpoint.ts";
+export { redacted, redactLogins, redactUrlLogins } from "./redact-logins.ts";
 export { enumName } from "./enum-name.ts";
 export { errnoTexts, errorText } from "./error-text.ts";
 export {

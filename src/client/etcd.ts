@@ -1,4 +1,5 @@
 // `connect` and the client that it returns, which adds the cluster-wide APIs to the root namespace.
+import { errorText, parseEndpoints } from "../base/index.ts";
 import { Auth } from "./admin/auth.ts";
 import { Authors } from "./admin/authors.ts";
 import { Cluster } from "./admin/cluster.ts";
@@ -190,7 +191,7 @@ export class Etcd extends Namespace implements AsyncDisposable {
 
 /**
  * Creates a client. It returns immediately, and connects when the first request is made.
- * @throws {TypeError} If an endpoint or an option is wrong or misspelt.
+ * @throws {TypeError} If no endpoint is valid, or an option is wrong or misspelt.
  * @throws {Error} If there is no endpoint, or a TLS file cannot be read.
  * @example
  * const etcd = connect({ endpoints: ["10.0.0.1:2379", "10.0.0.2:2379", "10.0.0.3:2379"] });
@@ -254,8 +255,16 @@ function syncLater(cluster: Cluster, wire: Wire, intervalMs: number): void {
   const unsubscribe = onAbort(wire.closed, wire.host.after(intervalMs, sync, unref));
 }
 
-/** Tolerates blanks and extra commas. */
-const listOf = (endpoints: string | readonly string[]): string[] =>
-  (typeof endpoints === "string" ? endpoints.split(",") : endpoints)
+/** Tolerates blanks and extra commas. An invalid endpoint causes a warning if another one is valid. */
+function listOf(endpoints: string | readonly string[]): string[] {
+  const items = (typeof endpoints === "string" ? endpoints.split(",") : endpoints)
     .map((endpoint) => endpoint.trim())
     .filter((endpoint) => endpoint !== "");
+  const warn = (problem: string): void => warnOnce(`connect ignores the ${problem}`);
+  if (items.length === 0) return [];
+  try {
+    return parseEndpoints(items, warn).map(({ text }) => text);
+  } catch (error) {
+    throw new TypeError(errorText(error), { cause: error });
+  }
+}

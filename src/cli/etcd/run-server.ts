@@ -1,4 +1,5 @@
 // Runs the server process, and handles flags, logging, signals and exit codes as etcdmain does.
+import { redactLogins } from "../../base/index.ts";
 import { isLookupBlocked } from "../../io/dns/index.ts";
 import {
   drainLogPipes,
@@ -127,7 +128,8 @@ function withPasswordVariable(config: Config): Config {
 
 /** Exits because the discovery token's cluster is already full. */
 function refuseToken(log: Log, { token, endpoints }: DiscoveryConfig, error: Error): never {
-  const fields = { "discovery-token": token, "discovery-endpoints": endpoints, error };
+  const shown = endpoints.map(redactLogins);
+  const fields = { "discovery-token": token, "discovery-endpoints": shown, error };
   log.warn("failed to bootstrap; discovery token was already used", fields);
   log.warn("do not reuse discovery token; generate a new one to bootstrap a cluster");
   process.exit(1);

@@ -1,13 +1,12 @@
 // `Wire` makes calls to a cluster in the way that clientv3 does.
+import { parseEndpoint, parseEndpoints } from "../../base/index.ts";
 import { Code } from "../../core/errors/index.ts";
 import type { RangeRequest, RequestOp, TxnRequest } from "../../core/proto/codecs/index.ts";
 import {
   after,
   type ConnectionOptions,
-  type Endpoint,
   GrpcConnection,
   nowMs,
-  parseEndpoint,
 } from "../../io/grpc-client/index.ts";
 import type { ClientTls } from "../../io/http/index.ts";
 import type { AttemptFailure, Attempts, CallDeps, WireCallOptions } from "./attempts.ts";
@@ -67,7 +66,7 @@ export class Wire implements AsyncDisposable {
   /** True while the given endpoints are used in addition to the learned ones. */
   #usesGiven = false;
 
-  /** Connects with the first call. Throws on an invalid endpoint. */
+  /** Connects with the first call. Ignores invalid endpoints, and throws if there is no other. */
   constructor(options: WireOptions) {
     const { tls, dialTimeoutMs, keepalive, receiveBytesMax, onAttemptFailed } = options;
     const connection = {
@@ -81,7 +80,7 @@ export class Wire implements AsyncDisposable {
     const metadata = (): Readonly<Record<string, string>> => credentials.metadata;
     const balancerDeps = { host: this.host, metadata, onChange: () => this.#notify() };
     this.#given = options.endpoints;
-    this.#balancer = new Balancer(balancerDeps, parseAll(options.endpoints));
+    this.#balancer = new Balancer(balancerDeps, parseEndpoints(options.endpoints));
     const authenticateWith =
       (changes: Partial<CallDeps>) => async (name: string, password: string) => {
         const anonymous = { credentials: noCredentials(this.host), tokenCheck: undefined };
@@ -151,7 +150,7 @@ export class Wire implements AsyncDisposable {
   setEndpoints(endpoints: readonly string[]): void {
     this.#given = endpoints;
     this.#learned = undefined;
-    this.#balancer.setEndpoints(parseAll(endpoints));
+    this.#balancer.setEndpoints(parseEndpoints(endpoints));
   }
 
   /**
@@ -159,12 +158,13 @@ export class Wire implements AsyncDisposable {
    * the given ones are kept in reserve.
    */
   learnEndpoints(endpoints: readonly string[]): void {
+    const learned = parseEndpoints(endpoints).map(({ text }) => text);
     const isReached = this.statuses.some(
-      (one) => one.state === "ready" && endpoints.includes(one.endpoint),
+      (one) => one.state === "ready" && learned.includes(one.endpoint),
     );
-    this.#learned = endpoints;
+    this.#learned = learned;
     this.#usesGiven &&= !isReached;
-    this.#useEndpoints(endpoints);
+    this.#useEndpoints(learned);
   }
 
   /**
@@ -240,7 +240,7 @@ export class Wire implements AsyncDisposable {
 
   #useEndpoints(learned: readonly string[]): void {
     const all = this.#usesGiven ? new Set([...learned, ...this.#given]) : learned;
-    this.#balancer.setEndpoints(parseAll([...all]));
+    this.#balancer.setEndpoints(parseEndpoints([...all]));
   }
 
   #notify(): void {
@@ -256,7 +256,7 @@ export class Wire implements AsyncDisposable {
     if (endpoint === undefined) return this.#deps;
     let balancer = this.#others.get(endpoint);
     this.#others.delete(endpoint);
-    balancer ??= new Balancer({ host: this.host, metadata: () => ({}) }, parseAll([endpoint]));
+    balancer ??= new Balancer({ host: this.host, metadata: () => ({}) }, [parseEndpoint(endpoint)]);
     this.#others.set(endpoint, balancer);
     if (this.#others.size > othersMax) this.#dropIdle();
     return { ...this.#deps, balancer, failover: false };
@@ -302,11 +302,6 @@ async function unary<Request, Response>(
 function tooLarge(path: string, bytes: number, max: number): CallError {
   const message = `trying to send message larger than max (${bytes} vs. ${max})`;
   return new CallError(Code.ResourceExhausted, message, { path });
-}
-
-function parseAll(endpoints: readonly string[]): Endpoint[] {
-  if (endpoints.length === 0) throw new Error("etcdclient: no available endpoints");
-  return endpoints.map(parseEndpoint);
 }
 
 /** Time, randomness and connections on Node. */

@@ -4,6 +4,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
+import { httpUrlOf, parseEndpoints } from "../../base/index.ts";
 import type { ClusterAccess } from "../../operations/connection/index.ts";
 import type { Clock } from "../../io/host/index.ts";
 import type { ConsoleAddress } from "../../server/console-settings/index.ts";
@@ -34,10 +35,9 @@ export async function startConsole(
   address?: ConsoleAddress,
   options: ConsoleOptions = {},
 ): Promise<{ readonly url: string; close(): void }> {
-  const scheme = given.tls === undefined ? "http" : "https";
-  const endpoints = given.endpoints
-    .filter(Boolean)
-    .map((url) => (/^(https?|unixs?):/.test(url) ? url : `${scheme}://${url}`));
+  const endpoints = parseEndpoints(given.endpoints).map((endpoint) =>
+    httpUrlOf(endpoint, given.tls !== undefined),
+  );
   const access = { ...given, endpoints };
   const { sharing } = options;
   const gate = sharing ? new SharedGate(access, clock, sharing) : loopbackGate(access, clock);

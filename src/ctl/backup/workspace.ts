@@ -101,7 +101,7 @@ export async function clusterOf(
   const tls = await loadTls(settings);
   const connect = (): Wire =>
     new Wire({ ...login, endpoints, tls, keepalive, dialTimeoutMs: dialTimeoutMs || undefined });
-  // An endpoint that is no address is refused now.
+  // An empty list of endpoints is refused now.
   connect().close();
   return { connect, timeoutMs: commandTimeoutMs, access: settings };
 }

@@ -1,5 +1,5 @@
 // A command that we suggest must reach the same cluster when it is pasted. Secrets are never repeated.
-import { shellLine, variableOfFlag } from "../../base/index.ts";
+import { shellLine, tryParseEndpoint, variableOfFlag } from "../../base/index.ts";
 import type { Call } from "../../io/command-line/index.ts";
 
 const connectionFlags = [
@@ -34,13 +34,22 @@ const storageFlags = [
 
 const withoutUrlLogins = (text: string): string => text.replaceAll(/(?<=:\/\/)[^/]*@/g, "");
 
+/** Invalid endpoints are left out, because nobody can tell which part of one is a password. */
+const withoutLogins = (name: string, text: string): string =>
+  name === "endpoints"
+    ? text
+        .split(",")
+        .flatMap((item) => tryParseEndpoint(item.trim())?.text ?? [])
+        .join(",")
+    : withoutUrlLogins(text);
+
 /** Returns the flag as the user set it, or nothing if it was not set. */
 export function repeatedFlag({ flags }: Call, name: string): string[] {
   const flag = flags.get(name);
   if (flag?.isChanged !== true) return [];
   if (name === "user") return [`--user=${flag.text.split(":")[0]}`];
   const text = name === "endpoints" ? flags.strings(name).join(",") : flag.text;
-  return [text === "true" ? `--${name}` : `--${name}=${withoutUrlLogins(text)}`];
+  return [text === "true" ? `--${name}` : `--${name}=${withoutLogins(name, text)}`];
 }
 
 /** Adds the connection settings of `call` to a command. `key` is its last argument, and may begin with a dash. */
@@ -57,7 +66,7 @@ export function suggestedCommand(
     const value = call.environment[variable];
     if (!value) words.push(...repeatedFlag(call, name));
     else if (name !== "user" || !value.includes(":"))
-      variables.push(`${variable}=${shellLine([withoutUrlLogins(value)])}`);
+      variables.push(`${variable}=${shellLine([withoutLogins(name, value)])}`);
   }
   if (command[1] === "backup")
     words.push(...storageFlags.flatMap((name) => repeatedFlag(call, name)));

@@ -1,5 +1,5 @@
 // A command's flags, and the parser of its arguments. Both behave like Go's pflag.
-import { encodeUtf8, quoteCharacter, quoteText } from "../../base/index.ts";
+import { encodeUtf8, quoteCharacter, quoteText, redactUrlLogins } from "../../base/index.ts";
 import { Flag, type FlagSpec } from "./flag.ts";
 import type { FlagKind, FlagValue } from "./flag-value.ts";
 import { UsageError } from "./exit-error.ts";
@@ -91,7 +91,9 @@ export function parseArguments(
     if (error !== undefined) {
       const { shorthand } = flag.spec;
       const name = shorthand === undefined ? `--${flag.name}` : `-${shorthand}, --${flag.name}`;
-      throw new UsageError(`invalid argument ${quoteText(text)} for "${name}" flag: ${error}`);
+      throw new UsageError(
+        `invalid argument ${quoteText(redactUrlLogins(text))} for "${name}" flag: ${error}`,
+      );
     }
   };
   while (queue.length > 0) {

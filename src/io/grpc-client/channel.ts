@@ -2,7 +2,7 @@
 import { Code } from "../../core/errors/index.ts";
 import { type ConnectionOptions, GrpcConnection } from "./connection.ts";
 import { dialErrorText } from "./dial-error.ts";
-import type { Endpoint } from "./endpoint.ts";
+import type { Endpoint } from "../../base/index.ts";
 import type { CallEvents, CallRequest, ClientCall } from "./stream-call.ts";
 import { WaitingCall } from "./waiting-call.ts";
 

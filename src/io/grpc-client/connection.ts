@@ -5,7 +5,7 @@ import type { ClientTls } from "../http/index.ts";
 import { ClientConnection, recycleChunks, RequestFields } from "../http2/client/index.ts";
 import { dialError } from "../x509/index.ts";
 import { dial, type DialOptions } from "./dial.ts";
-import type { Endpoint } from "./endpoint.ts";
+import type { Endpoint } from "../../base/index.ts";
 import { type CallEvents, type CallRequest, type ClientCall, StreamCall } from "./stream-call.ts";
 import { after, nowMs, timeoutText } from "./timers.ts";
 import { keepAlive, type Keepalive, type KeepaliveTimes } from "./keepalive.ts";

@@ -6,7 +6,7 @@ import { createServer, type TLSSocket } from "node:tls";
 import { serverIdentity } from "../http/http.fixture.ts";
 import { waitMsMax } from "../../../test/wait-limit.ts";
 import { dial } from "./dial.ts";
-import { parseEndpoint } from "./endpoint.ts";
+import { parseEndpoint } from "../../base/index.ts";
 
 test("a TLS dial names its server, unless the endpoint is an address", async (t) => {
   const server = createServer({ ...serverIdentity, ALPNProtocols: ["h2"] }).listen(0, "127.0.0.1");

@@ -3,7 +3,7 @@ import { connect, isIP, type LookupFunction, type Socket } from "node:net";
 import { lookupFrom } from "../dns/index.ts";
 import type { ClientTls } from "../http/index.ts";
 import { connectTls } from "../x509/index.ts";
-import type { Endpoint } from "./endpoint.ts";
+import type { Endpoint } from "../../base/index.ts";
 import { after } from "./timers.ts";
 
 /** Receives bytes[0, length), borrowed until it returns. */

@@ -200,7 +200,7 @@ test("endpoints are read as etcd's client reads them", () => {
     assert.deepEqual(parseEndpoint(`unix://${rest}`).address, { path });
   }
   assert.deepEqual(parseEndpoint("https://a").address, { host: "a", port: 443 });
-  for (const text of ["", "a", "a:b", "ftp://a:1", "a:70000", "http://a:1/path"]) {
+  for (const text of ["", "a", "a:b", "ftp://a:1", "a:70000"]) {
     assert.throws(() => parseEndpoint(text), /invalid endpoint/, text);
   }
 });

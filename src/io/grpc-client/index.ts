@@ -4,7 +4,7 @@
 export { type CallEvents, type CallRequest, type ClientCall, GrpcChannel } from "./channel.ts";
 export { type ConnectionOptions, GrpcConnection } from "./connection.ts";
 export { dialErrorText, isTlsError } from "./dial-error.ts";
-export { type Endpoint, parseEndpoint } from "./endpoint.ts";
+export { type Endpoint, parseEndpoint } from "../../base/index.ts";
 export type { CallStatus } from "./status.ts";
 export type { PacedCall, Pacer } from "./stream-call.ts";
 export { after, nowMs } from "./timers.ts";

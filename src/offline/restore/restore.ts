@@ -1,5 +1,5 @@
 // Makes a new member's directory from a snapshot (etcdutl's snapshot/v3_snapshot.go).
-import { id64Hex } from "../../base/index.ts";
+import { id64Hex, redactLogins } from "../../base/index.ts";
 import type { Host, Log } from "../../io/host/index.ts";
 import type { InitialMembers } from "../../io/initial-cluster/index.ts";
 import { openDatabase } from "../database-file.ts";
@@ -58,7 +58,7 @@ export async function restoreSnapshot(options: RestoreOptions): Promise<void> {
       "cluster-id": id64Hex(founders.clusterId),
       "local-member-id": "0",
       "added-peer-id": id64Hex(id),
-      "added-peer-peer-urls": peerUrls,
+      "added-peer-peer-urls": peerUrls.map(redactLogins),
       "added-peer-is-learner": isLearner,
     });
   }

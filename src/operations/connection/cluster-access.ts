@@ -21,6 +21,7 @@ export interface ClusterAccess {
 }
 
 export function connectWith({ endpoints, login, tls, commandTimeoutMs }: ClusterAccess): Etcd {
+  if (endpoints.length === 0) throw new OperationError("etcdclient: no available endpoints");
   try {
     return connect({
       endpoints,
@@ -45,7 +46,7 @@ function tlsOptionsOf({
   endpoints,
   tls,
 }: Pick<ClusterAccess, "endpoints" | "tls">): TlsOptions | undefined {
-  if (tls === undefined && !endpoints.every((url) => /^(?:https|unixs):/.test(url)))
+  if (tls === undefined && !endpoints.every((url) => /^(?:https|unixs):/i.test(url)))
     return undefined;
   return {
     ...(tls?.cacert ? { caFile: tls.cacert } : { ca: defaultRoots().join("\n") }),

@@ -1,7 +1,7 @@
 // Fetches /metrics or another plain page of a member.
 import { get as getPlain, type IncomingMessage, type RequestOptions } from "node:http";
 import { Agent, get as getSecure } from "node:https";
-import { BytePieces, socketPathOf } from "../../base/index.ts";
+import { BytePieces, httpUrlOf, socketPathOf, tryParseEndpoint } from "../../base/index.ts";
 import { lookup } from "../../io/dns/index.ts";
 import { silentLog } from "../../io/host/index.ts";
 import { nodeClock } from "../../io/host/node/index.ts";
@@ -34,11 +34,11 @@ interface PageOptions {
 
 type Access = Pick<ClusterAccess, "tls" | "commandTimeoutMs">;
 
-/** Gives an endpoint without a scheme the one that the TLS settings imply. */
-export const urlOf = (endpoint: string, { tls }: Pick<Access, "tls">): string =>
-  /^(?:https?|unixs?):/.test(endpoint)
-    ? endpoint
-    : `${tls === undefined ? "http" : "https"}://${endpoint}`;
+/** Returns the base URL of an endpoint's pages. An invalid endpoint fails when a page is fetched. */
+export function urlOf(endpoint: string, { tls }: Pick<Access, "tls">): string {
+  const parsed = tryParseEndpoint(endpoint);
+  return parsed === undefined ? endpoint : httpUrlOf(parsed, tls !== undefined);
+}
 
 /** @throws when a TLS file cannot be used. */
 export function pageOptions({ tls, commandTimeoutMs: timeoutMs }: Access): PageOptions {

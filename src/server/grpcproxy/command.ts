@@ -1,5 +1,14 @@
 // `etcd grpc-proxy start`: wires the proxy to sockets, TLS and the log.
 import { join } from "node:path";
+import {
+  invalidEndpointText,
+  parseEndpoints,
+  parseHostPort,
+  redactLogins,
+  socketPathOf,
+  splitUrl,
+  tryParseEndpoint,
+} from "../../base/index.ts";
 import { budgetBytesFor, ByteAccount, logEvictions } from "../../io/byte-account/index.ts";
 import { every, type Log } from "../../io/host/index.ts";
 import { memoryLimitBytes, nodeClock, nodeProcessStats } from "../../io/host/node/index.ts";
@@ -16,7 +25,7 @@ import {
   type TlsInfo,
   tlsInfoText,
 } from "../../io/http/index.ts";
-import { GrpcChannel, parseEndpoint } from "../../io/grpc-client/index.ts";
+import { GrpcChannel } from "../../io/grpc-client/index.ts";
 import { withProfiles } from "../debugging/index.ts";
 import { methodCounts } from "../metrics/index.ts";
 import { proxyEndpoints, runProxyCommand } from "../tcpproxy/index.ts";
@@ -45,8 +54,9 @@ async function start(flags: ProxyFlags, log: Log): Promise<void> {
   const tls = listenInfo && ServerTls.load(listenInfo, { log, checksRemoteAddress: false });
   const upstream = upstreamOf(flags, log);
   const endpoints = await proxyEndpoints(flags.discovery, flags.endpoints, log);
+  const urls = endpoints.map(({ url }) => url);
   const channel = new GrpcChannel({
-    endpoints: endpoints.map(({ url }) => parseEndpoint(url)),
+    endpoints: parseEndpoints(urls, (problem) => log.warn(`cannot use the ${problem}`)),
     tls: upstream,
     loadDefaultTls: () => Promise.resolve(defaultTls),
     dialTimeoutMs,
@@ -86,7 +96,7 @@ async function start(flags: ProxyFlags, log: Log): Promise<void> {
     tls,
   });
   const address = flags.listenAddress;
-  await proxy.listen(hostPort(address));
+  await proxy.listen(listenAddressOf(address));
   log.info("listening for gRPC proxy client requests", { address });
   if (flags.autoSyncMs > 0) {
     every(nodeClock, flags.autoSyncMs, () => void syncEndpoints(channel, log));
@@ -113,7 +123,7 @@ async function listenTlsOf(flags: ProxyFlags, log: Log): Promise<TlsInfo | undef
   const made = isMade
     ? await selfSignedTls({
         directory: join(flags.dataDirectory, "fixtures", "proxy"),
-        hosts: [hostPort(flags.listenAddress).host],
+        hosts: [listenAddressOf(flags.listenAddress).host],
         validityYears: flags.selfSignedCertValidityYears,
         nowMs: Date.now(),
         log,
@@ -151,11 +161,19 @@ function selfChannel(
   log: Log,
 ): GrpcChannel | undefined {
   if (advertiseClientUrl === "") return undefined;
-  log.info("create proxy client", { grpcProxyAdvertiseClientURL: advertiseClientUrl });
+  const endpoint = tryParseEndpoint(advertiseClientUrl);
+  if (endpoint === undefined) {
+    const error = invalidEndpointText(advertiseClientUrl);
+    log.warn("/proxy/health cannot use --advertise-client-url, and will report a failure", {
+      error,
+    });
+    return undefined;
+  }
+  log.info("create proxy client", { grpcProxyAdvertiseClientURL: endpoint.text });
   const { certFile = "", keyFile = "", trustedCaFile = "", isSelfSigned = false } = info ?? {};
   const own = { ...noTls, certFile, keyFile, trustedCaFile, isSelfSigned };
   return new GrpcChannel({
-    endpoints: [parseEndpoint(advertiseClientUrl)],
+    endpoints: [endpoint],
     tls: info && clientTls(own, log),
     dialTimeoutMs,
     receiveBytesMax: 4 * 1024 * 1024,
@@ -169,15 +187,19 @@ async function listenForMetrics(
   log: Log,
 ): Promise<void> {
   if (metricsAddress === "") return;
-  const [, scheme, address] = /^(https?):\/\/(.+)$/.exec(metricsAddress) ?? [];
-  if (address === undefined) throw new Error(`cannot parse ${JSON.stringify(metricsAddress)}`);
-  const secure = scheme === "https" && tls !== undefined ? { tls } : {};
-  await new Mux({ ...secure, onHttp1: http }).listen(hostPort(address));
-  log.info("gRPC proxy listening for metrics", { address: metricsAddress });
+  const shown = redactLogins(metricsAddress);
+  const { scheme, hostPort } = splitUrl(metricsAddress);
+  if (scheme === "") throw new Error(`cannot parse ${JSON.stringify(shown)}`);
+  const secure = /^(?:https|unixs)$/.test(scheme) && tls !== undefined ? { tls } : {};
+  const path = socketPathOf(metricsAddress);
+  const address = path ? { path } : listenAddressOf(hostPort, shown);
+  await new Mux({ ...secure, onHttp1: http }).listen(address);
+  log.info("gRPC proxy listening for metrics", { address: shown });
 }
 
-function hostPort(text: string): { host: string; port: number } {
-  const [, bracketed, plain, port] = /^(?:\[([^\]]*)\]|([^:]*)):(\d+)$/.exec(text) ?? [];
-  if (port === undefined) throw new Error(`listen tcp: address ${text}: missing port in address`);
-  return { host: bracketed ?? plain ?? "", port: Number(port) };
+function listenAddressOf(text: string, shown = redactLogins(text)): { host: string; port: number } {
+  const address = parseHostPort(text);
+  if (address !== undefined) return address;
+  const problem = /:\d+$/.test(text) ? "invalid address" : "missing port in address";
+  throw new Error(`listen tcp: address ${shown}: ${problem}`);
 }

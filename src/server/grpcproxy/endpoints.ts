@@ -1,10 +1,9 @@
 // The proxy's targets: the endpoints it was given, or the members of the cluster they belong to.
-import { encodeUtf8 } from "../../base/index.ts";
+import { encodeUtf8, tryParseEndpoint } from "../../base/index.ts";
 import { decodeMemberListResponse, encodeMemberListRequest } from "../../core/proto/index.ts";
 import type { ByteAccount } from "../../io/byte-account/index.ts";
 import type { Clock, Log } from "../../io/host/index.ts";
 import type { GrpcChannel } from "../../io/grpc-client/index.ts";
-import { parseEndpoint } from "../../io/grpc-client/index.ts";
 import type { ProxyFlags } from "./flags.ts";
 import { Ordering } from "./kv/ordering.ts";
 import { cached } from "./kv/range-cache.ts";
@@ -22,12 +21,14 @@ export async function syncEndpoints(channel: GrpcChannel, log: Log): Promise<voi
   try {
     const call = { path: memberList, timeoutMs: syncTimeoutMs } as const;
     const { members } = decodeMemberListResponse(await callMethod(channel, call, request));
-    const found = members
+    const endpoints = members
       .filter(({ name, isLearner }) => name !== "" && !isLearner)
-      .flatMap(({ clientURLs }) => clientURLs);
+      .flatMap(({ clientURLs }) => clientURLs)
+      .flatMap((url) => tryParseEndpoint(url) ?? []);
+    const found = endpoints.map(({ text }) => text);
     const known = channel.endpoints.map(({ text }) => text);
     if (found.length === 0 || found.join() === known.join()) return;
-    channel.setEndpoints(found.map(parseEndpoint));
+    channel.setEndpoints(endpoints);
     log.info("updated the endpoints from the cluster's member list", { endpoints: found });
   } catch (error) {
     log.warn("Auto sync endpoints failed.", { error });

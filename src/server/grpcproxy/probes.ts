@@ -1,5 +1,5 @@
 // What the proxy answers over HTTP: probes of the cluster and of itself, and a member's metrics.
-import { BytePieces, errorText } from "../../base/index.ts";
+import { BytePieces, errorText, httpUrlOf } from "../../base/index.ts";
 import {
   encodeRangeRequest,
   encodeWatchRequest,
@@ -99,8 +99,7 @@ function replyText(response: ServerResponse, status: number, text: string): void
 function replyMetrics(response: ServerResponse, deps: ProbeDeps, at: number): void {
   const endpoint = deps.cluster.endpoints[at];
   if (endpoint === undefined) return replyText(response, 500, "no member is responding\n");
-  const scheme = deps.isTls === true ? "https" : "http";
-  const base = endpoint.text.includes("://") ? endpoint.text : `${scheme}://${endpoint.text}`;
+  const base = httpUrlOf(endpoint, deps.isTls === true);
   const chunks = new BytePieces();
   let status = 0;
   const call = deps.dialer.open(

@@ -1,7 +1,7 @@
 // --resolver-prefix: proxies register under a prefix, and MemberList names all that are registered
 // (proxy/grpcproxy/register.go). Go's proxies write and read the same keys.
 import { hostname } from "node:os";
-import { encodeUtf8, prefixEnd } from "../../base/index.ts";
+import { encodeUtf8, prefixEnd, redactLogins } from "../../base/index.ts";
 import * as proto from "../../core/proto/index.ts";
 import type { MethodHandler } from "../../io/grpc/index.ts";
 import type { Clock, Log } from "../../io/host/index.ts";
@@ -33,7 +33,10 @@ export async function keepRegistered(
   for (; ; await sleep(clock, retryMs)) {
     try {
       const ID = await register(upstream, registration);
-      log.info("registered session with lease", { addr: address, "lease-ttl": ttlSeconds });
+      log.info("registered session with lease", {
+        addr: redactLogins(address),
+        "lease-ttl": ttlSeconds,
+      });
       const renewal = proto.encodeLeaseKeepAliveRequest({ ID });
       const renew = async (): Promise<number> =>
         proto.decodeLeaseKeepAliveResponse(

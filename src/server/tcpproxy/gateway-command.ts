@@ -1,5 +1,6 @@
 // `etcd gateway start`: etcdmain/gateway.go. Its flags are cobra's, not the server's.
 import { lookup } from "node:dns/promises";
+import { parseHostPort, redactLogins, splitUrl } from "../../base/index.ts";
 import { flags, type FlagSet } from "../../io/command-line/index.ts";
 import type { Log } from "../../io/host/index.ts";
 import { nodeClock } from "../../io/host/node/index.ts";
@@ -33,23 +34,24 @@ const zeroRetryMs = 5 * 60_000;
 async function start(given: FlagSet, log: Log): Promise<void> {
   const retryMs = given.durationMs("retry-delay") || zeroRetryMs;
   if (retryMs < 1) throw new Error("--retry-delay must be at least 1ms");
-  const listen = endpointOf(given.string("listen-addr"), "failed to validate listen address:");
+  const listen = parseHostPort(given.string("listen-addr"));
+  if (listen === undefined)
+    throw refusal("failed to validate listen address:", given.string("listen-addr"));
   const discovery = discoveryOf(given, "trusted-ca-file");
   const found = await proxyEndpoints(discovery, given.strings("endpoints"), log);
-  const endpoints = found.map(({ url, ...rank }) => ({
-    ...endpointOf(url.replace(/^[a-z]+:\/\//, ""), "error parsing endpoint"),
-    ...rank,
-  }));
+  const endpoints = found.map(({ url, ...rank }) => {
+    // The gateway only forwards bytes, so any scheme will do.
+    const address = parseHostPort(splitUrl(url).hostPort);
+    if (address === undefined) throw refusal("error parsing endpoint", url);
+    return { ...address, ...rank };
+  });
   await refuseLoop(listen, endpoints);
   const proxy = new TcpProxy({ endpoints, retryMs, clock: nodeClock, log });
   await proxy.listen(listen.host, listen.port);
 }
 
-function endpointOf(text: string, failure: string): Endpoint {
-  const [, bracketed, plain, port] = /^(?:\[([^\]]*)\]|([^:]*)):(\d+)$/.exec(text) ?? [];
-  if (port === undefined || Number(port) > 65_535) throw new Error(`${failure} "${text}"`);
-  return { host: bracketed ?? plain ?? "", port: Number(port) };
-}
+const refusal = (failure: string, address: string): Error =>
+  new Error(`${failure} "${redactLogins(address)}"`);
 
 /** A gateway that is its own endpoint would call itself forever. */
 async function refuseLoop(listen: Endpoint, endpoints: readonly Endpoint[]): Promise<void> {

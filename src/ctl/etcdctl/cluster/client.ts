@@ -131,7 +131,7 @@ export class Client implements Disposable {
 }
 
 const requestBytesMaxDefault = 2 * 1024 * 1024;
-const deadlineText = "context deadline exceeded";
+export const deadlineText = "context deadline exceeded";
 
 const unaryPaths: ReadonlySet<string> = new Set(
   Object.values(methods).flatMap(({ kind, path }) => (kind === "unary" ? [path] : [])),
@@ -169,12 +169,7 @@ export async function clientFor(call: Call, settings: Settings): Promise<Client>
   if (endpoints.length === 0) {
     throw new ExitError(2, "etcdclient: no available endpoints");
   }
-  try {
-    const known = endpoints.map((text) => text.replace(/^\w+:/, (scheme) => scheme.toLowerCase()));
-    return new Client(call, settings, { endpoints: known, tls, ...login });
-  } catch (error) {
-    throw new ExitError(1, errorText(error));
-  }
+  return new Client(call, settings, { endpoints, tls, ...login });
 }
 
 /** Advice that is printed on a line of its own after etcd's error. */

@@ -1,25 +1,37 @@
 // Helps commands that ask members one by one: those of `--endpoints`, or all of the cluster.
+import { invalidEndpointText, redactLogins, tryParseEndpoint } from "../../../base/index.ts";
 import { methods } from "../../../client/wire/index.ts";
-import type { Call } from "../../../io/command-line/index.ts";
+import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import type { Client } from "./client.ts";
 import { clientFor } from "./client.ts";
-import { readSettings, type Settings } from "./settings.ts";
+import type { Settings } from "./settings.ts";
 
 /** A client that is connected to a single member. */
 export interface EndpointClient {
+  /** As it was given, for results on standard output. */
   readonly endpoint: string;
+  /** Without a password, for error messages. */
+  readonly shown: string;
+  /** Rejects with an ExitError of code 1 if the endpoint is invalid. */
   readonly connect: () => Promise<Client>;
 }
 
-export async function eachEndpoint(call: Call): Promise<readonly EndpointClient[]> {
-  const settings = await readSettings(call);
+export async function eachEndpoint(
+  call: Call,
+  settings: Settings,
+): Promise<readonly EndpointClient[]> {
   const endpoints =
     call.flags.get("cluster")?.value === true
       ? await clusterEndpoints(call, settings)
-      : settings.endpoints;
+      : settings.givenEndpoints;
   return endpoints.map((endpoint) => ({
     endpoint,
-    connect: () => clientFor(call, { ...settings, endpoints: [endpoint] }),
+    shown: redactLogins(endpoint),
+    connect: async () => {
+      const parsed = tryParseEndpoint(endpoint);
+      if (parsed === undefined) throw new ExitError(1, invalidEndpointText(endpoint));
+      return await clientFor(call, { ...settings, endpoints: [parsed.text] });
+    },
   }));
 }
 

@@ -1,7 +1,8 @@
 // Reads the connection flags and ETCDCTL_* variables in etcdctl's order, so the first error is the
 // same.
-import { variableOfFlag } from "../../../base/index.ts";
+import { errorText, parseEndpoints, variableOfFlag } from "../../../base/index.ts";
 import { discoverEndpoints } from "../../../io/dns/index.ts";
+import { redactValue } from "../../../io/host/index.ts";
 import type { ClientTls } from "../../../io/http/index.ts";
 import { type Call, ExitError, setFlagsFromEnvironment } from "../../../io/command-line/index.ts";
 import { logText } from "../client-log.ts";
@@ -16,7 +17,10 @@ export interface Login {
 }
 
 export interface Settings {
+  /** The valid endpoints, without passwords. */
   readonly endpoints: readonly string[];
+  /** Every item of the list as it was given, for commands that report on each. */
+  readonly givenEndpoints: readonly string[];
   readonly dialTimeoutMs: number;
   readonly keepalive: { readonly timeMs: number; readonly timeoutMs: number };
   /** 0 means the default, here and in the next field. */
@@ -46,13 +50,14 @@ export function readSettings(call: Call): Promise<Settings> {
 async function readSettingsOnce(call: Call): Promise<Settings> {
   readVariables(call);
   const { flags } = call;
-  const endpoints = await endpointsOf(call);
+  const givenEndpoints = await endpointsOf(call);
   const tls = tlsFilesOf(call);
   const login = await loginOf(call);
   const format = flags.string("write-out") as Format;
   if (!formats.includes(format)) throw new ExitError(4, "unsupported output format");
   return {
-    endpoints,
+    endpoints: validEndpoints(call, givenEndpoints),
+    givenEndpoints,
     tls,
     login,
     dialTimeoutMs: flags.durationMs("dial-timeout"),
@@ -84,7 +89,11 @@ function readVariables({ command, environment, err, flags }: Call): void {
         fields: { "environment-variable": variable },
       }),
     );
-  for (const variable of found.unknown) log("warn", "unrecognized environment variable", variable);
+  for (const setting of found.unknown) {
+    const name = setting.slice(0, setting.indexOf("="));
+    const value = redactValue(name, setting.slice(name.length + 1));
+    log("warn", "unrecognized environment variable", `${name}=${value}`);
+  }
   for (const { variable, error } of found.unreadable) {
     log("warn", `environment variable has a value that cannot be read: ${error}`, variable);
   }
@@ -96,7 +105,10 @@ function readVariables({ command, environment, err, flags }: Call): void {
     throw new ExitError(1, "");
   }
   if (!flags.bool("debug")) return;
-  for (const flag of inherited) err(`${variableOfFlag(flag.name, "ETCDCTL")}=${flag.text}\n`);
+  for (const flag of inherited) {
+    const name = variableOfFlag(flag.name, "ETCDCTL");
+    err(`${name}=${redactValue(name, flag.text)}\n`);
+  }
 }
 
 /** The endpoints of `--discovery-srv`, or else of `--endpoints`. */
@@ -115,6 +127,20 @@ async function endpointsOf({ flags, err }: Call): Promise<readonly string[]> {
     return false;
   });
   return secure.length === 0 ? given : secure;
+}
+
+/** Warns about invalid items, and fails if the list has no other. An empty list fails later, as in Go. */
+export function validEndpoints({ err }: Call, given: readonly string[]): string[] {
+  if (given.length === 0) return [];
+  const warn = (problem: string): void => {
+    const message = `cannot use the ${problem}`;
+    err(logText({ level: "warn", message, caller: "etcdctl/settings", fields: {} }));
+  };
+  try {
+    return parseEndpoints(given, warn).map(({ text }) => text);
+  } catch (error) {
+    throw new ExitError(1, errorText(error));
+  }
 }
 
 function tlsFilesOf({ flags }: Call): TlsFiles | undefined {

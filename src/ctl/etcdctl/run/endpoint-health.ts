@@ -1,36 +1,40 @@
 // endpoint health: a read that needs a quorum, and no alarm.
-import { formatDuration } from "../../../base/index.ts";
+import {
+  formatDuration,
+  invalidEndpointText,
+  redactLogins,
+  tryParseEndpoint,
+} from "../../../base/index.ts";
 import { methods } from "../../../client/wire/index.ts";
 import { errors } from "../../../core/errors/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import type { Client } from "../cluster/client.ts";
 import { eachEndpoint, type EndpointClient } from "../cluster/each-member.ts";
+import { readSettings } from "../cluster/settings.ts";
 import { alarmName } from "../print/cluster.ts";
 import { type Health, healthView } from "../print/endpoint.ts";
-import { render, type Style } from "../print/view.ts";
+import { render } from "../print/view.ts";
 import { alarmsOf } from "./alarm.ts";
 
 export async function health(call: Call): Promise<void> {
-  const endpoints = await eachEndpoint(call);
-  const checked = await Promise.all(endpoints.map(check));
-  const list = checked.map((one) => one.health);
-  const style = checked[0]?.style;
-  if (style?.format === "simple") {
+  const settings = await readSettings(call);
+  const { style } = settings;
+  const list = await Promise.all((await eachEndpoint(call, settings)).map(check));
+  if (style.format === "simple") {
     for (const { endpoint, error } of list) {
       if (error === "") continue;
-      call.err(`${endpoint} is unhealthy: failed to commit proposal: ${error}\n`);
+      call.err(`${redactLogins(endpoint)} is unhealthy: failed to commit proposal: ${error}\n`);
     }
   }
-  if (style !== undefined) call.out(render(healthView, list, style));
+  if (list.length > 0) call.out(render(healthView, list, style));
   if (list.some(({ error }) => error !== "")) throw new ExitError(1, "unhealthy cluster");
 }
 
-async function check({
-  endpoint,
-  connect,
-}: EndpointClient): Promise<{ health: Health; style: Style }> {
+async function check({ endpoint, connect }: EndpointClient): Promise<Health> {
+  if (tryParseEndpoint(endpoint) === undefined) {
+    return { endpoint, health: false, took: "0s", error: invalidEndpointText(endpoint) };
+  }
   using client = await connect();
-  const { style } = client;
   client.logger = "client";
   const startedMs = performance.now();
   const readError = await failureOf(() =>
@@ -40,7 +44,7 @@ async function check({
   // "Permission denied" also proves that a quorum answered.
   const isRead = readError === "" || readError === errors.permissionDenied().message;
   const error = isRead ? await alarmError(client) : readError;
-  return { health: { endpoint, health: error === "", took, error }, style };
+  return { endpoint, health: error === "", took, error };
 }
 
 async function alarmError(client: Client): Promise<string> {

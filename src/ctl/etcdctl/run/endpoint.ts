@@ -2,8 +2,9 @@
 import { formatDuration } from "../../../base/index.ts";
 import { methods } from "../../../client/wire/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import type { Client } from "../cluster/client.ts";
+import { type Client, deadlineText } from "../cluster/client.ts";
 import { eachEndpoint } from "../cluster/each-member.ts";
+import { readSettings } from "../cluster/settings.ts";
 import { type EndpointAnswer, hashView, statusView } from "../print/endpoint.ts";
 import { render, type View } from "../print/view.ts";
 
@@ -21,20 +22,19 @@ async function askAll<Answer>(
 ): Promise<string | undefined> {
   const answers: EndpointAnswer<Answer>[] = [];
   let failure: string | undefined;
-  const endpoints = await eachEndpoint(call);
-  let last: Client | undefined;
-  for (const { endpoint, connect } of endpoints) {
-    using client = await connect();
-    last = client;
+  const settings = await readSettings(call);
+  const endpoints = await eachEndpoint(call, settings);
+  for (const { endpoint, shown, connect } of endpoints) {
     try {
+      using client = await connect();
       answers.push({ endpoint, answer: await ask(client) });
     } catch (error) {
       if (!(error instanceof ExitError) || error.exitCode !== 1) throw error;
       failure = error.message;
-      call.err(`Failed to get the ${what} of endpoint ${endpoint} (${failure})\n`);
+      call.err(`Failed to get the ${what} of endpoint ${shown} (${failure})\n`);
     }
   }
-  if (last !== undefined) call.out(render(view, answers, last.style));
+  if (endpoints.length > 0) call.out(render(view, answers, settings.style));
   return failure;
 }
 
@@ -57,20 +57,24 @@ export async function hashKv(call: Call): Promise<void> {
   if (failure !== undefined) throw new ExitError(1, failure);
 }
 
+const timeoutHint =
+  "hint: the member may still be defragmenting; to wait for it, use a longer --command-timeout\n";
+
 /** Defragments one member at a time, because each may block meanwhile. */
 export async function defrag(call: Call): Promise<number> {
   let status = 0;
-  for (const { endpoint, connect } of await eachEndpoint(call)) {
-    using client = await connect();
+  for (const { endpoint, shown, connect } of await eachEndpoint(call, await readSettings(call))) {
     const startedMs = performance.now();
     const took = (): string => `took ${formatDuration(performance.now() - startedMs)}`;
     try {
+      using client = await connect();
       await client.ask(methods.defragment, {});
       call.out(`Finished defragmenting etcd member[${endpoint}]. ${took()}\n`);
     } catch (error) {
       if (!(error instanceof ExitError) || error.exitCode !== 1) throw error;
       const failure = `${took()}. (${error.message})`;
-      call.err(`Failed to defragment etcd member[${endpoint}]. ${failure}\n`);
+      call.err(`Failed to defragment etcd member[${shown}]. ${failure}\n`);
+      if (error.message === deadlineText && error.hint === undefined) call.err(timeoutHint);
       status = 1;
     }
   }

@@ -12,7 +12,12 @@ import {
 import { type Call, ExitError, onlyArgument } from "../../../io/command-line/index.ts";
 import { type Client, clientFor } from "../cluster/client.ts";
 import { pause } from "../cluster/pause.ts";
-import { readSettings, type Settings, userAndPassword } from "../cluster/settings.ts";
+import {
+  readSettings,
+  type Settings,
+  userAndPassword,
+  validEndpoints,
+} from "../cluster/settings.ts";
 import { CommandWatch } from "../cluster/watch.ts";
 import { bytesOf } from "../input/argument-bytes.ts";
 
@@ -35,7 +40,8 @@ export async function makeMirror(call: Call): Promise<void> {
     prompt: "Destination Password: ",
   });
   const settings = await readSettings(call);
-  const targetSettings = { ...settings, endpoints: [destination], login, tls: targetTls(call) };
+  const endpoints = validEndpoints(call, [destination]);
+  const targetSettings = { ...settings, endpoints, login, tls: targetTls(call) };
   using target = await clientFor(call, targetSettings);
   using source = await clientFor(call, settings);
   // Go's etcdctl ignores a failed write, so a full disk does not stop the mirror.

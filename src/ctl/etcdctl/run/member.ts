@@ -1,9 +1,10 @@
 // member add, remove, update, promote and list, and move-leader.
 import { methods } from "../../../client/wire/index.ts";
-import { quoteText, urlProblem } from "../../../base/index.ts";
+import { quoteText, redactLogins, urlProblem } from "../../../base/index.ts";
 import { type Call, ExitError, onlyArgument } from "../../../io/command-line/index.ts";
 import { connect } from "../cluster/client.ts";
 import { eachEndpoint } from "../cluster/each-member.ts";
+import { readSettings } from "../cluster/settings.ts";
 import { hexMember, readInteger } from "../input/integers.ts";
 import { moveLeaderView } from "../print/cluster.ts";
 import {
@@ -34,7 +35,7 @@ export async function add(call: Call): Promise<void> {
   if (name === undefined) throw new ExitError(128, "member name not provided");
   if (more.length > 0) {
     const urls = call.arguments.filter((argument) => argument.toLowerCase().startsWith("http"));
-    const meant = urls.map((url) => `, did you mean --peer-urls=${url}`).join("");
+    const meant = urls.map((url) => `, did you mean --peer-urls=${redactLogins(url)}`).join("");
     throw new ExitError(128, `too many arguments${meant}`);
   }
   const request = { peerURLs: peerUrls(call), isLearner: call.flags.bool("learner") };
@@ -85,7 +86,7 @@ export async function moveLeader(call: Call): Promise<void> {
   const text = onlyArgument(call, "move-leader command needs 1 argument");
   const { value: to, error } = readInteger(text, { name: "ParseUint", base: 16 });
   if (error !== undefined) throw new ExitError(128, error);
-  const endpoints = await eachEndpoint(call);
+  const endpoints = await eachEndpoint(call, await readSettings(call));
   for (const { connect } of endpoints) {
     using client = await connect();
     const { header, leader: from } = await client.ask(methods.status, {});
@@ -93,6 +94,6 @@ export async function moveLeader(call: Call): Promise<void> {
     const answer = await client.ask(methods.moveLeader, { targetID: to });
     return client.show(moveLeaderView, { from, to, answer });
   }
-  const names = endpoints.map(({ endpoint }) => endpoint).join(" ");
+  const names = endpoints.map(({ shown }) => shown).join(" ");
   throw new ExitError(128, `no leader endpoint given at [${names}]`);
 }

@@ -2,7 +2,7 @@
 import { createHash, type Hash } from "node:crypto";
 import { writeSync } from "node:fs";
 import { type FileHandle, open, rename, rm } from "node:fs/promises";
-import { errnoTexts, formatDuration, hexOf, humanSize } from "../../../base/index.ts";
+import { errnoTexts, formatDuration, hexOf, humanSize, redactLogins } from "../../../base/index.ts";
 import { methods } from "../../../client/wire/index.ts";
 import { errorByMessage, EtcdError, statusText } from "../../../core/errors/index.ts";
 import { type Call, ExitError, onlyArgument } from "../../../io/command-line/index.ts";
@@ -18,9 +18,9 @@ const sectorBytes = 512;
 export async function save(call: Call): Promise<void> {
   const path = onlyArgument(call, "snapshot save expects one argument <filename>");
   const settings = await readSettings(call);
-  const { endpoints } = settings;
-  if (endpoints.length !== 1) {
-    const all = endpoints.join(" ");
+  const { givenEndpoints } = settings;
+  if (givenEndpoints.length !== 1) {
+    const all = givenEndpoints.map(redactLogins).join(" ");
     const why = `snapshot must be requested to one selected node, not multiple [${all}]`;
     throw new ExitError(5, why);
   }

@@ -1,9 +1,9 @@
 // server/embed/discovery: lets the initial members of a cluster find each other, through another
 // etcd or by DNS. It is loaded only when needed.
-import type { Id64 } from "../../../base/index.ts";
+import { type Id64, parseEndpoints } from "../../../base/index.ts";
 import { type Log } from "../../../io/host/index.ts";
 import { type ClientTls, clientTls, defaultTls, noTls } from "../../../io/http/index.ts";
-import { GrpcChannel, parseEndpoint } from "../../../io/grpc-client/index.ts";
+import { GrpcChannel } from "../../../io/grpc-client/index.ts";
 import type { DiscoveryConfig } from "../../config/index.ts";
 import { EtcdRegistryClient } from "./registry-client.ts";
 import { joinThroughDiscovery } from "./discovery.ts";
@@ -19,7 +19,9 @@ export function discover(
 ): Promise<string> {
   const { keepaliveTimeMs: timeMs, keepaliveTimeoutMs: timeoutMs } = config;
   const channel = new GrpcChannel({
-    endpoints: config.endpoints.map(parseEndpoint),
+    endpoints: parseEndpoints(config.endpoints, (problem) =>
+      log.warn(`discovery cannot use the ${problem}`),
+    ),
     tls: tlsOf(config, log),
     loadDefaultTls: () => Promise.resolve(defaultTls),
     dialTimeoutMs: config.dialTimeoutMs,

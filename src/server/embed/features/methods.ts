@@ -1,6 +1,6 @@
 // Assembles the methods that a member serves: etcd's services, wrapped in the audit log, traffic
 // accounting and tracing.
-import { errorText } from "../../../base/index.ts";
+import { errorText, redactLogins } from "../../../base/index.ts";
 import type { ByteAccount } from "../../../io/byte-account/index.ts";
 import type { MethodHandler } from "../../../io/grpc/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
@@ -84,7 +84,7 @@ async function traced(
   const { CallTracing } = await import("../../tracing/index.ts");
   const tracing = new CallTracing(options, { ...host, log, environment: process.env });
   log.debug("distributed tracing enabled", {
-    address: options.address,
+    address: redactLogins(options.address),
     "service-name": options.serviceName,
     "service-instance-id": options.instanceId,
     "sampling-rate": options.samplesPerMillion,
