@@ -54,3 +54,11 @@ etcdutl snapshot restore latest.db --data-dir=deep/er/data --wal-dir=deep/wal; l
 mv m0.etcd m0.old; etcdutl snapshot restore latest.db --name m0 --initial-cluster m0=http://127.0.0.1:2380 --initial-cluster-token second --initial-advertise-peer-urls http://127.0.0.1:2380 --bump-revision 1000000000 --mark-compacted
 member 0; ready; etcdctl get recovered -w json | jq '.header.revision > 1000000000, .header.cluster_id, (.kvs[0].value | @base64d)'
 etcdctl watch recovered --rev=2 2>&1 | grep -v '^{'
+
+# TLS. The member makes its own certificate, which also serves as the CA.
+member 1 --auto-tls --listen-client-urls https://127.0.0.1:12379 --advertise-client-urls https://127.0.0.1:12379; ready --endpoints https://:12379 --insecure-skip-tls-verify
+pki=m1.etcd/fixtures/client; etcdctl --endpoints https://127.0.0.1:12379/ --cacert $pki/cert.pem --cert $pki/cert.pem --key $pki/key.pem put secure 1
+ETCDCTL_CACERT=$pki/cert.pem ETCDCTL_ENDPOINTS=127.0.0.1:12379, etcdctl endpoint health --cluster | cut -d' ' -f1-3
+etcdctl --endpoints :12379 --insecure-transport=false --insecure-skip-tls-verify snapshot save secure.db
+ETCDCTL_CACERT=$pki/cert.pem etcdctl --cacert $pki/cert.pem get secure 2>&1 | grep -o 'conflicting environment variable'
+etcdctl --cacert absent.pem get secure 2>&1 | tail -1
