@@ -1,4 +1,5 @@
-// The CPU time of logins with a password, at the default cost of bcrypt. All servers run at the same time.
+// The CPU time of logins with a password, at the default cost of bcrypt. All servers run at the
+// same time.
 //
 //   npm run bench -- logins [--runs=3] [--baseline=ETCD]
 //

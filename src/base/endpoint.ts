@@ -1,9 +1,13 @@
-// Parses the addresses that programs connect to, as etcd's client does (client/v3/internal/endpoint).
+// Parses the addresses that programs connect to, as etcd's client does
+// (client/v3/internal/endpoint).
 import { socketPathOf } from "./go-url.ts";
 import { redactLogins } from "./redact-logins.ts";
 
 export interface Endpoint {
-  /** The endpoint as it was given. A URL with a user or password is reduced to its scheme, host and port. */
+  /**
+   * The endpoint as it was given. A URL with a user or password is reduced to its scheme, host and
+   * port.
+   */
   readonly text: string;
   /** A file for unix sockets. */
   readonly address: { readonly path: string } | { readonly host: string; readonly port: number };
@@ -53,7 +57,9 @@ export function parseEndpoints(
 export const invalidEndpointText = (text: string): string =>
   `invalid endpoint ${JSON.stringify(redactLogins(text))}`;
 
-/** Returns undefined if the endpoint is invalid. A URL's user, path, query and fragment are ignored. */
+/**
+ * Returns undefined if the endpoint is invalid. A URL's user, path, query and fragment are ignored.
+ */
 export function tryParseEndpoint(text: string): Endpoint | undefined {
   const [, unixScheme, socket] = /^(unixs?):(?:\/\/)?([^?#]+)/i.exec(text) ?? [];
   if (socket !== undefined) {
@@ -79,7 +85,9 @@ export function tryParseEndpoint(text: string): Endpoint | undefined {
   };
 }
 
-/** Returns the base URL for HTTP requests to an endpoint. `hasTls` decides if the scheme does not. */
+/**
+ * Returns the base URL for HTTP requests to an endpoint. `hasTls` decides if the scheme does not.
+ */
 export function httpUrlOf(
   { text, address, security, authority }: Endpoint,
   hasTls: boolean,
@@ -90,8 +98,8 @@ export function httpUrlOf(
 }
 
 /**
- * Returns the scheme in lower case, and what Go calls the URL's `Host`. A text without a scheme has no user
- * either.
+ * Returns the scheme in lower case, and what Go calls the URL's `Host`. A text without a scheme has
+ * no user either.
  */
 export function splitUrl(text: string): { scheme: string; hostPort: string } {
   const [, scheme = "", authority = ""] = /^(?:([a-z][a-z\d+.-]*):\/\/)?([^/?#]*)/i.exec(text)!;

@@ -4,8 +4,8 @@
 export const redacted = "<redacted>";
 
 /**
- * `user:password@`, with or without a scheme before it. It extends to the last `@` of its item, because a
- * mistyped address may contain a password whose `/`, `?`, `#` or `@` is not escaped.
+ * `user:password@`, with or without a scheme before it. It extends to the last `@` of its item,
+ * because a mistyped address may contain a password whose `/`, `?`, `#` or `@` is not escaped.
  */
 const userAndPassword = /(?<=^|,|:\/\/)(?!unixs?:)[^:/@,]*:(?!\/\/)[^,]*@/g;
 

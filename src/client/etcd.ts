@@ -255,7 +255,9 @@ function syncLater(cluster: Cluster, wire: Wire, intervalMs: number): void {
   const unsubscribe = onAbort(wire.closed, wire.host.after(intervalMs, sync, unref));
 }
 
-/** Tolerates blanks and extra commas. An invalid endpoint causes a warning if another one is valid. */
+/**
+ * Tolerates blanks and extra commas. An invalid endpoint causes a warning if another one is valid.
+ */
 function listOf(endpoints: string | readonly string[]): string[] {
   const items = (typeof endpoints === "string" ? endpoints.split(",") : endpoints)
     .map((endpoint) => endpoint.trim())

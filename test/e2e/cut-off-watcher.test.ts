@@ -1,16 +1,17 @@
-// A watch on a member that is cut off until it needs a snapshot. etcd once sent such a watcher events from before its
-// start revision. etcd's own scenario for that bug, Issue15271, cuts only half of a member's connections.
+// A watch on a member that is cut off until it needs a snapshot. etcd once sent such a watcher
+// events from before its start revision. etcd's own scenario for that bug, Issue15271, cuts only
+// half of a member's connections.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { connect } from "../../src/client/index.ts";
 import { CuttingProxy } from "../integration/rafthttp/cutting-proxy.ts";
 import { sampled } from "../scale.ts";
 import { untilTrue } from "../until.ts";
-import { bothKinds } from "./server-process.ts";
+import { bothKinds, type Kind } from "./server-process.ts";
 import { steadyLeader, TestCluster } from "./test-cluster.ts";
 import { rawWatch } from "./raw-watch.ts";
 
-for (const kind of sampled(["quorate"], bothKinds)) {
+for (const kind of sampled<Kind>(["quorate"], bothKinds)) {
   test(`watchers of a cut-off ${kind} member get each event from their start once, after a snapshot`, async (t) => {
     const proxies = new Map<string, CuttingProxy>();
     t.after(() => Promise.all([...proxies.values()].map((proxy) => proxy.close())));

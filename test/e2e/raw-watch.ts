@@ -1,4 +1,5 @@
-// One watcher that records what the server sends. Unlike a client library, it neither resumes nor filters.
+// One watcher that records what the server sends. Unlike a client library, it neither resumes nor
+// filters.
 import { encodeUtf8, parseEndpoint } from "../../src/base/index.ts";
 import {
   decodeEvent,

@@ -46,8 +46,8 @@ export class BcryptPasswords {
   }
 
   /**
-   * Starts a thread now if `expectsLogins` returns true, and keeps one thread for as long as it does. Starting a thread
-   * takes more CPU time than checking a password.
+   * Starts a thread now if `expectsLogins` returns true, and keeps one thread for as long as it
+   * does. Starting a thread takes more CPU time than checking a password.
    */
   keepReady(expectsLogins: () => boolean): void {
     this.#expectsLogins = expectsLogins;

@@ -37,8 +37,8 @@ async function answerOf(task: PasswordTask): Promise<PasswordAnswer> {
 const keyOf = (password: string): Buffer =>
   password === "" ? Buffer.alloc(1) : Buffer.from(password, "utf8").subarray(0, passwordBytesMax);
 
-// V8 cannot optimize a WebAssembly function while it runs, so the first hash would take half as long again.
-// A hash of the lowest cost is enough to have it optimized.
+// V8 cannot optimize a WebAssembly function while it runs, so the first hash would take half as
+// long again. A hash of the lowest cost is enough to have it optimized.
 void bcryptVerify({ password: "warm-up", hash: decoyHash(4) });
 
 parentPort?.on("message", (task: PasswordTask) => {

@@ -34,7 +34,9 @@ interface PageOptions {
 
 type Access = Pick<ClusterAccess, "tls" | "commandTimeoutMs">;
 
-/** Returns the base URL of an endpoint's pages. An invalid endpoint fails when a page is fetched. */
+/**
+ * Returns the base URL of an endpoint's pages. An invalid endpoint fails when a page is fetched.
+ */
 export function urlOf(endpoint: string, { tls }: Pick<Access, "tls">): string {
   const parsed = tryParseEndpoint(endpoint);
   return parsed === undefined ? endpoint : httpUrlOf(parsed, tls !== undefined);

@@ -134,10 +134,12 @@ test("make-mirror accepts the destinations that Go's accepts", async () => {
 });
 
 test("member add accepts the peer URLs that Go's accepts", async () => {
-  // The server connects to a new member. Its own client port is the one port that it may be sent to.
+  // The server connects to a new member. Its own client port is the one port that it may be sent
+  // to.
   const add = async (kind: Kind, spelling: string): Promise<Attempt> => {
     const args = ["member", "add", "b", "--learner", `--peer-urls=${at(spelling)}`];
-    // A member's ID is made from its URLs and the current second, and a removed ID is not accepted again.
+    // A member's ID is made from its URLs and the current second, and a removed ID is not accepted
+    // again.
     const added = await until("the ID is new", async () => {
       const finished = await ctl(kind, ":PORT", args);
       return finished.stderr.includes("member not found") ? undefined : finished;

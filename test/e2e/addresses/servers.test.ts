@@ -31,7 +31,10 @@ const respondsOk = (port: number, path: string): Promise<boolean> =>
     () => false,
   );
 
-/** Starts a proxy with `flag`. Its value is a spelling of the port of `target`. It works if `path` does. */
+/**
+ * Starts a proxy with `flag`. Its value is a spelling of the port of `target`. It works if `path`
+ * does.
+ */
 const proxyWith =
   (command: string, flag: string, target: "member" | "proxy" | "metrics", path: string): Try =>
   async (kind, spelling, isFailureExpected) => {

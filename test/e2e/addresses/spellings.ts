@@ -1,5 +1,6 @@
-// Generates spellings of one loopback port, and compares which of them Go's programs and ours accept.
-// No spelling has a default port or a name that needs DNS, so none can reach anything but that port.
+// Generates spellings of one loopback port, and compares which of them Go's programs and ours
+// accept. No spelling has a default port or a name that needs DNS, so none can reach anything but
+// that port.
 import assert from "node:assert/strict";
 import { fc } from "../../fast-check.ts";
 import { scaled } from "../../scale.ts";
@@ -47,8 +48,8 @@ export function assertClean(messages: string, spelling: string): void {
 }
 
 /**
- * Both programs must work with each of `accepted`. With each of `generated`, ours must work, or else Go's
- * must fail too.
+ * Both programs must work with each of `accepted`. With each of `generated`, ours must work, or
+ * else Go's must fail too.
  */
 export async function compare(
   attempt: Try,

@@ -1,5 +1,5 @@
-// Shell lines in the forms that operators' runbooks and cron jobs use. With our tools, our server or both, each line
-// must print what it prints with Go's, and have the same status.
+// Shell lines in the forms that operators' runbooks and cron jobs use. With our tools, our server
+// or both, each line must print what it prints with Go's, and have the same status.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";

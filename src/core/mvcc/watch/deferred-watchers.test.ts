@@ -62,7 +62,10 @@ test("history that is kept for a deferred watcher is compacted for a new one", (
   );
 });
 
-/** A watcher whose stream has room for one response, and has been sent the first of revisions 2 to 11. */
+/**
+ * A watcher whose stream has room for one response, and has been sent the first of revisions 2 to
+ * 11.
+ */
 function backlogged(): { world: World } & ReturnType<World["open"]> {
   const world = new World();
   const { sink, stream } = world.open();

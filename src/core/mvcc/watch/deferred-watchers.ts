@@ -8,16 +8,17 @@
 // records are deleted only when the deferred watchers are past revision 8, or their clients have
 // stopped reading.
 //
-// A watcher also falls behind when a burst of large events fills its stream's buffer. etcd queues far more events, so its
-// watcher would survive a compaction right after the burst. We call such a watcher backlogged. Its client decides how
-// long it takes to catch up, so a compaction waits for it only for a limited time.
+// A watcher also falls behind when a burst of large events fills its stream's buffer. etcd queues
+// far more events, so its watcher would survive a compaction right after the burst. We call such a
+// watcher backlogged. Its client decides how long it takes to catch up, so a compaction waits for
+// it only for a limited time.
 import type { WatchSource } from "./source.ts";
 import type { WatchStream } from "./stream.ts";
 import { type Watcher, WatcherState } from "./watcher.ts";
 
 /**
- * The longest time that backlogged watchers delay a compaction. It is below etcdctl's timeout of 5 s, because a physical
- * compaction and a defragmentation wait too.
+ * The longest time that backlogged watchers delay a compaction. It is below etcdctl's timeout of 5
+ * s, because a physical compaction and a defragmentation wait too.
  */
 export const backlogWaitMsMax = 3000;
 
@@ -40,7 +41,10 @@ export class DeferredWatchers {
     for (const watcher of watchers) this.#watchers.add(watcher);
   }
 
-  /** Call it before a watcher is parked. One that is replaying old history does not count as backlogged. */
+  /**
+   * Call it before a watcher is parked. One that is replaying old history does not count as
+   * backlogged.
+   */
   beforePark(watcher: Watcher): void {
     const wasSynced = watcher.state === WatcherState.synced;
     if (wasSynced && watcher.stream.sink.awaitsTurn === true) this.#watchers.add(watcher);
@@ -92,8 +96,9 @@ export class DeferredWatchers {
   }
 
   /**
-   * Returns true if a backlogged watcher has yet to read this revision or an older one. A watcher stops counting when it
-   * has caught up, or when its buffer has stayed full for the whole waiting time.
+   * Returns true if a backlogged watcher has yet to read this revision or an older one. A watcher
+   * stops counting when it has caught up, or when its buffer has stayed full for the whole waiting
+   * time.
    */
   #backlogNeeds(revision: number): boolean {
     for (const [watcher, parkedMs] of this.#backlogged) {

@@ -129,7 +129,10 @@ async function endpointsOf({ flags, err }: Call): Promise<readonly string[]> {
   return secure.length === 0 ? given : secure;
 }
 
-/** Warns about invalid items, and fails if the list has no other. An empty list fails later, as in Go. */
+/**
+ * Warns about invalid items, and fails if the list has no other. An empty list fails later, as in
+ * Go.
+ */
 export function validEndpoints({ err }: Call, given: readonly string[]): string[] {
   if (given.length === 0) return [];
   const warn = (problem: string): void => {

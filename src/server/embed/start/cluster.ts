@@ -74,8 +74,9 @@ export function peerLink(
     const made = new PeerClient(settings);
     return between?.(made) ?? made;
   };
-  // etcd's read timeout also ends a TLS handshake that gets no response. Until then, a stream or a snapshot
-  // that was started while a link was down cannot be retried, although the link may be up again.
+  // etcd's read timeout also ends a TLS handshake that gets no response. Until then, a stream or a
+  // snapshot that was started while a link was down cannot be retried, although the link may be up
+  // again.
   const raft = client({ ...options, handshakeTimeoutMs: config.raftReadTimeoutMs });
   const questions = client(options);
   const close = (): void => {

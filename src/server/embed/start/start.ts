@@ -161,9 +161,8 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   login.expectLogins(() => member!.auth);
   warnOfOldMembers(member, link.ask);
   backup?.start(member, served.methods, metrics.registry);
-  const opened = [peers, probes, login, times, history];
-  const running = { member, admitted, background, drain, backup, times };
-  const parts = { ...running, opened, closeMethods, directoryLock };
+  const running = { member, admitted, background, drain, backup, times, closeMethods };
+  const parts = { ...running, opened: [peers, probes, login, times, history], directoryLock };
   return { member, stop: (how) => stopMember(listening, parts, how) };
 }
 
