@@ -208,6 +208,36 @@ export const returns: Drills = {
     await follow(site, output, others);
   },
 
+  "a force whose loss is acknowledged while the forced member is stopped": async (site) => {
+    const [m1, ...others] = site.machines;
+    await site.lead(m1);
+    await site.writer.stop();
+    await backedUp(site);
+    await powerOff(others);
+    await site.doctor(/^critical: there is no leader/m);
+    await agree(m1, "quorate recover quorum --lost m2,m3");
+    const shared = Math.max(...site.writer.record.values());
+    await site.writer.more();
+    await site.writer.stop();
+    await backedUp(site);
+    await m1.paste("systemctl stop etcd");
+    await site.admin("quorate init --set log-level=warn");
+    assert.match(await site.update(m1), /does not start it[^]*it is unknown what runs at/);
+    await site.admin("quorate init --set log-level=");
+    await site.update(m1);
+    site.writer.forgetAfter(shared);
+    await Promise.all(others.map((machine) => machine.powerOn()));
+    const loss = /missing writes from timeline (\S+)/;
+    const timeline = loss.exec(await site.doctor(loss))![1];
+    await site.admin(`quorate backup acknowledge ${timeline}`);
+    await site.doctor(/^critical: m1 may have been forced/m, (output) => !loss.test(output));
+    await agree(m1, `${disk} --accept-loss`);
+    await m1.paste("systemctl stop etcd");
+    assert.doesNotMatch(await site.doctor(/^members .* 2 of 3/m), /may have been forced/);
+    await m1.paste("systemctl start etcd");
+    await site.admin(`quorate backup delete ${timeline} --force`);
+  },
+
   "a restore, and a return to the data from before it": async (site) => {
     const [m1, m2, m3] = site.machines;
     await site.lead(m2);

@@ -29,13 +29,20 @@ export function findOriginal(
   const current = peers.filter(isRunning).filter((one) => !supersedes(lineage, one.lineage));
   const isElsewhere = (one: RunningPeer): boolean =>
     ![one.url, ...(one.lineage?.peerUrls ?? [])].some((url) => urls.includes(url));
-  const isRecorded = ({ clusterId, url }: RunningPeer): boolean =>
+  const clustersRecording = (url: string): string[] =>
     current
-      .filter((one) => one.hasLeader && one.clusterId === clusterId)
-      .flatMap(({ members }) => members)
-      .some((member) => member.name === name && member.peerUrls.includes(url));
+      .filter(({ hasLeader }) => hasLeader)
+      .filter(({ members }) =>
+        members.some((one) => one.name === name && one.peerUrls.includes(url)),
+      )
+      .map(({ clusterId }) => clusterId);
+  // If two clusters with leaders record the two machines, nothing shows which of them is the copy.
+  if (urls.some((url) => clustersRecording(url).length > 0)) return undefined;
   return current.find(
-    (one) => (one.reportedName ?? one.name) === name && isElsewhere(one) && isRecorded(one),
+    (one) =>
+      (one.reportedName ?? one.name) === name &&
+      isElsewhere(one) &&
+      clustersRecording(one.url).includes(one.clusterId),
   );
 }
 
@@ -63,7 +70,8 @@ export function copyRefusal(
       "Otherwise this machine is a copy of it, and could damage that cluster. Leave the other machine running.",
       "A copy needs its own member list, with none of that cluster's machines, and its own backup folder (--s3-folder or --dir).",
       `Create both with quorate init in a new folder; see ${stagingPage}.`,
-      "Before you install that folder's file, move the copied data and settings aside:",
+      'If you meant to move the member, see "Move a machine with its data" on that page instead.',
+      "Before you install the file of a separate cluster, move the copied data and settings aside:",
     ],
     advice,
   );

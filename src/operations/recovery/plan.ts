@@ -131,7 +131,7 @@ export function checkNameIsFree(facts: Facts): Refusal | undefined {
       `If it has moved, first run quorate init ${self.name}=ADDRESS on your workstation, and install the new file here`,
     ]);
   const own = { name: self.name, urls: facts.ownUrls, lineage: ownLineage(facts) };
-  const original = findOriginal(own, others);
+  const original = findOriginal(own, [self, ...others]);
   if (original !== undefined)
     return copyRefusal(own, original, facts.hasFiles ? facts.paths : undefined);
   const namesake = others.find(
@@ -139,7 +139,7 @@ export function checkNameIsFree(facts: Facts): Refusal | undefined {
   );
   if (namesake === undefined) return undefined;
   return refusal([
-    `another machine serves as ${self.name}, at ${namesake.url}, but its cluster does not record that address. This machine is at ${self.url}.`,
+    `another machine serves as ${self.name}, at ${namesake.url}. This machine is at ${self.url}.`,
     "If that machine has replaced this one, run systemctl disable --now etcd here. Otherwise run quorate doctor, which reports the conflict",
   ]);
 }

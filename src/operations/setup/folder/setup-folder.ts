@@ -44,7 +44,8 @@ export class SetupFolder implements Disposable {
 
   /** Call it after `commit`, which makes the files that it writes private. */
   warnings(): string[] {
-    const exposed = exposedSecrets(this.path);
+    // On a machine, the member's user may read its keys through their group.
+    const exposed = this.path === "/etc/etcd" ? [] : exposedSecrets(this.path);
     if (exposed.length === 0) return [];
     return [
       `warning: other users of this machine can read ${exposed.join(", ")}. To prevent that, run chmod 700 on ${this.path}`,

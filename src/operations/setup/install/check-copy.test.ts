@@ -70,6 +70,9 @@ test("a machine that has really moved is not taken for a copy", () => {
     "this machine has both addresses": { phase: "active", hasOldAddress: true },
     "NAT forwards both addresses": { phase: "active", hasNewAddress: false },
     "no cluster has a leader": { atOldAddress: leaderless(1), others: [leaderless(2)] },
+    "another cluster with a leader records the new address": {
+      others: [member(2, { members: [{ ...member(1).members[0]!, peerUrls: [urlOf("new")] }] })],
+    },
     "the machine is empty": { facts: { data: { state: "absent" } } },
   };
   for (const [what, situation] of Object.entries(situations))

@@ -3,13 +3,13 @@ import { copyRefusal, findOriginal, type Peer, throwRefusal } from "../../machin
 import type { InstallFacts } from "./facts.ts";
 import { isDown, phaseOf } from "./restart.ts";
 
-/** The responses that may have come from another machine. */
+/** The responses, without that of this machine's own process at its old address. */
 function peersElsewhere(facts: InstallFacts): readonly Peer[] {
   const { move } = facts;
   const peers = move?.peers ?? facts.peers;
   if (peers.state !== "known") return [];
   const { self, others } = peers.value;
-  if (move === undefined) return others;
+  if (move === undefined) return [self, ...others];
   // Behind NAT the machine has neither address. If its member serves, that is the process that responds.
   const isBehindNat = !move.hasNewAddress && phaseOf(facts) === "active";
   const isOwnProcess = !isDown(facts) && (move.hasOldAddress || isBehindNat);
