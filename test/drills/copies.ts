@@ -9,11 +9,11 @@ const quorate = "/opt/quorate/bin/quorate";
 
 /** The member is paused, so that the copy is as consistent as a snapshot of a VM. */
 async function cloneTo(site: Site, original: Machine, copy: Machine): Promise<void> {
-  const paths = "etc/etcd etc/passwd etc/group etc/systemd/system/etcd.service var/lib/etcd";
+  const paths = "etc/etcd etc/passwd etc/group etc/systemd/system/etcd.service* mnt var/lib/etcd";
   await original.paste(`tar -cf program.tar -C / opt
     pid=$(systemctl show --property=MainPID etcd | sed -n 's/^MainPID=//p')
     test $pid = 0 || kill -STOP $pid
-    tar -cSf clone.tar -C / ${paths}
+    (cd /; tar -cSf ~/clone.tar ${paths})
     test $pid = 0 || kill -CONT $pid`);
   await copy.replace();
   site.copy(original, copy, "clone.tar", "program.tar");
