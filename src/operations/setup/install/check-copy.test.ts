@@ -71,7 +71,10 @@ test("a machine that has really moved is not taken for a copy", () => {
     "NAT forwards both addresses": { phase: "active", hasNewAddress: false },
     "no cluster has a leader": { atOldAddress: leaderless(1), others: [leaderless(2)] },
     "another cluster with a leader records the new address": {
-      others: [member(2, { members: [{ ...member(1).members[0]!, peerUrls: [urlOf("new")] }] })],
+      others: [
+        member(2, { members: [{ ...member(1).members[0]!, peerUrls: [urlOf("new")] }] }),
+        member(3),
+      ],
     },
     "the machine is empty": { facts: { data: { state: "absent" } } },
   };
