@@ -86,3 +86,10 @@ test("a reference to a variable that is set later is reported", () => {
   assert.match(combined({ ".env": "A=${B:-x}\nB=1" }).notes, /is set later.*: "p\/A"$/);
   assert.match(combined({ ".env": "B=1\nA=${B}", ".env.production": "B=2" }).notes, /: "p\/A"$/);
 });
+
+test("more settings than render accepts are written as they are, with a warning", () => {
+  const text = Array.from({ length: 100_000 }, (_, index) => `a[${index}]=1\n`).join("");
+  const { keys, notes } = combined({ "a.properties": text, "b.properties": "a[0]=2" });
+  assert.equal(Object.keys(keys).length, 100_000);
+  assert.match(notes, /without combining their lists/);
+});

@@ -36,11 +36,20 @@ interface CombinedFiles {
 /** The other formats contain records, such as an export, which are written exactly as they are. */
 const settingsFormats = new Set<ImportFormat>(["nested", "properties", "toml", "env"]);
 
+/** Render refuses a prefix with more keys, and combining a million would take gigabytes. */
+const settingsMax = 100_000;
+
 /** @throws OperationError for a profile that none of the files knows. */
 export function combineFiles(files: readonly Imported[], options: CombineOptions): CombinedFiles {
   const { prefix = emptyBytes, separator = "/", profiles = [] } = options;
   checkProfiles(files, profiles);
   const settingsFiles = files.filter(({ format }) => settingsFormats.has(format));
+  if (settingsFiles.reduce((sum, { keys }) => sum + keys.length, 0) > settingsMax) {
+    const note =
+      "more than 100,000 settings are too many for quorate render, " +
+      "so they are written without combining their lists or looking for obsolete keys";
+    return { keys: files.flatMap(({ keys }) => keys), settings: [], notes: [note] };
+  }
   const layers = settingsFiles.map((file) =>
     file.keys.map((wanted): FileEntry => {
       const path = pathOf(textOf(wanted.key.subarray(prefix.length))!, separator);
