@@ -27,10 +27,14 @@ export class Fleet implements Site {
   readonly random: RandomSource;
   readonly settings: AutopilotSettings;
   readonly machines: readonly Machine[];
+  /** One spare machine for a copy of each of `machines`. The judge and the client do not know them. */
+  readonly copies: readonly Machine[];
   readonly network: Network;
+  readonly isNetworkFaultless: boolean;
   /** Whether the client writes. */
   writes = true;
   readonly #trace: FleetOptions["trace"];
+  readonly #all: readonly Machine[];
   #writes = 0;
 
   constructor({ seed, settings, network = faultlessNetwork, trace }: FleetOptions) {
@@ -38,12 +42,19 @@ export class Fleet implements Site {
     this.settings = settings;
     this.#trace = trace;
     this.machines = Array.from("abcde", (name, index) => new Machine(index, name, this));
-    this.network = new Network(this.loop, this.random, network, this.machines);
+    this.copies = this.machines.map(
+      ({ name, index }) => new Machine(this.machines.length + index, name, this),
+    );
+    this.#all = [...this.machines, ...this.copies];
+    this.network = new Network(this.loop, this.random, network, this.#all);
+    this.isNetworkFaultless = network === faultlessNetwork;
     this.#write();
   }
 
+  /** A copy that advertises its original's address gets no connections, even while the original is down. */
   at(url: string): Machine | undefined {
-    return this.machines.find((one) => one.url === url && one.life !== undefined);
+    const owners = this.machines.some((one) => one.url === url) ? this.machines : this.copies;
+    return owners.find((one) => one.url === url && one.life !== undefined);
   }
 
   named(names: string): Machine[] {
@@ -59,7 +70,8 @@ export class Fleet implements Site {
     this.#trace?.(`${(this.loop.nowUs / 1e6).toFixed(3)} ${text}`);
   }
 
-  logOf({ name }: Machine): Log {
+  logOf(machine: Machine): Log {
+    const name = this.copies.includes(machine) ? `copy of ${machine.name}` : machine.name;
     const line = (message: string, fields?: LogFields): void => {
       const { member, what, reason, error } = fields ?? {};
       this.note(
@@ -81,6 +93,8 @@ export class Fleet implements Site {
         runEvent(event);
       } catch (error) {
         if (error instanceof Violation) throw error;
+        const copy = owner && this.copies.find(({ process }) => process === owner);
+        copy?.kill({ power: false });
         if (owner?.isDead !== true) {
           throw new Violation("a member never stops by itself", String(error), error);
         }

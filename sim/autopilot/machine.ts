@@ -99,7 +99,7 @@ export class Machine {
     this.server?.peers?.process(message, () => {});
   }
 
-  start({ forceNewCluster = false } = {}): void {
+  start({ forceNewCluster = false, movedFrom = [] as readonly string[] } = {}): void {
     if (this.life !== undefined) return;
     const { loop, random, settings } = this.#site;
     const process = new Process(this.name);
@@ -128,6 +128,7 @@ export class Machine {
         ...files,
         mayFound: true,
         forceNewCluster,
+        movedFrom,
       },
       { ask: askerOf(this.#site, this, life), restart, fail: this.#failureOf(life) },
     );
@@ -160,6 +161,15 @@ export class Machine {
     this.disks++;
   }
 
+  /** Becomes a clone of `original`. Its disk is what a power loss would leave of the original's now. */
+  copyFrom(original: Machine): void {
+    this.kill({ power: false });
+    const choices = original.#disk.crashChoices();
+    choices.takeRandom(this.#site.random);
+    this.#disk = original.#disk.restarted(choices, this.#diskOptions());
+    this.list = original.list;
+  }
+
   /** Cuts the power after this many more disk operations, and restores it a second later. */
   crashAfter(operations: number): void {
     this.#crashAt = operations;
@@ -169,6 +179,8 @@ export class Machine {
     return (error) => {
       if (process.isDead) return;
       if (error instanceof Violation) throw error;
+      // Nothing is promised to a copy.
+      if (this.#site.copies.includes(this)) return this.kill({ power: false });
       throw new Violation(
         "a member never stops by itself",
         `${this.name}: ${String(error)}`,

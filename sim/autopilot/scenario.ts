@@ -1,7 +1,8 @@
-// Runs one seed of the autopilot's simulation: random faults, forks of the lineage, or the chart's sizes.
+// Runs one seed of the autopilot's simulation: random faults, forks, copies of machines, or the chart's sizes.
 import { seededRandom } from "../../src/base/index.ts";
 import { hold, Violation } from "../judge/violation.ts";
 import { faultlessNetwork, seedFor } from "../plan.ts";
+import { Copies } from "./copies.ts";
 import { Fleet } from "./fleet.ts";
 import { forkAndMeet } from "./fork.ts";
 import { quorumOf } from "./judge.ts";
@@ -16,7 +17,7 @@ const settleMsMax = 90_000;
 /** Longer than every fault, and than every wait of the autopilot. */
 const calmMs = 26_000;
 const everybody = "abcde";
-const kinds = ["faults", "faults", "fork", "chart"] as const;
+const kinds = ["faults", "faults", "fork", "chart", "faults", "copies", "fork", "chart"] as const;
 
 const lossyNetwork = {
   ...faultlessNetwork,
@@ -59,7 +60,13 @@ class Scenario {
   run(): void {
     if (this.#kind === "faults") this.#faults();
     else if (this.#kind === "fork") this.#forks();
+    else if (this.#kind === "copies") this.#copies();
     else resizeAtRandom(this.fleet, (list) => this.#settle(list));
+  }
+
+  #copies(): void {
+    const mishaps = this.#mishaps;
+    new Copies(this.fleet, mishaps, () => this.#settle(mishaps.wanted)).run();
   }
 
   #forks(): void {

@@ -1,5 +1,5 @@
 // A transport that dials addresses, as rafthttp does. A member that has moved gets nothing at its old one.
-import { encodeUtf8, type Id64 } from "../../src/base/index.ts";
+import { encodeUtf8, type Id64, type RandomSource } from "../../src/base/index.ts";
 import type { Message } from "../../src/core/raft/index.ts";
 import type { Clock } from "../../src/io/host/index.ts";
 import type {
@@ -33,12 +33,22 @@ export interface Station {
 
 export interface Wires {
   readonly network: Network;
+  readonly random: RandomSource;
+  readonly copies: readonly Station[];
   /** Returns the running process that listens on this URL. */
   at(url: string): Station | undefined;
 }
 
 const snapshotTimeoutMs = 5000;
 const originOf = (url: string): string => /^http:\/\/[^/?]*/.exec(url)![0];
+
+/** Whether the receiver's autopilot lets the sender's Raft requests through. Both members run. */
+const admits = (receiver: Station, { url, life }: Station): boolean =>
+  receiver.life!.autopilot!.admits({
+    id: life!.server!.memberId,
+    peerUrls: [url],
+    runId: life!.autopilot!.runId,
+  });
 
 /** Sends the autopilot's polls over the simulated network. */
 export const askerOf =
@@ -86,11 +96,16 @@ export class AddressTransport implements PeerTransport {
 
   send(messages: readonly Message[]): void {
     for (const message of messages) {
+      const copy = this.#copyWithStream(message.to);
+      if (copy !== undefined) {
+        this.#wires.network.send(this.#own.index, copy.index, message);
+        continue;
+      }
       const to = this.#dial(message.to);
       if (to === undefined) continue;
       const { autopilot, server, transport } = to.life!;
       autopilot!.noteCaller(this.#own.url);
-      if (server?.memberId !== message.to) continue;
+      if (server?.memberId !== message.to || !admits(to, this.#own)) continue;
       transport!.addRemote(message.from, [this.#own.url]);
       if (server.cluster.isRemoved(message.from)) this.#port.localMemberRemoved();
       else this.#wires.network.send(this.#own.index, to.index, message);
@@ -110,7 +125,7 @@ export class AddressTransport implements PeerTransport {
     };
     clock.after(snapshotTimeoutMs, () => finish(new Error("the connection broke")));
     const to = this.#dial(message.to);
-    if (to?.life!.server?.memberId !== message.to) return;
+    if (to?.life!.server?.memberId !== message.to || !admits(to, this.#own)) return;
     const { snapshotter, server } = to.life!;
     const arrive = (): void =>
       new Reception(message, snapshotter!, server!.peers!).add(bytes, true, (error) => {
@@ -143,6 +158,21 @@ export class AddressTransport implements PeerTransport {
     return [...this.#peers.keys()].filter((id) => this.activeSinceMs(id) !== undefined).length;
   }
   stop(): void {}
+
+  /**
+   * In rafthttp, a member sends on the stream that its peer has dialed last. A copy and its original take
+   * that stream from each other, so each gets about half of the messages.
+   */
+  #copyWithStream(id: Id64): Station | undefined {
+    const { copies, random } = this.#wires;
+    const copy = copies.find(
+      (one) =>
+        one.life?.server?.memberId === id &&
+        one.life.transport!.#dial(this.#life.server!.memberId) === this.#own &&
+        admits(this.#own, one),
+    );
+    return copy !== undefined && random.below(2) === 0 ? copy : undefined;
+  }
 
   #dial(id: Id64): Station | undefined {
     const url = this.#peers.get(id) ?? this.#remotes.get(id);

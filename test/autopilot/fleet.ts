@@ -21,6 +21,8 @@ export class Machine {
   readonly endpoint: string;
   peerUrl: string;
   log = "";
+  /** What the next start runs in place of the executable of its kind, such as a released build. */
+  program: string | undefined;
   #child: ChildProcess | undefined;
 
   constructor(name: string, home: string, [client, peer]: readonly number[], scheme: string) {
@@ -43,7 +45,7 @@ export class Machine {
       `--listen-peer-urls=${this.peerUrl}`,
       `--initial-advertise-peer-urls=${this.peerUrl}`,
     ];
-    this.#child = spawn(executable(kind), [...own, ...flags], {
+    this.#child = spawn(this.program ?? executable(kind), [...own, ...flags], {
       stdio: ["ignore", "ignore", "pipe"],
     });
     this.#child.stderr!.on("data", (chunk: Buffer) => {
@@ -56,6 +58,10 @@ export class Machine {
     const closed = once(this.#child!, "close");
     this.#child!.kill(signal);
     await closed;
+  }
+
+  signal(signal: "SIGSTOP" | "SIGCONT"): void {
+    this.#child!.kill(signal);
   }
 
   async wipe(): Promise<void> {

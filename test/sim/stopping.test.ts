@@ -35,9 +35,11 @@ test("a member keeps the quorum while the first is silent, and stops when that i
   a.kill({ power: true });
   fleet.pass(15_000);
   const hasEnded = terminate(c);
-  const writes = fleet.judge.acknowledged.length;
-  assert.ok(!fleet.passUntil(hasEnded, 100_000));
-  assert.ok(fleet.judge.acknowledged.length > writes + 100);
+  for (let period = 0; period < 10; period++) {
+    const writes = fleet.judge.acknowledged.length;
+    assert.ok(!fleet.passUntil(hasEnded, 10_000));
+    assert.ok(fleet.judge.acknowledged.length > writes);
+  }
   a.start();
   assert.ok(fleet.passUntil(hasEnded, 10_000));
 });

@@ -11,6 +11,7 @@ export type {
   TransportObserver,
   TransportOptions,
 } from "./ports.ts";
+export { memberIdOf } from "./server/replies.ts";
 export type { OutgoingSnapshot, SnapshotSource } from "./snapshot/snapshot-sender.ts";
 export type { Channel } from "./peer.ts";
 export { Transport } from "./transport.ts";

@@ -61,6 +61,8 @@ export interface TransportOptions {
   readonly snapshots: SnapshotStore;
   /** A version such as `3.7.3`. It is sent to peers and compared with theirs. */
   readonly serverVersion: string;
+  /** Further headers for every request that identifies this member. */
+  readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly limits?: Partial<TransportLimits>;
   readonly observer?: TransportObserver;
 }

@@ -23,6 +23,7 @@ export function identityHeaders(context: TransportContext): Record<string, strin
     "X-Min-Cluster-Version": minClusterVersion,
     "X-Etcd-Cluster-ID": clusterHex,
     "X-PeerURLs": options.urls.join(","),
+    ...options.headers,
   };
 }
 

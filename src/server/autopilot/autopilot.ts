@@ -1,13 +1,15 @@
 // Drives the autopilot through one start of a member: while it has no data, and while it runs.
-import { id64FromHex, id64Hex, zeroId } from "../../base/index.ts";
+import { type Id64, id64FromHex, id64Hex, zeroId } from "../../base/index.ts";
 import { type Cancel, DiskError, every } from "../../io/host/index.ts";
 import { clusterIdOf, parseInitialCluster } from "../../io/initial-cluster/index.ts";
 import type { AskPeer } from "../../io/rafthttp/index.ts";
 import type { Booted, EtcdMember } from "../member/index.ts";
 import { type Admission, decideEmpty } from "./admission.ts";
+import type { Sender } from "./copies.ts";
+import { CopyGuard } from "./copy-guard.ts";
 import { forkGuard } from "./fork-guard.ts";
 import { restoreOf } from "./lineage.ts";
-import { Memory } from "./memory.ts";
+import { Memory, randomId } from "./memory.ts";
 import { forksToCopy, reportFor } from "./old-releases.ts";
 import { type AutopilotOptions, timeouts } from "./options.ts";
 import {
@@ -21,14 +23,8 @@ import {
 import { currentSplit, isSplitOver, splitOf, type Standing, standingOf } from "./standing.ts";
 import { Steering } from "./steering.ts";
 import { isDispensable } from "./stopping.ts";
-import { bareUrl, byName, reportsOf, Survey } from "./survey.ts";
-import { type Objection, splitWaits, type Wait, WaitLog } from "./waits.ts";
-
-export interface AutopilotStatus {
-  readonly waits: readonly Wait[];
-  /** The changes that this member has made since it started, by kind. */
-  readonly changes: ReadonlyMap<string, number>;
-}
+import { type Answers, byName, knownAddresses, reportsOf, Survey } from "./survey.ts";
+import { type AutopilotStatus, type Objection, splitWaits, type Wait, WaitLog } from "./waits.ts";
 
 interface Hooks {
   readonly ask: AskPeer;
@@ -39,11 +35,14 @@ interface Hooks {
 }
 
 export class Autopilot {
+  /** Identifies this start, in its report and in its Raft requests. */
+  readonly runId: Id64;
   readonly #options: AutopilotOptions;
   readonly #hooks: Hooks;
   readonly #list: readonly Listed[];
   readonly #memory: Memory;
   readonly #survey: Survey;
+  readonly #copies: CopyGuard;
   readonly #waits: WaitLog;
   #isEmpty = false;
   #forces = false;
@@ -59,6 +58,7 @@ export class Autopilot {
   #stopping: { readonly sinceMs: number; readonly done: () => void } | undefined;
   /** The member has decided to stop, so others must not count on its vote. */
   #isGone = false;
+  #isExiting = false;
 
   constructor(options: AutopilotOptions, hooks: Hooks) {
     this.#options = options;
@@ -67,6 +67,8 @@ export class Autopilot {
     this.#list = listed.map(([name, peerUrls]) => ({ name, peerUrls })).toSorted(byName);
     this.#memory = new Memory(options);
     this.#survey = new Survey(options);
+    this.#copies = new CopyGuard(options, this.#memory, this.#survey);
+    this.runId = randomId(options);
     this.#waits = new WaitLog(options);
   }
 
@@ -104,11 +106,27 @@ export class Autopilot {
     if (this.#isEmpty) this.#survey.noteCaller(callerUrls);
   }
 
+  /** Whether a Raft request, or a request to drain, may pass. Those of a possible copy may not. */
+  admits(sender: Sender): boolean {
+    return this.#copies.admits(sender);
+  }
+
   /**
    * Calls `done` when the member may open its files. The admission is undefined if the member's log
    * names its cluster.
    */
   awaitAdmission(done: (admission: Admission | undefined) => void): void {
+    const mayBeCopy = this.#memory.isCopy || this.#copies.hasNewAddress(this.#memory.membership);
+    if (this.#isEmpty || !mayBeCopy) return this.#awaitCluster(done);
+    this.#repeat(() => {
+      this.#waits.update(this.#copies.waits());
+      if (!this.#copies.mayRun) return;
+      this.stop();
+      this.#awaitCluster(done);
+    });
+  }
+
+  #awaitCluster(done: (admission: Admission | undefined) => void): void {
     const { clock, forceNewCluster } = this.#options;
     const admit = (cluster: Founding, isFounder: boolean): void => {
       if (this.#isEmpty) this.#memory.setForceSpent(forceNewCluster);
@@ -146,9 +164,16 @@ export class Autopilot {
   /** Call it before the member starts. */
   run(member: EtcdMember, booted: Booted): void {
     const names = this.#list.map(({ name }) => name);
-    const memberNames = member.cluster.members().map(({ name }) => name);
+    const members = member.cluster.members();
+    const memberNames = members.map(({ name }) => name);
+    const membership = this.#memory.membership ?? {
+      id: booted.id,
+      clusterId: booted.clusterId,
+      members,
+    };
+    const hasNewAddress = this.#copies.hasNewAddress(membership);
     this.#memory.checkForks(booted.id, booted.storage.lastIndex());
-    this.#memory.start(names, memberNames);
+    this.#memory.start(names, memberNames, { hasNewAddress });
     const steering = new Steering(this.#options, member, {
       storage: booted.storage,
       forces: this.#forces,
@@ -157,7 +182,7 @@ export class Autopilot {
     this.#steering = steering;
     member.peers?.checkSendersWith(forkGuard(member, this.#memory, this.#survey));
     member.duties.membership.vetWith((request) =>
-      steering.objectionTo(request, this.#report(), this.#survey.answers),
+      steering.objectionTo(request, this.#report(), this.#trusted()),
     );
     this.#repeat(() => this.#stepRunning(steering));
   }
@@ -167,7 +192,8 @@ export class Autopilot {
    * members may elect a leader before they leave, and one write would then split the data.
    */
   awaitStanding(serve: () => void): void {
-    if (this.#standing(this.#report(this.#steering!.id)).kind === "member") serve();
+    const standing = this.#standing(this.#report(this.#steering!.id), this.#trusted());
+    if (this.#copies.mayRun && standing.kind === "member") serve();
     else this.#serve = serve;
   }
 
@@ -185,6 +211,7 @@ export class Autopilot {
   /** Calls `done` when the cluster can do without this member, or after --quorate-autopilot-stop-timeout. */
   awaitStop(done: () => void): void {
     const { clock, electionMs, stopTimeoutMs, name, log } = this.#options;
+    this.#isExiting = true;
     if (stopTimeoutMs === 0) return done();
     const finish = (): void => {
       this.#isGone = true;
@@ -233,9 +260,12 @@ export class Autopilot {
   }
 
   #report(askerId = zeroId): Report {
-    const { name, peerUrls, token, voters, rejoins } = this.#options;
+    const { name, peerUrls, token, voters, rejoins, movedFrom = [] } = this.#options;
     const { id, dropped, hasOldData, isForceSpent, founding, forks, split } = this.#memory;
     const isStopping = this.#stopping !== undefined;
+    const { copies, isCopy, membership } = this.#memory;
+    const ownId =
+      this.#steering?.id ?? split?.own.members.find((one) => one.name === name)?.id ?? id;
     return {
       name,
       peerUrls,
@@ -247,7 +277,7 @@ export class Autopilot {
       rejoins,
       isEmpty: this.#isEmpty,
       takesAddedId: true,
-      id: this.#steering?.id ?? split?.own.members.find((one) => one.name === name)?.id ?? id,
+      id: isCopy ? zeroId : ownId,
       hasOldData,
       isForceSpent,
       founding,
@@ -256,8 +286,18 @@ export class Autopilot {
       knowsRestores: true,
       split,
       isStopping,
+      isExiting: this.#isExiting,
+      runId: this.runId,
+      copies,
+      copyOfId: isCopy ? membership?.id : undefined,
+      movedFrom,
       cluster: this.#isGone ? undefined : this.#steering?.view(askerId),
     };
+  }
+
+  /** The responses of the peers, without those of copies. */
+  #trusted(): Answers {
+    return this.#copies.trusted(this.#report());
   }
 
   /** Each poll asks the addresses, and then decides on the answers that have come so far. */
@@ -265,40 +305,37 @@ export class Autopilot {
     const { clock, electionMs, log } = this.#options;
     const poll = (): void => {
       const self = this.#report();
-      this.#survey.poll(this.#hooks.ask, self, this.#addresses(self));
-      try {
-        step();
-      } catch (error) {
-        // A full disk must not stop a member that serves. The next poll writes again.
-        if (!(error instanceof DiskError) || self.isEmpty) this.#hooks.fail(error as Error);
-        else log.warn("autopilot failed to write its state file", { error });
-      }
+      this.#copies.update(self);
+      const known = [
+        ...knownAddresses(self, this.#copies.trusted(self)),
+        ...this.#copies.addresses,
+      ];
+      const includesOwn = this.#copies.pollsOwnAddress;
+      this.#survey.poll(this.#hooks.ask, self, [...new Set(known)], { includesOwn });
+      const attempt = (work: () => void): boolean => {
+        try {
+          work();
+        } catch (error) {
+          // A full disk must not stop a member that serves. The next poll writes again.
+          if (!(error instanceof DiskError) || self.isEmpty) {
+            this.#hooks.fail(error as Error);
+            return false;
+          }
+          log.warn("autopilot failed to write its state file", { error });
+        }
+        return true;
+      };
+      if (attempt(() => this.#copies.save())) attempt(step);
     };
     this.#stopPolling = every(clock, timeouts.poll * electionMs, poll);
     poll();
-  }
-
-  /** An empty member also asks everybody that others know of, because any of them may have data. */
-  #addresses(self: Report): string[] {
-    const heard = [...this.#survey.answers.values()].flatMap(({ report }) => report ?? []);
-    const named = ({ list, cluster }: Report): Listed[] => [...list, ...(cluster?.members ?? [])];
-    const isMember = ({ cluster }: Report): boolean =>
-      cluster?.clusterId === self.cluster?.clusterId;
-    const sources = self.isEmpty ? heard : heard.filter(isMember);
-    const misplaced = [...this.#survey.answers].flatMap(([url, { report }]) =>
-      report === undefined || report.peerUrls.includes(url) ? [] : [report],
-    );
-    const all = [self, ...sources]
-      .flatMap(named)
-      .concat(misplaced, self.split?.other.members ?? []);
-    return [...new Set(all.flatMap(({ peerUrls }) => peerUrls.map(bareUrl)))];
   }
 
   #stepEmpty(listenedMs: number, admit: (cluster: Founding, isFounder: boolean) => void): void {
     const rules = this.#options;
     const step = decideEmpty({
       self: this.#report(),
-      answers: this.#survey.answers,
+      answers: this.#trusted(),
       rules,
       listenedMs,
       objection: this.#hooks.objection,
@@ -367,11 +404,16 @@ export class Autopilot {
 
   #stepRunning(steering: Steering): void {
     const self = this.#report(steering.id);
-    const { answers } = this.#survey;
+    const answers = this.#copies.trusted(self);
     const { clusterId, leaderId, lastIndex, members } = self.cluster!;
     if (leaderId === zeroId) this.#leaderlessSinceMs ??= this.#options.clock.nowMs();
     else this.#leaderlessSinceMs = undefined;
-    if (this.#stopping !== undefined && this.#mayStop(self)) return this.#stopping.done();
+    if (this.#stopping !== undefined && this.#mayStop(self, answers)) return this.#stopping.done();
+    if (this.#copies.place === "copy") {
+      this.#options.log.error("autopilot stopped this member, because it is a copy of another");
+      return this.#restart();
+    }
+    if (!this.#copies.mayRun) return this.#wait([]);
     const reports = reportsOf(answers);
     const peers = reports.filter(({ cluster }) => cluster?.clusterId === clusterId);
     const isUnused = leaderId === zeroId && lastIndex <= (self.founding?.members.length ?? -1);
@@ -379,7 +421,7 @@ export class Autopilot {
       return this.leave("the other members have bootstrapped a cluster without it", {
         isRedundant: true,
       });
-    if (this.#endsMembership(self)) return;
+    if (this.#endsMembership(self, answers)) return;
     const serve = this.#serve;
     this.#serve = undefined;
     if (serve !== undefined) this.awaitStanding(serve);
@@ -397,17 +439,15 @@ export class Autopilot {
     }
   }
 
-  #standing(self: Report): Standing {
+  #standing(self: Report, answers: Answers): Standing {
     const { holdsNothingAfter } = this.#steering!;
-    const { answers } = this.#survey;
     return standingOf({ self, answers, isRefused: this.#isRefused, holdsNothingAfter });
   }
 
   /** Ends this run if the member was removed, or must stop serving. Returns whether it did. */
-  #endsMembership(self: Report): boolean {
+  #endsMembership(self: Report, answers: Answers): boolean {
     const { clock, electionMs, log } = this.#options;
-    const { answers } = this.#survey;
-    const standing = this.#standing(self);
+    const standing = this.#standing(self, answers);
     if (standing.kind !== "removed") this.#removedSinceMs = undefined;
     if (standing.kind === "member" || standing.kind === "superseded") return false;
     if (standing.kind === "split") {
@@ -427,7 +467,7 @@ export class Autopilot {
     return true;
   }
 
-  #mayStop(self: Report): boolean {
+  #mayStop(self: Report, answers: Answers): boolean {
     const { clock, electionMs, stopTimeoutMs, log } = this.#options;
     const waitedMs = clock.nowMs() - this.#stopping!.sinceMs;
     // Members that were told to stop at the same time hear of each other first.
@@ -436,7 +476,7 @@ export class Autopilot {
       names: this.#list.map(({ name }) => name),
       isOverdue: waitedMs >= stopTimeoutMs / 4,
     };
-    if (hasListened && isDispensable(self, this.#survey.answers, context)) return true;
+    if (hasListened && isDispensable(self, answers, context)) return true;
     if (waitedMs < stopTimeoutMs) return false;
     log.warn("autopilot is stopping this member, although the cluster may still need its vote");
     return true;
@@ -450,7 +490,7 @@ export class Autopilot {
 
   /** A split comes first, because other advice may not be safe while it lasts. */
   #wait(waits: readonly Wait[]): void {
-    const splits = splitWaits([this.#report(), ...reportsOf(this.#survey.answers)]);
-    this.#waits.update(splits.length > 0 ? splits : waits);
+    const splits = splitWaits([this.#report(), ...reportsOf(this.#trusted())]);
+    this.#waits.update([...this.#copies.waits(), ...(splits.length > 0 ? splits : waits)]);
   }
 }

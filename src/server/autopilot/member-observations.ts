@@ -7,13 +7,12 @@ export interface MemberObservation {
   readonly member: Member;
   readonly name: string;
   /**
-   * - reports: one process answers under the member's id.
-   * - duplicated: several do, so a disk was copied.
+   * - reports: a process responds under the member's id.
    * - withoutAutopilot: a server without the autopilot answers at its address.
    * - wiped: an empty process has its address, or succeeds it under its name.
    * - silent: none of these.
    */
-  readonly presence: "reports" | "duplicated" | "withoutAutopilot" | "wiped" | "silent";
+  readonly presence: "reports" | "withoutAutopilot" | "wiped" | "silent";
   readonly report?: Report;
   /** How long a silent member's addresses have given the same answer. */
   readonly silentMs: number;
@@ -41,16 +40,13 @@ export function observeMembers(
   const reports = [self, ...reportsOf(answers)];
   const observe = (member: Member): MemberObservation => {
     const urls = member.peerUrls.map(bareUrl);
-    const claims = reports.filter(
+    const report = reports.find(
       ({ id, cluster: theirs }) =>
         id === member.id && (theirs === undefined || theirs.clusterId === cluster.clusterId),
     );
-    const [report] = claims;
     const name = report?.name ?? (member.name || listedName(self, urls));
     const common = { member, name, silentMs: 0 };
-    if (report !== undefined) {
-      return { ...common, report, presence: claims.length > 1 ? "duplicated" : "reports" };
-    }
+    if (report !== undefined) return { ...common, report, presence: "reports" };
     const atAddress = urls.flatMap((url) => answers.get(url) ?? []);
     if (atAddress.some(({ kind }) => kind === "withoutAutopilot"))
       return { ...common, presence: "withoutAutopilot" };

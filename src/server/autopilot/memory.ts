@@ -1,12 +1,13 @@
 // The file `member/autopilot`: the random id of a member without data, its last list, its forks,
-// and the restore that its cluster began with.
+// the restore that its cluster began with, and the copies of members that it has seen.
 import { type Id64, id64Hex, zeroId } from "../../base/index.ts";
 import { existsOn, parentDirectory } from "../../io/host/index.ts";
 import { readIdentity, walExists, type WalIdentity } from "../../io/wal/index.ts";
 import { RecordFile } from "../healing/index.ts";
+import type { Membership } from "./copies.ts";
 import { type Lineage, lastForceMs } from "./lineage.ts";
 import type { AutopilotOptions } from "./options.ts";
-import type { Fork, Founding, Restore, Split } from "./report.ts";
+import type { Claim, Fork, Founding, RecordedMember, Restore, Split } from "./report.ts";
 
 interface Content {
   /** The member whose log this file belongs to. Earlier versions did not record it. */
@@ -31,6 +32,11 @@ interface Content {
   readonly split?: Split | undefined;
   /** The cluster is proved to have had every write in `member/removed`. */
   readonly isKeptRedundant?: boolean | undefined;
+  /** The recorded addresses of the members, so that a copy can ask them before it opens its files. */
+  readonly members?: readonly RecordedMember[];
+  readonly copies?: readonly Claim[];
+  /** This disk is a copy, and was started while its original ran. */
+  readonly isCopy?: boolean;
 }
 
 const fileName = "autopilot";
@@ -56,6 +62,12 @@ export function readLineage(location: Location, clusterId: Id64): Omit<Lineage, 
 /** The cluster that the file belongs to. This needs no readable log. */
 export const recordedClusterId = (location: Location): Id64 | undefined =>
   new RecordFile<Content>(location, fileName).read()?.owner?.clusterId;
+
+export function randomId(options: Pick<AutopilotOptions, "random">): Id64 {
+  const bytes = new Uint8Array(8);
+  options.random.fill(bytes);
+  return new DataView(bytes.buffer).getBigUint64(0) || 1n;
+}
 
 export class Memory {
   readonly #options: AutopilotOptions;
@@ -88,6 +100,16 @@ export class Memory {
   }
   get split(): Split | undefined {
     return this.#content.split;
+  }
+  get membership(): Membership | undefined {
+    const { owner, members } = this.#content;
+    return owner && members && { id: owner.id, clusterId: owner.clusterId, members };
+  }
+  get copies(): readonly Claim[] {
+    return this.#content.copies ?? [];
+  }
+  get isCopy(): boolean {
+    return this.#content.isCopy === true;
   }
   get isForcing(): boolean {
     return this.#content.isForcing === true;
@@ -160,9 +182,7 @@ export class Memory {
   }
 
   drawId(): void {
-    const bytes = new Uint8Array(8);
-    this.#options.random.fill(bytes);
-    this.takeId(new DataView(bytes.buffer).getBigUint64(0) || 1n);
+    this.takeId(randomId(this.#options));
   }
 
   takeId(id: Id64): void {
@@ -170,7 +190,18 @@ export class Memory {
   }
 
   update(
-    change: Pick<Content, "founding" | "forks" | "restore" | "memberCount" | "isForcing" | "split">,
+    change: Pick<
+      Content,
+      | "founding"
+      | "forks"
+      | "restore"
+      | "memberCount"
+      | "isForcing"
+      | "split"
+      | "members"
+      | "copies"
+      | "isCopy"
+    >,
   ): void {
     const content = { ...this.#content, ...change };
     this.#save({ ...content, forks: content.forks?.slice(-forksMax) ?? [] });
@@ -179,11 +210,19 @@ export class Memory {
   /**
    * Call this when the log exists, and before Raft runs. If the list has changed, it records as dropped
    * every name of the last list and of `memberNames` that `names` lacks.
+   *
+   * A member at a new address drops no current member. It may be a copy whose original is down, with a list
+   * that was meant for another cluster.
    */
-  start(names: readonly string[], memberNames: readonly string[]): void {
+  start(
+    names: readonly string[],
+    memberNames: readonly string[],
+    { hasNewAddress = false } = {},
+  ): void {
     const { id, founding, names: last } = this.#content;
     const isChanged = id === undefined && String(last) !== String(names);
     const left = isChanged ? [...(last ?? []), ...memberNames] : [];
+    const kept = hasNewAddress ? [...names, ...memberNames] : names;
     this.#save({
       ...this.#content,
       owner: this.#logOwner(),
@@ -191,7 +230,7 @@ export class Memory {
       // An earlier version may have shrunk the cluster to this list, without updating the count.
       ...(last?.length === 1 && { memberCount: 1 }),
       names,
-      dropped: this.#dropping(left, names),
+      dropped: this.#dropping(left, kept),
     });
   }
 

@@ -11,6 +11,8 @@ export interface AutopilotSettings {
   readonly rejoins: boolean;
   /** How long a member that is told to stop waits until the cluster can do without it. */
   readonly stopTimeoutMs: number;
+  /** An operator declares that the members recorded at these peer URLs have moved. */
+  readonly movedFrom?: readonly string[];
 }
 
 export interface Rules extends AutopilotSettings {

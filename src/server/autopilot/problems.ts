@@ -1,4 +1,4 @@
-// Finds what only an operator can mend: absent members, wrong flags, and other clusters.
+// Finds what only an operator can fix: absent members, wrong flags, and other clusters.
 import { id64Hex } from "../../base/index.ts";
 import { replacerOf } from "./lineage.ts";
 import { isListed, listText, type Report } from "./report.ts";
@@ -16,7 +16,7 @@ export function findProblems(
   return [
     ...otherClusters(self, reports),
     ...absentees(self, answers, members),
-    ...twins(members),
+    ...namesakes(members),
     ...differingLists(self, members),
   ];
 }
@@ -64,13 +64,9 @@ function absentees(self: Report, answers: Answers, members: readonly MemberObser
   return [...waits, wait("member-absent", what, advice)];
 }
 
-function twins(members: readonly MemberObservation[]): Wait[] {
+function namesakes(members: readonly MemberObservation[]): Wait[] {
   return members.flatMap((one) => {
-    const { name, presence, report } = one;
-    if (presence === "duplicated") {
-      const what = `two processes are running on copies of the data of ${name}`;
-      return wait("conflict", what, "stop one of them immediately");
-    }
+    const { name, report } = one;
     const first = members.find((other) => other.report?.name === name);
     if (report === undefined || first === one) return [];
     const urls = [...first!.report!.peerUrls, ...report.peerUrls].join(", ");

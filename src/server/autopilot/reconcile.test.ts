@@ -118,10 +118,6 @@ test("twins, strangers and other clusters are reported and left alone", () => {
     /a second process is using the name b/,
   );
   assert.match(
-    decided([...members, running("b", "abc", "ab", elsewhere)]),
-    /copies of the data of b/,
-  );
-  assert.match(
     decided([...members, empty("c", "abc", { token: "x" })]),
     /a different --initial-cluster-token/,
   );

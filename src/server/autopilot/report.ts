@@ -1,10 +1,23 @@
 // What a member tells its peers about itself, as JSON on its peer port.
-import { type Id64, id64FromHex, id64Hex, peerUrls } from "../../base/index.ts";
+import { type Id64, id64FromHex, id64Hex, peerUrls, zeroId } from "../../base/index.ts";
 import type { Member } from "../../core/membership/index.ts";
 
 export const reportPath = "/quorate/autopilot";
 /** A POST here, with the member's id in X-Raft-To, announces its removal. It then drains its clients. */
 export const drainPath = `${reportPath}/drain`;
+/** The header in which a Raft request names the `runId` of its sender. */
+export const runHeader = "X-Quorate-Run";
+
+/** A member's id, and the addresses of a process that has it. */
+export interface Claim {
+  readonly id: Id64;
+  readonly peerUrls: readonly string[];
+}
+
+/** A member as the cluster's membership records it. */
+export interface RecordedMember extends Claim {
+  readonly name: string;
+}
 
 /** One member of --initial-cluster. */
 export interface Listed {
@@ -95,6 +108,16 @@ export interface Report {
   readonly split?: Split | undefined;
   /** The member was told to stop, and waits until the cluster can do without it. */
   readonly isStopping?: boolean;
+  /** The member was told to stop, whether or not it waits. */
+  readonly isExiting?: boolean;
+  /** A random number that tells this start of the member from any other, and from its copies. */
+  readonly runId?: Id64;
+  /** The copies of members that this member remembers. */
+  readonly copies?: readonly Claim[];
+  /** Set if this process is a copy of that member, and does not run. `id` is then 0, so that release 0.6 ignores it too. */
+  readonly copyOfId?: Id64 | undefined;
+  /** The value of --quorate-autopilot-moved-from. */
+  readonly movedFrom?: readonly string[];
   /** Set while the member runs. */
   readonly cluster?: ClusterView | undefined;
 }
@@ -107,6 +130,9 @@ export const isListedAt = (list: readonly Listed[], { name, peerUrls: urls }: Li
 
 export const hasMember = (cluster: Founding | undefined, id: Id64): boolean =>
   cluster?.members.some((member) => member.id === id) === true;
+
+export const serves = ({ cluster }: Report): boolean =>
+  cluster !== undefined && cluster.isReady && cluster.leaderId !== zeroId;
 
 export const listText = (list: readonly Listed[]): string =>
   list.flatMap(({ name, peerUrls: urls }) => urls.map((url) => `${name}=${url}`)).join(",");
@@ -168,6 +194,11 @@ const isReport = shape({
   knowsRestores: optional(isFlag),
   split: optional(shape({ own: shape(side), other: shape(side), isReplaced: optional(isFlag) })),
   isStopping: optional(isFlag),
+  isExiting: optional(isFlag),
+  runId: optional(isId),
+  copies: optional(arrayOf(shape({ id: isId, peerUrls: isUrls }))),
+  copyOfId: optional(isId),
+  movedFrom: optional(arrayOf(isText)),
   cluster: optional(
     shape({
       ...side,

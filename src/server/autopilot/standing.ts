@@ -4,7 +4,15 @@ import { type Member, quorumOf } from "../../core/membership/index.ts";
 import { hasEveryFork, supersedingFork } from "./forks.ts";
 import { replacerOf } from "./lineage.ts";
 import { rivalsAmong } from "./old-releases.ts";
-import { type Fork, hasMember, isListed, type Report, type Side, type Split } from "./report.ts";
+import {
+  type Fork,
+  hasMember,
+  isListed,
+  type Report,
+  serves,
+  type Side,
+  type Split,
+} from "./report.ts";
 import { type Answers, bareUrl, reportsOf } from "./survey.ts";
 
 export type Standing =
@@ -34,8 +42,6 @@ function otherSideOf(report: Report): Side {
   const { clusterId, members, isReady } = report.cluster!;
   return isReady ? sideOf(report) : { clusterId, members };
 }
-
-const serves = ({ cluster }: Report): boolean => cluster!.isReady && cluster!.leaderId !== zeroId;
 
 const hasServed = ({ founding, cluster }: Report): boolean => !founding || cluster!.isReady;
 

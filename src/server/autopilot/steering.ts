@@ -135,12 +135,14 @@ export class Steering {
    * to record their new URLs.
    */
   #redirect(observations: readonly MemberObservation[]): void {
+    // The transport ignores the new address of a member that it does not know yet.
+    if (this.#member.peers?.hasBegun !== true) return;
     for (const { member, presence, report } of observations) {
       if (presence !== "reports" || member.id === this.id) continue;
       const urls = String(report!.peerUrls);
       if (urls === (this.#redirects.get(member) ?? String(member.peerUrls))) continue;
       this.#redirects.set(member, urls);
-      this.#member.peers?.transport.updatePeer(member.id, report!.peerUrls);
+      this.#member.peers.transport.updatePeer(member.id, report!.peerUrls);
     }
   }
 
@@ -195,7 +197,11 @@ export class Steering {
    */
   #askToDrain({ id, peerUrls }: Report): void {
     const url = bareUrl(peerUrls[0]!) + drainPath;
-    const headers = { "X-Raft-To": id64Hex(id) };
+    const headers = {
+      "X-Raft-To": id64Hex(id),
+      "X-Server-From": id64Hex(this.id),
+      "X-PeerURLs": this.#options.peerUrls.join(","),
+    };
     this.#nextChangeMs = Infinity;
     this.#ask({ method: "POST", url, headers, timeoutMs: drainTimeoutMs }, () => {
       this.#drained = { id, atMs: this.#options.clock.nowMs() };

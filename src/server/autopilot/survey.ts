@@ -2,7 +2,7 @@
 import { decodeUtf8, id64Hex, peerUrls } from "../../base/index.ts";
 import type { AskPeer, PeerAnswer } from "../../io/rafthttp/index.ts";
 import { type AutopilotOptions, timeouts } from "./options.ts";
-import { parseReport, type Report, reportPath } from "./report.ts";
+import { type Listed, parseReport, type Report, reportPath } from "./report.ts";
 
 export interface Answer {
   /** "withoutAutopilot" is a server without the autopilot. "silent" is unknown, and never counts as empty. */
@@ -69,8 +69,11 @@ export class Survey {
     }
   }
 
-  /** Polls `known` and the recent callers, except those with a request in flight. */
-  poll(ask: AskPeer, self: Report, known: readonly string[]): void {
+  /**
+   * Polls `known` and the recent callers, except those with a request in flight. This member's own
+   * addresses are polled only with `includesOwn`.
+   */
+  poll(ask: AskPeer, self: Report, known: readonly string[], { includesOwn = false } = {}): void {
     const { clock, electionMs } = this.#options;
     const askedMs = clock.nowMs();
     for (const [url, calledMs] of this.#callers) {
@@ -80,7 +83,7 @@ export class Survey {
       else if (!self.isEmpty && calledMs === Infinity) this.#callers.delete(url);
     }
     const urls = new Set([...known, ...this.#callers.keys()].slice(0, addressesMax));
-    for (const url of self.peerUrls) urls.delete(url);
+    if (!includesOwn) for (const url of self.peerUrls) urls.delete(url);
     for (const url of this.#answers.keys()) if (!urls.has(url)) this.#answers.delete(url);
     for (const url of urls) {
       if (!this.#answers.has(url)) {
@@ -113,6 +116,19 @@ export class Survey {
 }
 
 export const bareUrl = (url: string): string => url.replace(/[?#].*$/, "");
+
+/** The addresses to poll. An empty member also asks everybody that others know of, because any may have data. */
+export function knownAddresses(self: Report, answers: Answers): string[] {
+  const heard = [...answers.values()].flatMap(({ report }) => report ?? []);
+  const named = ({ list, cluster }: Report): Listed[] => [...list, ...(cluster?.members ?? [])];
+  const isMember = ({ cluster }: Report): boolean => cluster?.clusterId === self.cluster?.clusterId;
+  const sources = self.isEmpty ? heard : heard.filter(isMember);
+  const misplaced = [...answers].flatMap(([url, { report }]) =>
+    report === undefined || report.peerUrls.includes(url) ? [] : [report],
+  );
+  const all = [self, ...sources].flatMap(named).concat(misplaced, self.split?.other.members ?? []);
+  return all.flatMap(({ peerUrls: urls }) => urls.map(bareUrl));
+}
 
 /** The reports that came from an address which their member advertises; one for each process. */
 export function reportsOf(answers: Answers): Report[] {

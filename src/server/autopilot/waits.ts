@@ -3,7 +3,14 @@ import { id64Hex } from "../../base/index.ts";
 import { quorumOf } from "../../core/membership/index.ts";
 import { replacerOf } from "./lineage.ts";
 import { type AutopilotOptions, timeouts } from "./options.ts";
-import { type ClusterView, isListed, isListedAt, type Report, type Side } from "./report.ts";
+import {
+  type ClusterView,
+  isListed,
+  isListedAt,
+  type RecordedMember,
+  type Report,
+  type Side,
+} from "./report.ts";
 import { byName } from "./survey.ts";
 import { isVoter, type MemberObservation, namesOf } from "./member-observations.ts";
 
@@ -29,6 +36,12 @@ export interface Wait {
   readonly remedy?:
     | { readonly kind: "choose-side" }
     | { readonly kind: "recover-disk"; readonly name: string };
+}
+
+export interface AutopilotStatus {
+  readonly waits: readonly Wait[];
+  /** The changes that this member has made since it started, by kind. */
+  readonly changes: ReadonlyMap<string, number>;
 }
 
 /** Returns why no cluster may be bootstrapped, although no member has data. */
@@ -144,6 +157,53 @@ export const namesakeWait = ({ name, peerUrls }: Report, { member }: MemberObser
     `a second process is using the name ${name}, at ${peerUrls.join(",")}`,
     `if it should replace the member at ${member.peerUrls.join(",")}, disable etcd there and run ` +
       `\`etcdctl member remove ${id64Hex(member.id)}\`. Otherwise stop it, or give it a unique name`,
+  );
+
+const declareMove = 'see "Declare a move" in docs/autopilot.md';
+
+/** The advice is read on both machines, and must never stop the original. */
+export function copyWait(member: RecordedMember, copy: Report): Wait {
+  const original = member.peerUrls.join(",");
+  const advertised = copy.peerUrls.join(",");
+  const machine =
+    advertised === original
+      ? `a machine that does not have that address`
+      : `the machine at ${advertised}`;
+  const keep = `keep the original at ${original} running`;
+  const otherwise = `If the copy is meant to replace the original, ${declareMove}`;
+  return wait(
+    "conflict",
+    `${member.name} is at ${original}, and a copy of its data was started on ${machine}; the copy does not serve`,
+    `${keep}. On the copy, run \`systemctl disable --now etcd\`, and move the data directory aside. ${otherwise}`,
+    `${keep}. Delete the copy's pod and its claim. ${otherwise}`,
+  );
+}
+
+/** The other process may belong to a cluster that takes this one for the copy, so the advice names neither. */
+export const twinWait = (member: RecordedMember, other: Report): Wait =>
+  wait(
+    "conflict",
+    `two processes are running on copies of the data of ${member.name}; this cluster ` +
+      `uses the one at ${member.peerUrls.join(",")}, and ignores the one at ${other.peerUrls.join(",")}`,
+    "find out which machine was cloned from the other, and keep the original running. Stop the clone, " +
+      'and move its data directory aside ("Copies of a machine" in docs/autopilot.md)',
+  );
+
+export function severalMovesWait(member: RecordedMember, processes: readonly Report[]): Wait {
+  const urls = processes.flatMap(({ peerUrls }) => peerUrls).toSorted();
+  const original = member.peerUrls.join(",");
+  return wait(
+    "conflict",
+    `${member.name} does not respond at ${original}, and several processes have its data: ${urls.join(", ")}`,
+    `start the original at ${original}. If it has moved, ${declareMove}`,
+  );
+}
+
+export const newAddressWait = (member: RecordedMember, self: Report): Wait =>
+  wait(
+    "admission",
+    `${self.name} is waiting to be sure that it no longer runs at ${member.peerUrls.join(",")}`,
+    "if this persists, check whether a process there is still starting or stopping",
   );
 
 /** One wait for each member that has stopped for a split. */

@@ -17,6 +17,12 @@ test("the autopilot is off by default, and refuses flags with which it cannot wo
     rejoins: false,
     stopTimeoutMs: 0,
   });
+  const moved = "--quorate-autopilot-moved-from=";
+  assert.deepEqual(settingsOf(...on, `${moved}http://c:2380,http://b:2380`), {
+    ...(settingsOf(...on) as object),
+    movedFrom: ["http://b:2380", "http://c:2380"],
+  });
+  assert.throws(() => settingsOf(...on, `${moved}10.0.0.1`), /needs peer URLs such as/);
   assert.throws(() => settingsOf("--quorate-autopilot"), /needs --initial-cluster/);
   assert.throws(() => settingsOf(on[0]!, on[1]!), /needs --initial-advertise-peer-urls/);
   assert.throws(() => settingsOf(...on, "--initial-advertise-peer-urls="), /at every start/);

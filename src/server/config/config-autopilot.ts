@@ -1,4 +1,5 @@
 // The flags of the autopilot.
+import { peerUrls } from "../../base/index.ts";
 import { parseInitialCluster } from "../../io/initial-cluster/index.ts";
 import type { AutopilotSettings } from "../autopilot/index.ts";
 import { namesFounders } from "./config-cluster.ts";
@@ -37,7 +38,15 @@ export function readAutopilot(
   if (deadAfterMs <= 0) throw new Error("--quorate-autopilot-dead-after must be >0");
   const stopTimeoutMs = flags.autopilotStopTimeoutMs;
   if (stopTimeoutMs < 0) throw new Error("--quorate-autopilot-stop-timeout must be >=0");
+  const oldUrls = flags.autopilotMovedFrom;
+  const movedFrom = oldUrls === "" ? [] : peerUrls(oldUrls.split(","));
+  if (movedFrom === undefined) {
+    throw new Error(
+      `--quorate-autopilot-moved-from needs peer URLs such as https://10.0.0.1:2380, not ${JSON.stringify(oldUrls)}`,
+    );
+  }
   return {
+    ...(movedFrom.length > 0 && { movedFrom }),
     stopTimeoutMs,
     voters: Math.min(flags.autopilotVoters, Number.MAX_SAFE_INTEGER),
     deadAfterMs,

@@ -116,6 +116,16 @@ export const ownFlags = {
     "30s",
     "Replace a voter that is unreachable for this long.",
   ),
+  /**
+   * Declares that a member has moved away from one of these peer URLs, although it was seen running at
+   * both addresses. See [Declare a move](../autopilot.md#declare-a-move).
+   */
+  autopilotMovedFrom: part(
+    "quorate-autopilot-moved-from",
+    "urls",
+    "",
+    "Old peer URLs of a member that is taken for a copy, but has moved.",
+  ),
   /** The member joins the cluster even if the other members no longer list it. */
   autopilotRejoin: part(
     "quorate-autopilot-rejoin",

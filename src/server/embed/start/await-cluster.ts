@@ -1,12 +1,15 @@
 // The part of a start before the member opens its files: a repair, and the autopilot's wait for a cluster.
+import type { IncomingHttpHeaders } from "node:http";
 import { join } from "node:path";
-import { id64Hex } from "../../../base/index.ts";
+import { id64Hex, peerUrls } from "../../../base/index.ts";
+import { memberIdOf } from "../../../io/rafthttp/index.ts";
 import {
   type Admission,
   Autopilot,
   drainPath,
   type Objection,
   reportPath,
+  runHeader,
 } from "../../autopilot/index.ts";
 import type { MemberBackup } from "../../backup/index.ts";
 import { RemovedError } from "../../healing/index.ts";
@@ -116,9 +119,25 @@ function makeAutopilot(
   return new Autopilot(options, { ask: link.ask, restart: run.restart, fail: run.fail, objection });
 }
 
+/** A request that does not name its sender passes, because it is not one of Raft's. */
+function isAdmitted(autopilot: Autopilot, headers: IncomingHttpHeaders): boolean {
+  const header = (name: string): string => String(headers[name.toLowerCase()] ?? "");
+  const id = memberIdOf(header("X-Server-From"));
+  const urls = peerUrls(header("X-PeerURLs").split(","));
+  if (id === undefined || urls === undefined) return true;
+  return autopilot.admits({ id, peerUrls: urls, runId: memberIdOf(header(runHeader)) });
+}
+
 const autopilotRoutes =
   (autopilot: Autopilot, running: Running): Interceptor =>
   ({ url, method, headers }, response) => {
+    if (url !== reportPath && !isAdmitted(autopilot, headers)) {
+      // Closing keeps a refused sender from uploading a snapshot.
+      response
+        .writeHead(412, { Connection: "close" })
+        .end("the sender may be a copy of a member\n");
+      return true;
+    }
     if (url === drainPath && method === "POST") {
       const drain = running.drain();
       if (drain === undefined || headers["x-raft-to"] !== id64Hex(running.member()!.memberId)) {

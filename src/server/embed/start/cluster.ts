@@ -36,7 +36,12 @@ import {
   namedMembers,
   requestTimeoutMs,
 } from "../../member/index.ts";
-import { type Admission, bootstrapOptionsOf } from "../../autopilot/index.ts";
+import {
+  type Admission,
+  type Autopilot,
+  bootstrapOptionsOf,
+  runHeader,
+} from "../../autopilot/index.ts";
 import { type Config, discovers } from "../../config/index.ts";
 import type { Healer } from "../../healing/index.ts";
 import { localAddressOf } from "./local-address.ts";
@@ -279,6 +284,7 @@ export interface TransportDeps {
   readonly snapshotter: Snapshotter;
   readonly link: PeerLink;
   readonly metrics: { readonly network: NetworkMeters };
+  readonly autopilot?: Pick<Autopilot, "runId"> | undefined;
 }
 
 /** The options that all transports of this member share. */
@@ -300,8 +306,9 @@ export const transportOptions = (
 export const transportOf =
   (deps: TransportDeps) =>
   (raft: RaftPort): Transport => {
-    const { booted, snapshotter: snapshots, metrics } = deps;
-    const options = transportOptions(deps, booted);
+    const { booted, snapshotter: snapshots, metrics, autopilot } = deps;
+    const headers = autopilot && { [runHeader]: id64Hex(autopilot.runId) };
+    const options = { ...transportOptions(deps, booted), headers };
     const transport = new Transport({ ...options, raft, snapshots, observer: metrics.network });
     metrics.network.attach(transport.counters);
     return transport;

@@ -130,7 +130,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   const deps = { config, host, log, booted, backend, snapshotter, link, peers, metrics, run };
   const hooks = { ...login, endTurn: () => flush(), fail, failpoint, hold, removed };
   const times = openRevisionTimes(deps);
-  member = makeServer({ ...deps, times }, hooks);
+  member = makeServer({ ...deps, times, autopilot }, hooks);
   backend.setBeforeCommit(() => member!.beforeCommit());
   await checkFounding(healer, member, link);
   if (config.checksInitially && booted.members === undefined) await checkInitially(member, log);

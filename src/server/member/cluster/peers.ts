@@ -52,6 +52,8 @@ export class Peers implements RaftPort {
   #leadElectedMs = -Infinity;
   /** Heartbeats that went out late (etcd_server_heartbeat_send_failures_total). */
   lateHeartbeats = 0;
+  /** Whether the transport knows the members yet. */
+  hasBegun = false;
 
   constructor(deps: PeersDeps, connect: (port: RaftPort) => PeerTransport) {
     this.#deps = deps;
@@ -191,6 +193,7 @@ export class Peers implements RaftPort {
   /** Connects to the members known at the start. `remotes` are members of a cluster that we are joining. */
   begin(members: readonly ClusterMember[], remotes: readonly ClusterMember[]): void {
     const { memberId } = this.#deps;
+    this.hasBegun = true;
     for (const { id, peerUrls } of remotes) {
       if (id !== memberId) this.transport.addRemote(id, peerUrls);
     }

@@ -1,0 +1,265 @@
+// Tells a member that has moved from a copy of its machine. These are pure functions.
+//
+// Both have the member's id and a new address. The difference is at the address in the membership record:
+// a member that has moved no longer responds there. So a process at another address counts for nothing
+// until the recorded address is found vacant. If both respond, the other address is remembered as a copy,
+// and it remains one when the original goes silent.
+import { type Id64, zeroId } from "../../base/index.ts";
+import { type Claim, isListedAt, type RecordedMember, type Report, serves } from "./report.ts";
+import { type Answer, type Answers, bareUrl, reportsOf } from "./survey.ts";
+
+/** The id of this member, and the addresses that its cluster has recorded. */
+export interface Membership {
+  readonly id: Id64;
+  readonly clusterId: Id64;
+  readonly members: readonly RecordedMember[];
+}
+
+export interface CopyView {
+  readonly self: Report;
+  /** All responses, including those of copies and of this member's own address. */
+  readonly answers: Answers;
+  readonly membership: Membership;
+  /** The copies that this member remembers. */
+  readonly copies: readonly Claim[];
+}
+
+/** The sender of a Raft request. Only members with the autopilot of release 0.7 or later name their run. */
+export interface Sender extends Claim {
+  readonly runId: Id64 | undefined;
+}
+
+/** How the address of a process relates to the membership record. */
+export type Place = "recorded" | "moved" | "copy" | "unknown";
+
+export const overlap = (some: readonly string[], others: readonly string[]): boolean =>
+  some.some((url) => others.some((other) => bareUrl(other) === bareUrl(url)));
+
+export const recordOf = ({ members }: Membership, id: Id64): RecordedMember | undefined =>
+  members.find((member) => member.id === id);
+
+const isSameClaim = (one: Claim, other: Claim): boolean =>
+  one.id === other.id && overlap(one.peerUrls, other.peerUrls);
+
+const isRemembered = ({ copies }: CopyView, claim: Claim): boolean =>
+  copies.some((copy) => isSameClaim(copy, claim));
+
+const isStopping = (report: Report): boolean =>
+  report.isStopping === true || report.isExiting === true;
+
+const declaresMove = (report: Report | undefined, member: RecordedMember): boolean =>
+  overlap(report?.movedFrom ?? [], member.peerUrls);
+
+/** A member that is empty, or is opening its files, names no cluster and may belong to this one. */
+function isOfCluster({ membership }: CopyView, report: Report): boolean {
+  const side = report.cluster ?? report.split?.own;
+  return side === undefined || side.clusterId === membership.clusterId;
+}
+
+const runsAs = (view: CopyView, report: Report | undefined, id: Id64): boolean =>
+  report?.id === id && isOfCluster(view, report);
+
+const otherReports = ({ self, answers }: CopyView): Report[] =>
+  reportsOf(answers).filter(({ peerUrls }) => !overlap(peerUrls, self.peerUrls));
+
+/** The responses of these addresses. This process's own response is always fresh. */
+function answersAt(view: CopyView, urls: readonly string[]): (Answer | undefined)[] {
+  const { self, answers } = view;
+  const own: Answer = { kind: "report", report: self, sinceMs: -Infinity, askedMs: Infinity };
+  return urls.map(bareUrl).map((url) => (self.peerUrls.includes(url) ? own : answers.get(url)));
+}
+
+const answerOf = (view: CopyView, { id, peerUrls }: Claim): Answer | undefined =>
+  answersAt(view, peerUrls).find((answer) => runsAs(view, answer?.report, id));
+
+/**
+ * Whether the response shows that the member no longer runs at this address. One lost request is not enough,
+ * and neither is a response from before `afterMs`.
+ */
+function isVacant(
+  view: CopyView,
+  member: RecordedMember,
+  answer: Answer | undefined,
+  afterMs: number,
+): boolean {
+  if (answer === undefined) return false;
+  // Members of Go's etcd may send any URLs, and there is no way to ask them more.
+  if (answer.kind === "withoutAutopilot") return true;
+  if (answer.askedMs <= Math.max(answer.sinceMs, afterMs)) return false;
+  const { report } = answer;
+  if (report === undefined || report.copyOfId !== undefined) return true;
+  const isStarting = report.id === zeroId && report.name === member.name;
+  return !isStarting && !runsAs(view, report, member.id);
+}
+
+/** The place of another process that claims to be `member`. */
+function placeOf(view: CopyView, member: RecordedMember, claim: Claim): Place {
+  if (overlap(member.peerUrls, claim.peerUrls)) return "recorded";
+  // The same process may listen at both addresses.
+  const original = answerOf(view, member)?.report;
+  if (original !== undefined && isSameClaim(original, claim)) return "recorded";
+  const claimed = answerOf(view, claim);
+  if (isRemembered(view, claim) && !declaresMove(claimed?.report, member)) return "copy";
+  const appearedMs = claimed?.sinceMs ?? -Infinity;
+  const hasLeft = answersAt(view, member.peerUrls).every((answer) =>
+    isVacant(view, member, answer, appearedMs),
+  );
+  return hasLeft ? "moved" : "unknown";
+}
+
+/** The processes that seem to be `member` after a move. If there are several, at most one is right. */
+export const movedProcessesOf = (view: CopyView, member: RecordedMember): Report[] =>
+  [view.self, ...otherReports(view)].filter(
+    (report) => runsAs(view, report, member.id) && placeOf(view, member, report) === "moved",
+  );
+
+function isMember(view: CopyView, member: RecordedMember, claim: Claim): boolean {
+  const place = placeOf(view, member, claim);
+  if (place !== "moved") return place === "recorded";
+  if (declaresMove(answerOf(view, claim)?.report, member)) return true;
+  return movedProcessesOf(view, member).every((report) => isSameClaim(report, claim));
+}
+
+/** Whether the autopilot may act on this report. */
+function isTrusted(view: CopyView, report: Report): boolean {
+  if (report.copyOfId !== undefined) return false;
+  if (!isOfCluster(view, report)) return true;
+  const member = recordOf(view.membership, report.id);
+  if (member !== undefined) return isMember(view, member, report);
+  // Copies may have formed a quorum of their own, and added members that this cluster has never had.
+  const isPossible = (theirs: Claim): boolean => {
+    const ours = recordOf(view.membership, theirs.id);
+    return ours === undefined || ["recorded", "moved"].includes(placeOf(view, ours, theirs));
+  };
+  return !isRemembered(view, report) && (report.cluster?.members ?? []).every(isPossible);
+}
+
+function silencing(answers: Answers, isIgnored: (report: Report) => boolean): Map<string, Answer> {
+  const problem = "the process there may be a copy of a member";
+  const screened = new Map(answers);
+  for (const [url, { report, sinceMs, askedMs }] of answers) {
+    if (report !== undefined && isIgnored(report))
+      screened.set(url, { kind: "silent", problem, sinceMs, askedMs });
+  }
+  return screened;
+}
+
+/** The responses of the other addresses. A process that is or may be a copy counts as silent. */
+export function trustedAnswers(view: CopyView): Answers {
+  const trusted = silencing(view.answers, (report) => !isTrusted(view, report));
+  for (const url of view.self.peerUrls) trusted.delete(url);
+  return trusted;
+}
+
+/** An empty member has no membership record, so it believes the members on its list. */
+export function answersForEmpty({ list }: Report, answers: Answers): Answers {
+  const listed = reportsOf(answers).filter((report) => isListedAt(list, report));
+  const copies = listed.flatMap((report) => report.copies ?? []);
+  return silencing(
+    answers,
+    (report) => !listed.includes(report) && copies.some((copy) => isSameClaim(copy, report)),
+  );
+}
+
+/** Whether this member takes Raft requests from the sender. */
+export function admits(view: CopyView, sender: Sender): boolean {
+  const member = recordOf(view.membership, sender.id);
+  if (member !== undefined) {
+    // A copy that listens on all interfaces may still advertise the address of its original.
+    const runId = answerOf(view, member)?.report!.runId;
+    if (runId !== undefined && sender.runId !== undefined) return runId === sender.runId;
+    return isMember(view, member, sender);
+  }
+  // The sender may have been added while this member was down.
+  const answers = answersAt(view, sender.peerUrls);
+  const report = answers.find((answer) => answer?.report !== undefined)?.report;
+  if (report !== undefined) return isTrusted(view, report);
+  const isAsked = answers.some((answer) => answer && answer.askedMs > answer.sinceMs);
+  return !isRemembered(view, sender) && (sender.runId === undefined || isAsked);
+}
+
+/** The reports of the other members that respond at their recorded addresses. */
+export const recordedPeers = (view: CopyView): Report[] =>
+  view.membership.members
+    .filter(({ id }) => id !== view.membership.id)
+    .flatMap((member) => answerOf(view, member)?.report ?? []);
+
+/**
+ * Returns the membership with the current addresses. A member that does not serve may have missed a move, so
+ * it takes the addresses from a member that serves.
+ */
+export function currentMembership(view: CopyView): Membership {
+  const { self, membership } = view;
+  const newer = serves(self) ? undefined : recordedPeers(view).find(serves)?.cluster?.members;
+  const members = membership.members.map((member) => {
+    const { id, name, peerUrls } = newer?.find((one) => one.id === member.id) ?? member;
+    return { id, name, peerUrls };
+  });
+  return { ...membership, members };
+}
+
+/** Whether the process responded while the member's original ran. */
+function ranWithOriginal(view: CopyView, member: RecordedMember, report: Report): boolean {
+  const original = answerOf(view, member);
+  const other = answerOf(view, report);
+  if (original === undefined || other === undefined) return false;
+  if (isSameClaim(original.report!, report)) return false;
+  if (isStopping(original.report!) || isStopping(report)) return false;
+  // A response outlasts its process. So each address must have responded again after both had appeared.
+  return Math.min(original.askedMs, other.askedMs) > Math.max(original.sinceMs, other.sinceMs);
+}
+
+/** The id under which a process runs, or would run if it had not found itself to be a copy. */
+const claimOf = ({ id, copyOfId, peerUrls }: Report): Claim => ({
+  id: copyOfId ?? id,
+  peerUrls,
+});
+
+/** The copies to remember: the known ones, those that other members know, and those that show now. */
+export function knownCopies(view: CopyView): Claim[] {
+  const { membership, copies } = view;
+  const seen = otherReports(view).filter((report) => {
+    const member = recordOf(membership, claimOf(report).id);
+    if (member === undefined) return false;
+    return report.copyOfId !== undefined || ranWithOriginal(view, member, report);
+  });
+  const shared = recordedPeers(view).flatMap((peer) => peer.copies ?? []);
+  const all = [...copies, ...shared, ...seen.map(claimOf)];
+  return all.filter(
+    (copy, index) =>
+      all.findIndex((other) => isSameClaim(other, copy)) === index &&
+      !membership.members.some((member) => isSameClaim(member, copy)),
+  );
+}
+
+/** Whether this process has received its own report from its recorded address. */
+function respondsAtRecord({ self, answers, membership }: CopyView): boolean {
+  const urls = recordOf(membership, membership.id)?.peerUrls ?? [];
+  return urls.some((url) => answers.get(bareUrl(url))?.report?.runId === self.runId);
+}
+
+/** The place of this process. It stays a copy until the record names it, or an operator declares a move. */
+export function ownPlace(view: CopyView): Place {
+  const { self, answers, membership } = view;
+  const member = recordOf(membership, membership.id);
+  if (member === undefined || respondsAtRecord(view)) return "recorded";
+  const atRecord = member.peerUrls.map((url) => answers.get(bareUrl(url)));
+  // Every response is fresh here, because this process was running when it asked.
+  const original = atRecord.find((answer) => runsAs(view, answer?.report, member.id))?.report;
+  if (original !== undefined && !isStopping(original) && !isStopping(self)) return "copy";
+  const isKnownCopy =
+    self.copyOfId !== undefined || isRemembered(view, { id: member.id, peerUrls: self.peerUrls });
+  if (isKnownCopy && !declaresMove(self, member)) return "copy";
+  if (!isKnownCopy && overlap(member.peerUrls, self.peerUrls)) return "recorded";
+  const hasLeft = atRecord.every((answer) => isVacant(view, member, answer, -Infinity));
+  return hasLeft ? "moved" : "unknown";
+}
+
+/** The running processes that this member ignores as copies, each with its member's record. */
+export const runningCopies = (view: CopyView): { report: Report; member: RecordedMember }[] =>
+  otherReports(view).flatMap((report) => {
+    const claim = claimOf(report);
+    const member = recordOf(view.membership, claim.id);
+    const isCopy = member !== undefined && placeOf(view, member, claim) === "copy";
+    return isCopy && isOfCluster(view, report) ? { report, member } : [];
+  });
