@@ -5,6 +5,7 @@ import { describe, test } from "node:test";
 import { isDeepStrictEqual } from "node:util";
 import { type Etcd, op } from "../../src/client/index.ts";
 import type { ChangeSet, DeliverySummary } from "../../src/console/server/index.ts";
+import { nodeClock } from "../../src/io/host/node/index.ts";
 import { assertAccessible, launchBrowser, openPage, screenshot } from "../browser.ts";
 import { bothKinds, type Kind, ServerProcess } from "../e2e/server-process.ts";
 import { Workspace } from "../operations/render-workspace.ts";
@@ -55,17 +56,19 @@ const forged = (name: string, fields: object = {}): string =>
     ...fields,
   });
 
+async function lookAt(url: string, revision: number, more: object = {}): Promise<Answer> {
+  const request = { selection: { prefix: "" }, revision, ...more };
+  for await (const answer of answers<Answer>(url, "delivery", request)) return answer;
+  return assert.fail("no answer");
+}
+
 async function start(kind: Kind) {
   const server = await ServerProcess.start({ kind, flags });
   const testConsole = await startTestConsole([server.endpoint]);
   const { url, etcd } = testConsole;
   const space = new Workspace(server.endpoint);
   await etcd.txn().then(op.put("prod/a", "1"), op.put("prod/b", "1")).commit();
-  const look = async (revision: number, more: object = {}): Promise<Answer> => {
-    const request = { selection: { prefix: "" }, revision, ...more };
-    for await (const answer of answers<Answer>(url, "delivery", request)) return answer;
-    return assert.fail("no answer");
-  };
+  const look = (revision: number, more?: object) => lookAt(url, revision, more);
   return {
     server,
     url,
@@ -107,7 +110,22 @@ async function reportsItsState(kind: Kind): Promise<void> {
   await shows(2, "2 of 2");
   await shows(await put("prod/a", "2"), "1 of 1");
   await shows(await put("host/a", "own"), "1 of 1");
-  await shows(await put("prod/a", "3"), "1 of 1", "web no-effect");
+  await shows(await put("prod/a", "3"), "1 of 1", "web overridden");
+  const partly = await etcd.txn().then(op.put("prod/a", "3"), op.put("prod/c", "1")).commit();
+  await shows(partly.revision, "1 of 1", "web overridden");
+  assert.deepEqual((await fleet.look(partly.revision)).exceptions.rows[0]!.overriddenBy, [
+    "host/a",
+  ]);
+  const both = [op.delete("prod/c"), op.put("prod/a", "3"), op.put("host/a", "new")];
+  await shows(
+    (
+      await etcd
+        .txn()
+        .then(...both)
+        .commit()
+    ).revision,
+    "1 of 1",
+  );
   await shows((await etcd.delete("host/a")).revision, "1 of 1");
   assert.equal(space.read("web.env"), "A=3\nB=1\n");
 
@@ -269,14 +287,24 @@ async function respectsRoles(kind: Kind): Promise<void> {
   await us!.prints(/the report is up to date again/);
   await until("the other report", () => reportOf(root, "eu/web"));
 
+  const lease = await root.lease({ ttlSeconds: 600 });
+  await root.put("hush/a", "own");
+  const overriding = forged("eu/own", {
+    prefixes: ["prod/", "hush/"],
+    revision,
+    contentRevision: revision,
+  });
+  await root.put(`${reports.prefix}eu/own/1`, overriding, { lease });
+
   using shared = await startSharedConsole(server.endpoint, certificates);
   const request = { selection: { prefix: "" }, revision };
   const signIn = (user: string) => new Visitor(shared.url, certificates).signIn(user);
   const seenBy = async (user: string) => (await signIn(user)).ask<Answer>("delivery", request);
   const all = await seenBy("all");
-  assert.deepEqual([brief(all), all.hidesReports], [["2 of 2"], false]);
+  assert.deepEqual([brief(all), all.hidesReports, all.hidesOverrides], [["3 of 3"], false, true]);
+  assert.deepEqual(brief(await seenBy("root")), ["3 of 3", "eu/own overridden"]);
   const some = await seenBy("some");
-  assert.deepEqual([brief(some), some.hidesReports], [["1 of 1"], true]);
+  assert.deepEqual([brief(some), some.hidesReports], [["2 of 2"], true]);
   assert.doesNotMatch(JSON.stringify(some), /us\/web/);
   assert.match((await seenBy("none")).whyUnknown!, /roles do not let you read the reports/);
 
@@ -361,8 +389,23 @@ async function showsPromotion(kind: Kind): Promise<void> {
   assert.deepEqual(problems, []);
 }
 
+async function forgetsAfterADay(): Promise<void> {
+  await using fleet = await start("quorate");
+  const lease = await fleet.etcd.lease({ ttlSeconds: 600 });
+  await fleet.etcd.put(`${reports.prefix}web/1`, forged("web"), { lease });
+  await lease.revoke();
+  const revision = await fleet.put("prod/a", "2");
+  await fleet.shows(revision, "0 of 1", "web gone");
+  const clock = { ...nodeClock, wallMs: () => nodeClock.wallMs() + 24 * 60 * 60 * 1000 };
+  using tomorrow = await startTestConsole([fleet.server.endpoint], {}, undefined, clock);
+  const countAt = async (at: number) => (await lookAt(tomorrow.url, at)).counts.machines;
+  await untilTrue("the death is forgotten", async () => (await countAt(revision)) === 0);
+  assert.equal(await countAt(2), 1, "it died after this change");
+}
+
 // These tests mostly wait for a poll, a retry or a lease.
 describe("delivery", { concurrency: 4 }, () => {
+  test("a death is forgotten after a day", forgetsAfterADay);
   for (const kind of bothKinds) {
     test(`${kind}: a death, a stop, a restart, a lost lease and a compaction`, () =>
       tellsEndsApart(kind));

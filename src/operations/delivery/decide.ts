@@ -1,6 +1,7 @@
 // Decides which machines have a change. It does no I/O.
-import { compareBytes, encodeUtf8, equalBytes, firstIndex } from "../../base/index.ts";
+import { compareBytes, encodeUtf8 } from "../../base/index.ts";
 import { type StaleCode, staleCodes } from "../render/index.ts";
+import { keysBelow } from "./keys-below.ts";
 import { hashOfKey, type Report } from "./report.ts";
 import type { ReportEntry, ReportSet } from "./report-set.ts";
 
@@ -11,6 +12,7 @@ const states = [
   ...staleCodes,
   "stale",
   "waiting",
+  "overridden",
   "no-effect",
   "delivered",
   "stopped",
@@ -39,6 +41,13 @@ export interface Delivery {
   readonly machines: readonly MachineDelivery[];
   /** The keys below the prefix of the reports that are not valid reports. */
   readonly invalidKeys: readonly Uint8Array[];
+}
+
+interface Change {
+  readonly revision: number;
+  readonly keys: readonly Uint8Array[];
+  /** Returns true if a later prefix of this renderer overrides one of the keys. */
+  readonly isOverridden?: (report: Report) => boolean;
 }
 
 interface ValidEntry extends ReportEntry {
@@ -76,21 +85,21 @@ function withoutRestarted(entries: readonly ValidEntry[]): ValidEntry[] {
 function readerTest(keys: readonly Uint8Array[]): (report: Report) => boolean {
   const sorted = keys.toSorted(compareBytes);
   let hashes: ReadonlySet<string> | undefined;
-  const hasKeyBelow = (text: string): boolean => {
-    const prefix = encodeUtf8(text);
-    const key = sorted[firstIndex(sorted, (each) => compareBytes(each, prefix) >= 0)];
-    return key !== undefined && equalBytes(key.subarray(0, prefix.length), prefix);
-  };
+  const hasKeyBelow = (prefix: string): boolean =>
+    keysBelow(sorted, encodeUtf8(prefix)).next().done !== true;
   const hasHash = (hash: string): boolean => (hashes ??= new Set(keys.map(hashOfKey))).has(hash);
   return ({ prefixes, keyHashes }) => prefixes.some(hasKeyBelow) || keyHashes.some(hasHash);
 }
 
 const isStaleCode = (code: string): code is StaleCode => staleCodes.some((each) => each === code);
 
-function stateOf({ report, hasEnded, hadNoEffect }: ValidEntry, revision: number): State {
+function stateOf({ report, hasEnded, hadNoEffect }: ValidEntry, change: Change): State {
   if (report.stopped) return "stopped";
   if (hasEnded) return "gone";
-  if (report.revision >= revision) return hadNoEffect ? "no-effect" : "delivered";
+  if (report.revision >= change.revision) {
+    if (change.isOverridden?.(report) === true) return "overridden";
+    return hadNoEffect ? "no-effect" : "delivered";
+  }
   if (report.stale !== null) return isStaleCode(report.stale) ? report.stale : "stale";
   return report.reloadFailed ? "reload-failed" : "waiting";
 }
@@ -100,16 +109,16 @@ const compareStates = (a: { state: State }, b: { state: State }): number =>
 
 const nameOrder = new Intl.Collator("en", { numeric: true });
 
-function machineOf(entries: readonly ValidEntry[], revision: number): MachineDelivery {
+function machineOf(entries: readonly ValidEntry[], change: Change): MachineDelivery {
   const renderers = entries
-    .map((entry) => ({ state: stateOf(entry, revision), report: entry.report }))
+    .map((entry) => ({ state: stateOf(entry, change), report: entry.report }))
     .toSorted(compareStates);
   const { state, report } = renderers[0]!;
   return { name: report.name, host: report.host, state, renderers };
 }
 
 export function deliveryOf(
-  { revision, keys }: { readonly revision: number; readonly keys: readonly Uint8Array[] },
+  change: Change,
   { live, ended }: Pick<ReportSet, "live" | "ended">,
 ): Delivery {
   const valid = (entries: readonly ReportEntry[], { isDeleted }: { isDeleted: boolean }) =>
@@ -117,13 +126,13 @@ export function deliveryOf(
       report === undefined ? [] : [{ ...entry, report, hasEnded: isDeleted || report.stopped }],
     );
   const all = [...valid(live, { isDeleted: false }), ...valid(ended, { isDeleted: true })];
-  const readsKeys = readerTest(keys);
+  const readsKeys = readerTest(change.keys);
   // A restart may change the prefixes, so restarts are matched before the prefixes are looked at.
   const readers = groupBy(all, ({ report }) => [report.name, report.host, report.file])
     .flatMap(withoutRestarted)
     .filter(({ report }) => readsKeys(report));
   const machines = groupBy(readers, ({ report }) => [report.name, report.host])
-    .map((entries) => machineOf(entries, revision))
+    .map((entries) => machineOf(entries, change))
     .toSorted((a, b) => compareStates(a, b) || nameOrder.compare(a.name, b.name));
   const invalidKeys = live.filter(({ report }) => report === undefined).map(({ key }) => key);
   return { machines, invalidKeys };

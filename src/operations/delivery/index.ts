@@ -7,6 +7,7 @@ export {
   type MachineDelivery,
   type RendererDelivery,
 } from "./decide.ts";
+export { Overrides } from "./overrides.ts";
 export { DeliveryProgress } from "./progress.ts";
 export {
   isReportKey,

@@ -37,6 +37,7 @@ test("malformed text is not a report", () => {
     { revision: -1 },
     { revision: 1.5 },
     { prefixes: [1] },
+    { prefixes: ["prod/", ""] },
     { host: "x".repeat(9000) },
     { host: "\xff" },
   ];

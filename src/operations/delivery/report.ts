@@ -94,15 +94,16 @@ export function whyCannotReport(
 
 const isString = (value: unknown): value is string => typeof value === "string";
 const isBoolean = (value: unknown): value is boolean => typeof value === "boolean";
-const isStrings = (value: unknown): boolean => Array.isArray(value) && value.every(isString);
+const isSources = (value: unknown): boolean =>
+  Array.isArray(value) && value.every((item) => isString(item) && item !== "");
 const isRevision = (value: unknown): boolean => Number.isSafeInteger(value) && Number(value) >= 0;
 
 const fieldRules: Readonly<Record<keyof Report, (value: unknown) => boolean>> = {
   name: (value) => isString(value) && isName(value),
   host: isString,
   file: isString,
-  prefixes: isStrings,
-  keyHashes: isStrings,
+  prefixes: isSources,
+  keyHashes: isSources,
   revision: isRevision,
   contentRevision: isRevision,
   stale: (value) => value === null || isString(value),

@@ -61,11 +61,8 @@ const states: Record<DeliveryRow["state"], readonly [tone: string, label: string
   "write-failed": ["bad", "stale", "It cannot write its file."],
   stale: ["bad", "stale", keptFile],
   waiting: ["warn", "waiting", "It has not reported this change yet."],
-  "no-effect": [
-    "accent",
-    "no effect",
-    "Its file stayed the same. A later prefix may override the change, or it had the value already.",
-  ],
+  overridden: ["warn", "overridden", "A later prefix overrides all or part of this change:"],
+  "no-effect": ["accent", "no effect", "It has read this change, and its file stayed the same."],
   delivered: ["good", "delivered", ""],
   stopped: ["neutral", "stopped", "Its renderer was stopped, so it is not counted."],
 };
@@ -85,6 +82,13 @@ function Row({ row, isDetailed }: { row: DeliveryRow; isDetailed: boolean }) {
       <span class={`badge ${tone}`}>{label}</span>
       <div>
         {reasonOf(row)}
+        {row.state === "overridden" && (
+          <p class="row links">
+            {row.overriddenBy.map((key) => (
+              <KeyLink name={key} />
+            ))}
+          </p>
+        )}
         {(isDetailed || row.sharesName || row.state === "no-effect") && (
           <p class="muted">
             <span class="key">{row.file}</span> on <span class="key">{row.host}</span>
@@ -115,7 +119,7 @@ function Rows(props: { rows: readonly DeliveryRow[]; count: number; isDetailed: 
 }
 
 function headlineOf({ counts, hidesReports, exceptions }: DeliverySummary): string {
-  const { machines, having, unchanged } = counts;
+  const { machines, having, overridden, unchanged } = counts;
   if (machines === 0) {
     const running = exceptions.count > 0 ? "running renderer" : "machine";
     const visible = hidesReports ? " that you may see" : "";
@@ -123,17 +127,20 @@ function headlineOf({ counts, hidesReports, exceptions }: DeliverySummary): stri
   }
   const subject = `${having.toLocaleString("en")} of ${counted(machines, "machine")}`;
   const sentence = `${subject}${hidesReports ? " that you may see" : ""} ${machines === 1 ? "has" : "have"} this change`;
-  if (unchanged === 0) return `${sentence}.`;
-  return `${sentence}, but it had no effect on ${counted(unchanged, "machine")}.`;
+  const limits = [
+    overridden > 0 && `is overridden on ${counted(overridden, "machine")}`,
+    unchanged > 0 && `had no effect on ${counted(unchanged, "machine")}`,
+  ].filter(Boolean);
+  return limits.length === 0 ? `${sentence}.` : `${sentence}, but it ${limits.join(" and ")}.`;
 }
 
 function toneOf(summary: DeliverySummary): string {
-  const { counts, exceptions, invalid, hidesReports, isTruncated } = summary;
+  const { counts, exceptions, invalid, hidesReports, hidesOverrides, isTruncated } = summary;
   if (counts.machines === 0) return "neutral";
   if (exceptions.rows.some(({ state }) => states[state][0] === "bad")) return "bad";
   if (counts.having < counts.machines) return "warn";
-  const isComplete = exceptions.count + invalid.count === 0 && !hidesReports && !isTruncated;
-  return isComplete ? "good" : "accent";
+  const isComplete = !hidesReports && !hidesOverrides && !isTruncated;
+  return isComplete && exceptions.count + invalid.count === 0 ? "good" : "accent";
 }
 
 function Caveats({ summary }: { summary: DeliverySummary }) {
@@ -149,6 +156,11 @@ function Caveats({ summary }: { summary: DeliverySummary }) {
       {hidesReports && (
         <p class="muted">
           Your roles let you read only some reports, so there may be more machines.
+        </p>
+      )}
+      {summary.hidesOverrides && (
+        <p class="muted">
+          Some machines have a later prefix that could not be checked. It may override this change.
         </p>
       )}
       {isTruncated && (

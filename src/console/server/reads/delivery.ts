@@ -5,6 +5,7 @@ import { isCompacted } from "../../../client/index.ts";
 import {
   deliveryOf,
   type MachineDelivery,
+  Overrides,
   readReports,
   type RendererDelivery,
   ReportSet,
@@ -21,7 +22,7 @@ import {
 import { escapeBytes } from "../../../operations/values/index.ts";
 import { type Context, currentRevision, eventsBetween, type Selection } from "../context.ts";
 import { liveAnswers } from "../live.ts";
-import { mayRead, readableRanges } from "../permissions.ts";
+import { mayRead, permissionsOf, readableRanges } from "../permissions.ts";
 
 /** A renderer that has ended is remembered for this long, if the server records times. */
 const recentMs = 24 * 60 * 60 * 1000;
@@ -82,12 +83,17 @@ function recentRevision({ etcd, clock }: Context): Promise<number> {
 
 const shown = (text: string): string => escapeBytes(encodeUtf8(text));
 
-const rowOf = ({ state, report }: RendererDelivery, { revision }: Change) => ({
+const rowOf = (
+  { state, report }: RendererDelivery,
+  { revision }: Change,
+  overrides: Overrides,
+) => ({
   state,
   name: report.name,
   host: shown(report.host),
   file: shown(report.file),
   prefixes: report.prefixes.map(shown),
+  overriddenBy: overrides.of(report.prefixes).slice(0, namedKeysMax).map(escapeBytes),
   /** A renderer that has ended may have delivered the change before. */
   hasChange: report.revision >= revision,
   /** A renderer that has the change may fail to deliver a later one. */
@@ -100,14 +106,14 @@ export type DeliveryRow = ReturnType<typeof rowOf> & {
 };
 
 /** The rows that need attention come first, so that the limit cuts off the others. */
-function rowsOf(machines: readonly MachineDelivery[], change: Change) {
+function rowsOf(machines: readonly MachineDelivery[], change: Change, overrides: Overrides) {
   const renderers = machines.flatMap((machine) => machine.renderers);
   const uses = new Map<string, number>();
   for (const { report } of renderers) uses.set(report.name, (uses.get(report.name) ?? 0) + 1);
   const listOf = (chosen: readonly RendererDelivery[]) => ({
     count: chosen.length,
     rows: chosen.slice(0, rowsMax).map((renderer): DeliveryRow => ({
-      ...rowOf(renderer, change),
+      ...rowOf(renderer, change, overrides),
       sharesName: uses.get(renderer.report.name)! > 1,
     })),
   });
@@ -117,24 +123,34 @@ function rowsOf(machines: readonly MachineDelivery[], change: Change) {
   };
 }
 
-function summaryOf(change: Change, reports: ReportSet) {
-  const { machines, invalidKeys } = deliveryOf(change, reports);
-  const counted = machines.filter(({ state }) => state !== "stopped");
-  const having = counted.filter(({ state }) => state === "delivered" || state === "no-effect");
+async function summaryOf(change: Change, reports: ReportSet, overrides: Overrides) {
+  // Reports continue to arrive during the read, and those belong to the next answer.
+  const { live, ended } = reports;
+  await overrides.read(live.flatMap(({ report }) => (report ? [report.prefixes] : [])));
+  const { machines, invalidKeys } = deliveryOf(
+    { ...change, isOverridden: ({ prefixes }) => overrides.of(prefixes).length > 0 },
+    { live, ended },
+  );
+  const countOf = (...states: MachineDelivery["state"][]): number =>
+    machines.filter(({ state }) => states.includes(state)).length;
+  const unchanged = machines.filter(
+    ({ state, renderers }) =>
+      state === "no-effect" && renderers.every((renderer) => renderer.state !== "delivered"),
+  );
   return {
     counts: {
-      machines: counted.length,
-      having: having.length,
-      unchanged: having.filter(({ renderers }) =>
-        renderers.every(({ state }) => state !== "delivered"),
-      ).length,
+      machines: machines.length - countOf("stopped"),
+      having: countOf("delivered", "no-effect", "overridden"),
+      overridden: countOf("overridden"),
+      unchanged: unchanged.length,
     },
-    ...rowsOf(machines, change),
+    ...rowsOf(machines, change, overrides),
     invalid: {
       count: invalidKeys.length,
       keys: invalidKeys.slice(0, namedKeysMax).map((key) => escapeBytes(key.subarray(0, 200))),
     },
     isTruncated: reports.isTruncated,
+    hidesOverrides: overrides.isIncomplete,
   };
 }
 
@@ -145,6 +161,8 @@ async function* follow(context: Context, change: Change, ranges: RangeSet) {
   const since = Math.max(1, wanted, until - historyRevisionsMax);
   const reports = new ReportSet(change.revision);
   const first = await readReports(etcd, ranges, reports, { since, until, signal });
+  const readable = (await permissionsOf(context))?.readable;
+  const overrides = new Overrides(etcd, { changed: change.keys, readable, signal });
   const facts = {
     digest: change.digest,
     keys: { count: change.keys.length, first: change.keys.slice(0, namedKeysMax).map(escapeBytes) },
@@ -163,7 +181,7 @@ async function* follow(context: Context, change: Change, ranges: RangeSet) {
     async take() {
       if (!hasChanged) return undefined;
       hasChanged = false;
-      return { ...facts, ...summaryOf(change, reports) };
+      return { ...facts, ...(await summaryOf(change, reports, overrides)) };
     },
   });
 }

@@ -1,0 +1,14 @@
+import { compareBytes, equalBytes, firstIndex } from "../../base/index.ts";
+
+/** Yields the keys that start with the prefix. A change can have many keys, and is compared with many prefixes. */
+export function* keysBelow(
+  sorted: readonly Uint8Array[],
+  prefix: Uint8Array,
+): Generator<Uint8Array> {
+  const first = firstIndex(sorted, (key) => compareBytes(key, prefix) >= 0);
+  for (let at = first; at < sorted.length; at++) {
+    const key = sorted[at]!;
+    if (!equalBytes(key.subarray(0, prefix.length), prefix)) return;
+    yield key;
+  }
+}
