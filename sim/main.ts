@@ -17,6 +17,7 @@ const { values } = parseArgs({
     distance: { type: "boolean" },
     backup: { type: "boolean", default: false },
     founding: { type: "boolean", default: false },
+    authors: { type: "boolean", default: false },
     autopilot: { type: "boolean", default: false },
     operator: { type: "boolean", default: false },
     neighbours: { type: "boolean", default: false },
@@ -75,6 +76,10 @@ async function run(): Promise<boolean> {
       { from: Number(values.from), seeds: number(values.seeds) ?? 20 },
       print,
     );
+  }
+  if (values.authors) {
+    const { runAuthorsSeeds } = await import("./authors/scenario.ts");
+    return runAuthorsSeeds({ from: Number(values.from), seeds: number(values.seeds) ?? 20 }, print);
   }
   if (values.neighbours) {
     const { runNeighbourSeeds } = await import("./neighbours/scenario.ts");

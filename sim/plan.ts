@@ -43,6 +43,8 @@ export interface ClusterPlan {
   readonly watchProgressMs: number;
   /** A token's lifetime since its last use. Present only in runs with auth. */
   readonly tokenTtlMs?: number;
+  /** Members record the authors of changes. */
+  readonly recordsAuthors?: true;
   /** Each member's clock speed, relative to simulated time. */
   readonly clockRates: readonly number[];
 }

@@ -107,6 +107,7 @@ export class World implements Stage {
         loop: this.loop,
         trace: this.trace,
         checks: this.checks,
+        authorChecks: this.oracle.authors,
         carrier: this.#carrier,
         connect: this.plan.bytes && ((deps) => connectByBytes(this, deps)),
         beforeCut: (cut) => {
@@ -234,6 +235,7 @@ export class World implements Stage {
     this.checks.observe(witness);
     this.#reportApplied(member);
     this.oracle.checkStore(member.name, member.stateIndex, server);
+    this.oracle.authors.check(member.name, server);
     this.clients.settle(member);
     this.finalClients?.settle(member);
     for (const watcher of this.watchers) {

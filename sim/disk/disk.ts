@@ -8,6 +8,7 @@ import {
   type DiskOperation,
   MemoryDisk,
   type MemoryDiskOptions,
+  type SparseBytes,
 } from "../../src/io/memory-disk/index.ts";
 import { CrashChoices } from "./disk-crash.ts";
 
@@ -70,6 +71,20 @@ export class SimDisk extends MemoryDisk {
     change(bytes);
     node.visible.write(bytes, 0);
     node.durable = node.visible.clone();
+    node.pending = [];
+  }
+
+  /** Copies a file's content without reading its holes. */
+  copyOf(path: string): SparseBytes {
+    return this.fileAt("open", path).visible.clone();
+  }
+
+  /** Creates or replaces a file with such a copy, as if it had been synced. */
+  putBack(path: string, content: SparseBytes): void {
+    this.open(path, { create: true }).close();
+    const node = this.fileAt("open", path);
+    node.visible = content.clone();
+    node.durable = content.clone();
     node.pending = [];
   }
 

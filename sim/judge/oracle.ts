@@ -25,10 +25,12 @@ import {
   type ResponseHeader,
 } from "../../src/core/proto/index.ts";
 import { type Entry, EntryType } from "../../src/core/raft/index.ts";
+import { endOfLease } from "../../src/server/authors/index.ts";
 import { isLogged, isSerializable, type Reply } from "../load/calls.ts";
 import type { Request } from "../load/request.ts";
 import { AuthChecks, authTexts } from "./auth-checks.ts";
 import type { Asking } from "./auth-model.ts";
+import { AuthorChecks } from "./author-checks.ts";
 import { mayPut, Model, type ModelError } from "./model.ts";
 import { decoded, encoded, type ModelResponse, printed } from "./model-response.ts";
 import { hold } from "./violation.ts";
@@ -87,6 +89,7 @@ interface CheckedServer {
 export class Oracle {
   readonly model = new Model();
   readonly auth = new AuthChecks(this.model);
+  readonly authors = new AuthorChecks();
   readonly #minTtl: number;
   readonly #history: HistoryEntry[] = [
     {
@@ -194,7 +197,15 @@ export class Oracle {
       this.#indexOf.set(id, entry.index);
     }
     if (request?.case === "leaseRevoke") this.#checkExpiry(id, request.value);
-    return request === undefined ? undefined : this.#runRequest(request, by);
+    if (request === undefined) return undefined;
+    const before = this.model.revision;
+    const expected = this.#runRequest(request, by);
+    if (this.model.revision > before && this.model.auth.now.isEnabled) {
+      const isUsers = this.askedRevokes.has(id) && by.username !== "root";
+      const isEndOfLease = request.case === "leaseRevoke" && !isUsers;
+      this.authors.made(this.model.revision, isEndOfLease ? endOfLease : by.username);
+    }
+    return expected;
   }
 
   /** Checks that no lease expires early, however often the leader changes. */

@@ -22,11 +22,13 @@ import { SimDatabase } from "./database.ts";
 import { type HealingLife, SimHealing } from "./healing.ts";
 import { simAsker } from "./peer-questions.ts";
 import {
+  authorsPath,
   clusterNames,
   databasePath,
   directory,
   healingOptions,
   serverOptions,
+  smallAuthorSizes,
   snapDirectory,
   walDirectory,
 } from "./settings.ts";
@@ -34,6 +36,7 @@ import { type DiskFault, type DiskOperation, SimDisk, type SimDiskOptions } from
 import { drainSoon, type Loop, Process } from "../loop.ts";
 import type { Endpoint } from "../network/network.ts";
 import { type Plan, seedFor } from "../plan.ts";
+import type { AuthorChecks } from "../judge/author-checks.ts";
 import type { RaftChecks, RaftWitness } from "../judge/raft-checks.ts";
 import type { TransportDeps } from "../network/rafthttp/transport.ts";
 import { type DatabaseCarrier, Reception, SimTransport } from "../network/transport.ts";
@@ -49,6 +52,7 @@ export interface MemberScope {
   readonly loop: Loop;
   readonly trace?: Trace;
   readonly checks: RaftChecks;
+  readonly authorChecks?: AuthorChecks;
   /** Required unless the plan uses byte streams. */
   readonly carrier?: DatabaseCarrier;
   /** Creates the real transport if the plan uses byte streams. */
@@ -358,6 +362,11 @@ export class SimMember implements Endpoint {
       booted,
       backend: database.host,
       snapshotter: this.#snapshotter,
+      authors: plan.cluster.recordsAuthors && {
+        disk: this.#disk,
+        path: authorsPath,
+        sizes: smallAuthorSizes,
+      },
       credentials: this.#credentials(clock),
       clock,
       random,
@@ -376,6 +385,7 @@ export class SimMember implements Endpoint {
       },
     });
     database.setBeforeCommit(() => server.beforeCommit());
+    this.#scope.authorChecks?.follow(this.name, server);
     const { ids } = server.loop;
     const takeId = ids.nextSuffix.bind(ids);
     ids.nextSuffix = () => {

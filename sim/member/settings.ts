@@ -8,6 +8,9 @@ export const directory = "/member";
 export const walDirectory = `${directory}/wal`;
 export const snapDirectory = `${directory}/snap`;
 export const databasePath = `${snapDirectory}/db`;
+export const authorsPath = `${directory}/db.authors`;
+/** With these sizes, the record of authors reaches its bounds after some hundred revisions. */
+export const smallAuthorSizes = { partBytesMax: 4096, blockLength: 8 };
 
 export function serverOptions(plan: Plan, name: string): ServerOptions {
   const { heartbeatMs, electionMs, preVote, compactionSleepMs, watchProgressMs } = plan.cluster;

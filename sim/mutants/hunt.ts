@@ -32,6 +32,7 @@ const suites: Readonly<Record<Mutant["net"], { flags: readonly string[]; seedsMa
   "crash suite": { flags: ["--crash-suite"], seedsMax: 1 },
   "backup sequences": { flags: ["--backup"], seedsMax: 300 },
   foundings: { flags: ["--founding"], seedsMax: 300 },
+  authors: { flags: ["--authors"], seedsMax: 300 },
   neighbours: { flags: ["--neighbours"], seedsMax: 300 },
   "impatient clients": { flags: ["--impatient"], seedsMax: 300 },
   operator: { flags: ["--operator"], seedsMax: 3000 },

@@ -14,6 +14,7 @@ export interface Mutant {
     | "crash suite"
     | "backup sequences"
     | "foundings"
+    | "authors"
     | "neighbours"
     | "impatient clients"
     | "operator"

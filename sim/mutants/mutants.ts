@@ -10,6 +10,7 @@
 // - A watch below the compacted revision is not ended where it joins. It is ended where compaction passes it.
 import type { Mutant } from "./mutant.ts";
 import { authMutants } from "./mutants-auth.ts";
+import { authorMutants } from "./mutants-authors.ts";
 import { autopilotMutants } from "./mutants-autopilot.ts";
 import { backupMutants } from "./mutants-backup.ts";
 import { cancellationMutants } from "./mutants-cancellation.ts";
@@ -27,6 +28,7 @@ export const mutants: readonly Mutant[] = [
   ...storageMutants,
   ...leaseMutants,
   ...authMutants,
+  ...authorMutants,
   ...rafthttpMutants,
   ...stepMutants,
   ...healingMutants,
