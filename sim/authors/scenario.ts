@@ -78,7 +78,11 @@ class Scenario {
       ...Array<Program>(8).fill("recording"),
     );
     if (program === "other") this.#excuseLosses();
-    this.#member.start(program, { isForced: this.#random.below(5) === 0 });
+    const isForced = this.#random.below(5) === 0;
+    this.#member.start(program, { isForced });
+    // A forced start can drop applied changes, and so bring back versions whose authors were pruned.
+    const isShorter = this.#member.server.store.currentRevision <= this.#changes.length;
+    if (isForced && isShorter) this.#excuseLosses();
     // A crash or a forced start has dropped the rest.
     this.#changes.length = this.#member.server.store.currentRevision - 1;
     this.#check();

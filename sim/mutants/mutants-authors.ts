@@ -43,6 +43,13 @@ const inForkedHistories = mutantsOf("authors", [
     "[other.current].find",
   ],
   [
+    "authors-blame-root",
+    "an expired lease shows as root's deletion",
+    "server/authors/author-record.ts",
+    'isRevocation && username === "root" ? endOfLease : username',
+    "username",
+  ],
+  [
     "authors-compacted",
     "a compaction removes the author of a key's current version",
     "server/authors/author-table.ts",
@@ -52,13 +59,6 @@ const inForkedHistories = mutantsOf("authors", [
 ]);
 
 const inClusters = mutantsOf("seeds", [
-  [
-    "authors-blame-root",
-    "an expired lease shows as root's deletion",
-    "server/authors/author-record.ts",
-    'isRevocation && username === "root" ? endOfLease : username',
-    "username",
-  ],
   [
     "authors-outlive-snapshot",
     "authors are kept when a snapshot replaces the database",

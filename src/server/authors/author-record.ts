@@ -196,10 +196,14 @@ export class AuthorRecord {
     const budget = new Budget(() => stepBudget);
     // The commit that began this job goes first.
     yield* budget.pause();
-    const revision = Math.max(store.compactedRevision, table.oldestWithin(partBytes));
+    const { compactedRevision, currentRevision } = store;
+    const revision = Math.max(compactedRevision, table.oldestWithin(partBytes));
+    // History begins with the versions at the compacted revision, so their authors are kept. If the record
+    // does not reach back that far, it keeps those of the current versions, which are much faster to find.
+    const keptAt = revision === compactedRevision ? revision : currentRevision;
     yield* table.pruning(
       { revision, keptBytesMax: partBytes },
-      (keep) => visitModRevisions(store, revision, budget, keep),
+      (keep) => visitModRevisions(store, keptAt, budget, keep),
       budget,
     );
     this.#pruneAtBytes = table.bytes + partBytes;
