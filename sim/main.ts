@@ -79,7 +79,9 @@ async function run(): Promise<boolean> {
   }
   if (values.authors) {
     const { runAuthorsSeeds } = await import("./authors/scenario.ts");
-    return runAuthorsSeeds({ from: Number(values.from), seeds: number(values.seeds) ?? 20 }, print);
+    const from = number(values.seed) ?? Number(values.from);
+    const seeds = values.seed === undefined ? (number(values.seeds) ?? 20) : 1;
+    return runAuthorsSeeds({ from, seeds, members: number(values.members) }, print);
   }
   if (values.neighbours) {
     const { runNeighbourSeeds } = await import("./neighbours/scenario.ts");

@@ -68,7 +68,7 @@ function countsOf(world: World): Record<string, number> {
     unanswered: world.unanswered,
     refused: oracle.auth.refused,
     identified: oracle.auth.identified,
-    authors: oracle.authors.compared,
+    ...(world.plan.cluster.recordsAuthors && { authors: oracle.authors.compared }),
     connectionsLost: world.connections.notices,
   };
 }

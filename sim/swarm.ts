@@ -107,7 +107,7 @@ export function planFrom(options: SwarmOptions): Plan {
       ...(network.dropPpm > 0 ? ["lossy"] : []),
       ...(tokenTtlMs === undefined ? [] : ["users"]),
     ],
-    cluster: { ...cluster, ...(tokenTtlMs !== undefined && { tokenTtlMs, recordsAuthors: true }) },
+    cluster: { ...cluster, ...(tokenTtlMs !== undefined && { tokenTtlMs }) },
     network,
     disk,
     ...(isForPorcupine && { isHistoryKept: true }),

@@ -7,6 +7,7 @@ import { endOfLease } from "../../src/server/authors/index.ts";
 import { hold, Violation } from "../judge/violation.ts";
 import { seedFor } from "../plan.ts";
 import { planFrom } from "../swarm.ts";
+import { runAuthorsCluster } from "./clusters.ts";
 import { type Files, LoneMember, type Program } from "./lone-member.ts";
 
 const users = ["root", "ann", "bob"] as const;
@@ -233,13 +234,14 @@ export function runAuthorsSeed(seed: number): AuthorsResult {
   }
 }
 
-/** Returns true if a seed has failed. */
+/** With `members`, it runs whole clusters instead. Returns true if a seed has failed. */
 export function runAuthorsSeeds(
-  { from, seeds }: { readonly from: number; readonly seeds: number },
+  { from, seeds, members }: { from: number; seeds: number; members: number | undefined },
   print: (line: string) => void,
 ): boolean {
   for (let seed = from; seed < from + seeds; seed++) {
-    const { violation } = runAuthorsSeed(seed);
+    const { violation } =
+      members === undefined ? runAuthorsSeed(seed) : runAuthorsCluster(seed, members);
     if (violation === undefined) continue;
     print(`seed ${seed}\nVIOLATION ${violation.message}`);
     return true;

@@ -58,7 +58,7 @@ const inForkedHistories = mutantsOf("authors", [
   ],
 ]);
 
-const inClusters = mutantsOf("seeds", [
+const inClusters = mutantsOf("authors", [
   [
     "authors-outlive-snapshot",
     "authors are kept when a snapshot replaces the database",
@@ -82,4 +82,7 @@ const inClusters = mutantsOf("seeds", [
   ],
 ]);
 
-export const authorMutants: readonly Mutant[] = [...inForkedHistories, ...inClusters];
+export const authorMutants: readonly Mutant[] = [
+  ...inForkedHistories,
+  ...inClusters.map((mutant) => ({ ...mutant, members: 3 })),
+];

@@ -1,6 +1,7 @@
-// Authors in histories that fork. The seeds of whole clusters check them too.
+// Authors in histories that fork, and in whole clusters.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { runAuthorsCluster } from "../../sim/authors/clusters.ts";
 import { runAuthorsSeed } from "../../sim/authors/scenario.ts";
 import { hunt } from "../../sim/mutants/hunt.ts";
 import { mutantNamed } from "../../sim/mutants/mutant-hook.ts";
@@ -11,12 +12,23 @@ test("an author is right or unknown through crashes, copies, forced starts and o
   for (let seed = 1; seed <= scaled(10); seed++) {
     const { violation, counts } = runAuthorsSeed(seed);
     assert.ifError(
-      violation && new Error(`npm run sim -- --authors --from ${seed}: ${violation.message}`),
+      violation && new Error(`npm run sim -- --authors --seed ${seed}: ${violation.message}`),
     );
     for (const name of ["known", "unknown", "compacted", "forks"] as const)
       totals[name] += counts[name];
   }
   assert.ok(Math.min(...Object.values(totals)) > 0, JSON.stringify(totals));
+});
+
+test("the members of a cluster record what the oracle knows", () => {
+  let compared = 0;
+  for (let seed = 1; seed <= scaled(4); seed++) {
+    const { violation, counts } = runAuthorsCluster(seed, 3);
+    const how = `npm run sim -- --authors --members 3 --seed ${seed}`;
+    assert.ifError(violation && new Error(`${how}: ${violation.message}`));
+    compared += counts["authors"]!;
+  }
+  assert.ok(compared > 0);
 });
 
 for (const name of ["authors-of-any-run", "authors-without-stamp"]) {
