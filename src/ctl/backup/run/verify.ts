@@ -34,7 +34,7 @@ import { connectWith } from "../../../operations/connection/index.ts";
 import { nameOf, nextPoll, pollMs, seenMembers } from "../../../operations/members/index.ts";
 import type { Call } from "../../../io/command-line/index.ts";
 import { isJson, ProgressLine, suggestedCommand } from "../../printing/index.ts";
-import { clusterOf, momentOf, usersChoiceOf, withWorkspace } from "../workspace.ts";
+import { clusterOf, momentOf, usersChoiceOf, withWorkspace, type Workspace } from "../workspace.ts";
 
 export const verify = (call: Call): Promise<void> =>
   withWorkspace(call, "restore", async (workspace) => {
@@ -55,13 +55,8 @@ export const verify = (call: Call): Promise<void> =>
     const live = wire && (await Source.open(wire, cluster!.timeoutMs));
     const position = await live?.position();
     const authVersion = (isNewest && (await live?.authStatus())?.version) || 0;
-    let reports: readonly TimelineReport[] = isNewest
-      ? await inspectTimelines(archive, stored)
-      : [];
-    if (live !== undefined) {
-      const context = { archive, host, source: live, timeoutMs: cluster!.timeoutMs };
-      reports = await relateToCluster(reports, position!.clusterId, async () => context);
-    }
+    const compared = live && { ...position!, source: live, timeoutMs: cluster!.timeoutMs };
+    const reports = isNewest ? await reportsOf(workspace, stored, compared) : [];
     if (isNewest) {
       const running = { ...position, nowMs: host.clock.wallMs() };
       const candidates = withoutCopies(timelines, reports);
@@ -109,6 +104,18 @@ export const verify = (call: Call): Promise<void> =>
     if (lacksUsers === true) call.out("the cluster has newer users, roles or auth\n");
     call.err(`timeline ${report.id}: ${timelineText(report)}\n`);
   });
+
+/** Reports on the timelines. With a running cluster, the reports say which ones its copies have written. */
+async function reportsOf(
+  { archive, host }: Workspace,
+  timelines: readonly Timeline[],
+  cluster: { clusterId: string; source: Source; timeoutMs: number } | undefined,
+): Promise<readonly TimelineReport[]> {
+  const reports = await inspectTimelines(archive, timelines);
+  if (cluster === undefined) return reports;
+  const context = { ...cluster, archive, host };
+  return await relateToCluster(reports, cluster.clusterId, async () => context);
+}
 
 const lossesText = async (
   call: Call,
