@@ -6,6 +6,7 @@ import { Fleet } from "../autopilot/fleet.ts";
 import { PutLoad } from "../e2e/put-load.ts";
 import { freePorts } from "../free-ports.ts";
 import { lastRelease } from "../released/releases.ts";
+import { untilTrue } from "../until.ts";
 import { releasedServer } from "./released-build.ts";
 
 test("next to members of the last release, a copy takes nothing over, and members of both releases move", async () => {
@@ -24,7 +25,10 @@ test("next to members of the last release, a copy takes nothing over, and member
   staging.start("a");
   await staging.at("a").waitsFor(/a copy of its data was started/);
   await original.stop();
-  await Promise.any(fleet.all("bc").map((one) => one.waitsFor(/are not responding: a/)));
+  await untilTrue("the leader misses the original", async () => {
+    const pages = await Promise.all(fleet.all("bc").map((machine) => machine.get("/metrics")));
+    return pages.some(({ text }) => text.includes("are not responding: a"));
+  });
   await load.more(20);
   fleet.start("a", "abc");
   await fleet.settled("abc");
