@@ -18,7 +18,10 @@ export interface CommandSpec {
   readonly hidden?: boolean;
   /** Leaves "[flags]" out of the usage line. */
   readonly omitsFlagsFromUsage?: boolean;
-  /** The subcommands of a delegate. A user who types one without this command's name is pointed here. */
+  /**
+   * The subcommands of a delegate. If a user types one of them without this command's name, the
+   * error suggests the full command.
+   */
   readonly delegatedCommands?: readonly string[];
   /** Other words that people type for this command. */
   readonly suggestFor?: readonly string[];
@@ -57,11 +60,14 @@ export interface ProcessIo {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Opens standard input. */
   readonly input?: () => AsyncIterable<Uint8Array>;
-  /** Keeps signals and failed output from ending the process, until the result is disposed of. */
+  /**
+   * Keeps signals and output errors from terminating the process, until the returned trap is
+   * disposed of.
+   */
   readonly trapSignals?: () => SignalTrap;
   /**
-   * For a command whose result is its work, and not what it prints. From now on, output that cannot be written
-   * is dropped and the process continues. Signals keep their meanings.
+   * For a command whose work matters more than what it prints. After this call, output that cannot
+   * be written is dropped and the process continues. Signals are handled as before.
    */
   readonly treatOutputAsLog?: (options?: { readonly exitsOnClosedPipe: boolean }) => void;
   /** After `treatOutputAsLog`, returns true if the last message to standard error could not be written. */
@@ -69,7 +75,7 @@ export interface ProcessIo {
 }
 
 export interface SignalTrap extends Disposable {
-  /** Aborts at the first SIGINT, SIGTERM or SIGHUP. A second one ends the process. */
+  /** Aborts at the first SIGINT, SIGTERM or SIGHUP. A second one terminates the process. */
   readonly signal: AbortSignal;
   /** 128 plus the number of that signal, if one came. */
   readonly exitCode: () => number | undefined;

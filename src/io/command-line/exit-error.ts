@@ -14,7 +14,10 @@ export class ExitError extends Error {
   }
 }
 
-/** It goes by the name, because the built etcdctl runs commands from another bundle, which has its own class. */
+/**
+ * Checks the name instead of using `instanceof`, because the built etcdctl runs commands from
+ * another bundle, which has its own copy of the class.
+ */
 export const isExitError = (error: unknown): error is ExitError =>
   error instanceof Error && error.name === "ExitError";
 

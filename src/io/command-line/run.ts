@@ -1,4 +1,4 @@
-// One run of a program: find the command, read its flags, check its arguments, do its work.
+// Runs a program: finds the command, parses its flags, checks its arguments and calls it.
 import { quoteText } from "../../base/index.ts";
 import { type Call, Command, type CommandSpec, type ProcessIo } from "./command.ts";
 import { isExitError, UsageError } from "./exit-error.ts";

@@ -9,7 +9,10 @@ import { RecentMatches } from "./recent-matches.ts";
 
 type Done<Result> = (result: Result | Error) => void;
 
-/** Concurrent hashes. There is a thread for each core, and each takes about 10 MiB. */
+/**
+ * The most threads that hash at once. Up to this limit there is one for each core. Each takes about
+ * 10 MiB.
+ */
 const threadsMax = 32;
 /** A thread without work for this long exits, unless it is the last and `keepReady` keeps it. */
 export const idleMsMax = 60_000;
@@ -93,13 +96,17 @@ export class BcryptPasswords {
   }
 
   /**
-   * Call this only when a thread is free for the task. Any other password then takes that thread for a whole hash,
-   * so a caller who does not wait for the refusal still cannot guess faster.
+   * Completes the task without hashing if its password recently matched the same hash.
+   *
+   * Call this only when a thread is free for the task. A wrong password then occupies that thread
+   * for a whole hash, so a caller cannot guess faster by giving up on attempts that do not succeed
+   * at once.
    */
   #answerFromMemory({ task, done }: Waiting): boolean {
     if (task.kind !== "verify" || task.hash === undefined) return false;
     if (!this.#matches.has(task.password, task.hash)) return false;
-    // An answer lets the next login in, so a crowd would otherwise hold up the event loop.
+    // Each result admits the next login, so synchronous results for many clients would block the
+    // event loop.
     setImmediate(done, { id: task.id, matches: true });
     return true;
   }

@@ -8,7 +8,7 @@ import { decoyHash, type PasswordAnswer, type PasswordTask } from "./password-ta
 const cost = workerData as number;
 const decoy = decoyHash(cost);
 const bcryptShape = /^\$2[abxy]?\$\d\d\$[./A-Za-z0-9]{53}$/;
-/** What bcrypt reads of a password. */
+/** bcrypt ignores the bytes of a password beyond this length. */
 const passwordBytesMax = 72;
 const saltBytes = 16;
 

@@ -1,4 +1,5 @@
-// Whatever is changed in a token, nobody gets in by it and nothing is thrown.
+// Fuzzes JWT verification: a modified token must never be accepted, and must never cause an
+// exception.
 import { assert, type RandomSource, seededRandom } from "../../base/index.ts";
 import { jwtMethod, signJwt, verifyJwt } from "./jwt.ts";
 
@@ -19,7 +20,9 @@ function mutated(random: RandomSource, token: string): string {
   return bytes.toString("latin1");
 }
 
-/** Tokens whose head or body say something else, signed or not, and their pieces exchanged. */
+/**
+ * Returns a token with a forged header and body, and either no signature or that of another token.
+ */
 function forged(random: RandomSource): string {
   const heads = [
     '{"alg":"none"}',
@@ -36,10 +39,10 @@ function forged(random: RandomSource): string {
   return [`${head}.${body}.`, `${head}.${body}.${signature}`, `${head}.${body}`][random.below(3)]!;
 }
 
-/** The key every token here is to be signed with, by HS256. */
+/** The HS256 key with which the valid tokens are signed. */
 export const fuzzedJwtKey = key;
 
-/** A token of alice's, and what was made of it or in its place. */
+/** Returns a valid token for alice, and a mutated or forged token to try in its place. */
 export function tokenInput(seed: number): { readonly good: string; readonly token: string } {
   const random = seededRandom(seed);
   const good = signJwt(method, key, { username: "alice", revision: random.below(1000) });
@@ -49,11 +52,13 @@ export function tokenInput(seed: number): { readonly good: string; readonly toke
 export const isJwtAccepted = (token: string): boolean =>
   verifyJwt(method, key, token) !== undefined;
 
-/** "in" for the one token that is right, else "out"; throws only when a promise was broken. */
+/**
+ * Returns "in" if the token was accepted and "out" if not. Throws if an invalid token was accepted.
+ */
 export function fuzzToken(seed: number): "in" | "out" {
   const { good, token } = tokenInput(seed);
   const claims = verifyJwt(method, key, token);
-  // The last letter of a signature has bits that say nothing.
+  // The last base64 character of a signature has unused bits, so it may differ in a valid token.
   const isGood = token.slice(0, -1) === good.slice(0, -1) && token.length === good.length;
   assert(claims === undefined || isGood, `seed ${seed}: ${token} is nobody's`);
   return claims === undefined ? "out" : "in";

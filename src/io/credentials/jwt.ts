@@ -63,7 +63,7 @@ export function signJwt(method: JwtMethod, key: JwtKey, claims: object): string 
 const segment = /^[A-Za-z0-9_-]*$/;
 type Claims = Readonly<Record<string, unknown>>;
 
-/** Go's encoding/json refuses numbers that no float64 holds. */
+/** Go's encoding/json rejects numbers that do not fit into a float64. */
 function finite(_name: string, value: unknown): unknown {
   if (value === Infinity || value === -Infinity) throw new RangeError("a number out of range");
   return value;
@@ -97,7 +97,7 @@ export function verifyJwt(method: JwtMethod, key: JwtKey, token: string): Claims
     const bytes = Buffer.from(signature, "base64url");
     return isSignedBy(method, key, `${head}.${body}`, bytes) ? claims : undefined;
   } catch {
-    // A signature of the wrong form for this key.
+    // The signature has the wrong format for this key.
     return undefined;
   }
 }

@@ -3,13 +3,16 @@
 import { createHmac, randomBytes } from "node:crypto";
 import { after } from "../timer/index.ts";
 
-/** A digest is far quicker to attack than bcrypt, so none stays in memory for long. */
+/** A digest is far quicker to brute-force than a bcrypt hash, so none stays in memory for long. */
 export const rememberedMsMax = 60_000;
 const matchesMax = 10_000;
 
 export class RecentMatches {
   readonly #digests = new Set<string>();
-  /** Exists only while there are digests. Without it they say nothing about a password. */
+  /**
+   * The random HMAC key, which is erased with the digests. Without it, a digest reveals nothing
+   * about a password.
+   */
   #key: Buffer | undefined;
 
   has(password: string, hash: Uint8Array): boolean {

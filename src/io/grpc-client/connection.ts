@@ -22,7 +22,7 @@ export interface ConnectionOptions extends Pick<DialOptions, "signal" | "firstAd
   readonly onTooManyPings?: (() => void) | undefined;
   /** The size limit for one response message. */
   readonly receiveBytesMax: number;
-  /** What a server may send on a new call before it gets more window. Default: 1 MiB. */
+  /** The initial flow-control window of a call, in bytes. Default: 1 MiB. */
   readonly firstWindowBytes?: number | undefined;
 }
 
@@ -32,7 +32,7 @@ const noMetadata = {};
 
 export class GrpcConnection {
   readonly endpoint: Endpoint;
-  /** Called once, when no further call can begin here. */
+  /** Called once, when the connection stops accepting new calls. */
   onLeave: () => void = () => {};
   readonly #http2: ClientConnection;
   readonly #receiveBytesMax: number;
@@ -133,7 +133,7 @@ export class GrpcConnection {
     this.#socket?.destroy();
   }
 
-  /** Resolves with the server's first frame. Until then an open port may belong to any program. */
+  /** Waits for the server's first HTTP/2 frame. An open port alone could belong to any program. */
   #greet(socket: Socket, timeoutMs: number): Promise<void> {
     this.#socket = socket;
     this.#isTls = "encrypted" in socket;
@@ -185,7 +185,7 @@ export class GrpcConnection {
     if (this.#blocked !== undefined) return;
     const outgoing = this.#http2.take();
     if (outgoing === undefined) {
-      // A silent peer would never close its side.
+      // Close the socket ourselves, because an unresponsive peer would never close its side.
       if (!this.isUsable && this.openCalls === 0) socket.destroySoon();
       return;
     }
@@ -206,7 +206,7 @@ export class GrpcConnection {
     this.#wake();
   }
 
-  /** A connection without calls does not keep the process alive. */
+  /** Lets the connection keep the process alive only while it has open calls. */
   #hold(): void {
     const isHeld = this.openCalls > 0;
     if (isHeld === this.#isHeld) return;

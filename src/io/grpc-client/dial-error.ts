@@ -25,7 +25,9 @@ function reasonOf(error: unknown): string {
   return `dial ${where}: connect: ${reason}`;
 }
 
-/** True if a certificate was refused, by us or by the server, or the two share no TLS. */
+/**
+ * Returns true if either side rejected a certificate, or the two could not agree on TLS parameters.
+ */
 export function isTlsError(error: unknown): boolean {
   const { code = "", message = "", cause } = (error ?? {}) as Partial<SystemError>;
   if (/CERT|^ERR_SSL_|^UNABLE_TO_|^INVALID_(CA|PURPOSE)$/.test(code)) return true;

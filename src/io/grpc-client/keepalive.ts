@@ -1,5 +1,6 @@
-// Pings as grpc-go's client sends them (internal/transport/http2_client.go): only while calls are open,
-// only after silence, and never more often than servers allow.
+// Sends keepalive pings as grpc-go's client does (internal/transport/http2_client.go): by default
+// only while calls are open, only after a period of silence, and never more often than servers
+// allow.
 import type { After, Cancel } from "./timers.ts";
 
 export interface KeepaliveTimes {
@@ -11,7 +12,10 @@ export interface KeepaliveTimes {
   readonly withoutCalls?: boolean;
 }
 
-/** Servers end connections that ping more often (ENHANCE_YOUR_CALM); grpc-go raises shorter times, too. */
+/**
+ * Servers close connections that ping more often (ENHANCE_YOUR_CALM). grpc-go enforces the same
+ * minimum.
+ */
 const pingIntervalMsMin = 10_000;
 
 interface KeepaliveHost {

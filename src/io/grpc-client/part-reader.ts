@@ -1,4 +1,5 @@
-// Splits a body into gRPC messages without holding any. One that spans frames is passed on in parts.
+// Splits a body into gRPC messages without buffering them. A message that spans frames is passed on
+// in parts.
 import { type MessageSink, prefixBytes, readUint32BE } from "../../base/index.ts";
 
 export interface PartSink extends Pick<MessageSink, "admits" | "onMessage" | "isDone"> {

@@ -27,7 +27,7 @@ function valueOf(fields: readonly HeaderField[], name: string): string | undefin
 
 const ok: CallStatus = { code: Code.OK, message: "" };
 
-/** Undefined when these fields hold no gRPC status. */
+/** Returns the gRPC status in these header fields, or undefined if they contain none. */
 export function statusOf(fields: readonly HeaderField[]): CallStatus | undefined {
   const code = valueOf(fields, "grpc-status");
   if (code === undefined) return undefined;

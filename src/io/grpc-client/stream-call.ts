@@ -27,19 +27,22 @@ export interface CallRequest {
   readonly pacer?: Pacer | undefined;
 }
 
-/** Decides how much the server may send ahead. */
+/** Limits the flow-control windows of calls, and thus how much the server may send ahead. */
 export interface Pacer {
-  /** Returns the call's window, of the one that its link needs. After too little, it must call `refill`. */
+  /**
+   * Returns the window to grant the call, given the size that its connection would need. A pacer
+   * that grants less must later call `refill`.
+   */
   windowFor(call: PacedCall, wantedBytes: number): number;
 }
 
 export interface PacedCall {
-  /** What the server may still send. */
+  /** The number of bytes that the server may still send. */
   readonly receiveWindow: number;
-  /** What has arrived of a message that is being collected, and what it lacks. */
+  /** The bytes of the current message that have arrived, and those that are still missing. */
   readonly heldBytes: number;
   readonly missingBytes: number;
-  /** Asks the pacer again. */
+  /** Makes the call consult the pacer again about its window. */
   refill(): void;
 }
 
@@ -58,7 +61,7 @@ export interface CallEvents {
 }
 
 export interface ClientCall {
-  /** The time since bytes of an answer last arrived, where that is known. */
+  /** The time since bytes of a response last arrived, if that is known. */
   readonly quietMs?: number;
   /** Copies and sends a message. Returns false if the caller should wait for `onDrain`. */
   send(message: Uint8Array): boolean;

@@ -14,7 +14,7 @@ const units = [
   ["H", 3_600_000],
 ] as const;
 
-/** The value of `grpc-timeout`: the finest unit that eight digits hold, never shorter than asked. */
+/** Formats `grpc-timeout` in the finest unit that fits into eight digits, rounding up. */
 export function timeoutText(ms: number): string {
   for (const [unit, length] of units) {
     const count = Math.max(1, Math.ceil(ms / length));

@@ -1,4 +1,4 @@
-// A call with one request and one answer, as a promise.
+// A call with one request and one response, as a promise.
 import { ownBytes } from "../../base/index.ts";
 import { Code, EtcdError } from "../../core/errors/index.ts";
 import type { CallRequest } from "./stream-call.ts";

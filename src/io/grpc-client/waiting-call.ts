@@ -32,7 +32,7 @@ export class WaitingCall implements ClientCall {
     if (this.#hasEnded) return;
     const call = connection.open(this.#request, {
       onMessage: (bytes) => this.#hasEnded || this.#events.onMessage(bytes),
-      // Once this call has ended, so has the other.
+      // This needs no `#hasEnded` check, because the underlying call always ends with this one.
       onPart: this.#events.onPart,
       onDrain: () => this.#hasEnded || this.#events.onDrain?.(),
       onEnd: (status) => this.#end(status),

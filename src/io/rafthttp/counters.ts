@@ -24,7 +24,10 @@ export class PeerCounters {
   snapshotReceiveFailures = 0;
 }
 
-/** A caller can claim any id, so labels beyond this number share one counter. */
+/**
+ * Limits the number of labels, because a caller can claim any id. Further labels share one set of
+ * counters.
+ */
 const labelsMax = 1_024;
 const otherLabel = "OTHER";
 

@@ -16,7 +16,10 @@ import { Pipeline } from "./pipeline.ts";
 /** The most messages from one member that may wait for raft. Proposals are counted separately. */
 const receiveQueueMax = 4_096;
 
-/** The first dial follows the loss at once, and may meet a proxy that is being reloaded. */
+/**
+ * The number of failed dials after which a peer is reported as down. One is not enough: the first
+ * dial comes right after the stream is lost, and may hit a proxy that is being reloaded.
+ */
 const downAfterDials = 2;
 
 export type Channel = StreamType | "pipeline";
@@ -126,7 +129,10 @@ export class Peer {
     return this.#writer.isWorking ? "message" : "pipeline";
   }
 
-  /** A peer that still reads one of our streams is alive, and can reach us by its pipeline. */
+  /**
+   * Reports the peer as down after repeated dial failures, unless it still reads one of our
+   * streams. Such a peer is alive, and can reach us through its pipeline.
+   */
   #dialFailed(count: number): void {
     if (count !== downAfterDials || this.#writer.isWorking || this.#msgAppWriter.isWorking) return;
     this.#context.options.raft.reportDown?.(this.#id);

@@ -24,13 +24,19 @@ export interface RaftPort {
   /** Called when a peer reports that this member was removed. The server must stop. */
   localMemberRemoved(): void;
   /**
-   * The member's streams have ended, it has not dialled again, and our dials fail. That hints at its death
-   * sooner than any timeout. It is reported once for each loss of the streams.
+   * Called when a member's streams have ended, it has not dialled again, and our dials fail. This
+   * suggests that it has died, sooner than any timeout would. It is reported once for each loss of
+   * the streams.
    */
   reportDown?(id: Id64): void;
-  /** The member has dialled our message stream anew. What went to it before may be lost. */
+  /**
+   * Called when a member has dialled our message stream again. Earlier messages to it may be lost.
+   */
   reportReconnected?(id: Id64): void;
-  /** The member has answered a probe or a dial after this long. That is at least one round trip. */
+  /**
+   * Reports how long a member took to respond to a probe or a dial, which is at least one round
+   * trip.
+   */
   reportRoundTrip?(id: Id64, ms: number): void;
 }
 
@@ -72,16 +78,21 @@ export interface TransportLimits {
   readonly readTimeoutMs: number;
   /** A stream that cannot send for this long is dead. */
   readonly writeTimeoutMs: number;
-  /** Time limit from dialling a stream to its answer: etcd's limits for a dial and for a read. */
+  /**
+   * Time limit from dialling a stream to its response: the sum of etcd's dial and read timeouts.
+   */
   readonly dialTimeoutMs: number;
   /** The shortest average interval between two dials of a stream. */
   readonly dialIntervalMs: number;
-  /** Time limit from a pipeline post to its answer. */
+  /** Time limit from a pipeline POST to its response. */
   readonly postTimeoutMs: number;
   readonly probeIntervalMs: number;
   /** A snapshot that makes no progress for this long has failed. */
   readonly snapshotStallMs: number;
-  /** Time limit from a snapshot's last byte to its answer: the receiver syncs its disk in this time. */
+  /**
+   * Time limit from a snapshot's last byte to the response. The receiver syncs its disk in this
+   * time.
+   */
   readonly snapshotAnswerMs: number;
   readonly snapshotReceptionsMax: number;
   /** The disk space that receiving a snapshot must leave free. */

@@ -75,7 +75,10 @@ export class Probe {
     });
   }
 
-  /** A new connection costs a TLS handshake. While that works, one probe for each report is enough. */
+  /**
+   * Returns true if it is time to probe. A probe on a connection of its own costs a TLS handshake,
+   * so while such probes succeed, only one is sent for each status report.
+   */
   #isDue(): boolean {
     if (this.#kind === "pooled" || !this.#isHealthy) return true;
     return this.#context.options.clock.nowMs() - this.#probedMs >= statusIntervalMs;

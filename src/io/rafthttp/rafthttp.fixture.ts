@@ -226,7 +226,7 @@ export interface Asked {
 export const localId = 0xaan;
 export const peerId = 0xbbn;
 
-/** Headers with which another member of the same cluster would ask. */
+/** The headers that another member of the same cluster would send. */
 export const peerHeaders: HeaderFields = {
   "X-Server-From": "bb",
   "X-Server-Version": "3.7.5",
@@ -235,7 +235,10 @@ export const peerHeaders: HeaderFields = {
   "X-Raft-To": "aa",
 };
 
-/** Tests use `fakeTransport` of transport.fixture.ts, which checks this one at their end. */
+/**
+ * Creates a transport with fake ports. Tests use `fakeTransport` of transport.fixture.ts instead,
+ * which also checks the transport when the test ends.
+ */
 export function uncheckedTransport(
   more: {
     readonly limits?: Partial<TransportLimits>;

@@ -1,5 +1,5 @@
-// A member that we know only from its requests. We answer it by POST, so that a new member can catch up
-// before its addition reaches our log (remote.go).
+// A member that we know only from its requests. We send to it by POST, so that a new member can
+// catch up before its addition reaches our log (remote.go).
 import { type Id64, id64Hex } from "../../base/index.ts";
 import { type Message, MessageType } from "../../core/raft/index.ts";
 import { PeerStatus } from "./peer-status.ts";

@@ -1,4 +1,5 @@
-// Gives up on a full connection only when its peer takes no more bytes. On a narrow link, a drain can take minutes.
+// Times out a blocked connection only if its peer stops accepting bytes. Waiting for a drain is not
+// a good test, because on a slow link a drain can take minutes.
 import type { Cancel, Clock } from "../host/index.ts";
 
 const progressPollMs = 500;
@@ -11,7 +12,7 @@ export interface StallOptions {
   readonly onStall: () => void;
 }
 
-/** Calls `onStall` once the connection has moved nothing for the whole timeout. */
+/** Calls `onStall` once the connection has made no progress for the whole timeout. */
 export function stallTimer(clock: Clock, options: StallOptions): Cancel {
   const { timeoutMs, connection, onProgress, onStall } = options;
   let cancel: Cancel;
@@ -24,7 +25,7 @@ export function stallTimer(clock: Clock, options: StallOptions): Cancel {
       wait(timeoutMs, now);
     });
   };
-  // Most writes drain at once, so the first look comes later.
+  // Most writes drain at once, so the progress is not read until the first poll.
   wait(timeoutMs, connection.sendProgress === undefined ? undefined : 0);
   return () => cancel();
 }

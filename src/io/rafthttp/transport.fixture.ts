@@ -1,5 +1,6 @@
-// A transport on fake ports that is checked after each test: whatever happened to it, it has released all
-// that it held. Its counts are private, so the check fills each queue and budget, and measures the room.
+// A transport on fake ports that is checked for leaks after each test. The transport's counts are
+// private, so the check fills each queue and budget, and verifies that its full capacity is
+// available.
 import assert from "node:assert/strict";
 import { afterEach } from "node:test";
 import { concatBytes } from "../../base/index.ts";
@@ -80,7 +81,10 @@ function assertGauges(
   }
 }
 
-/** Ends what the test has left open. What has ended gets no further event, which could hide a leak. */
+/**
+ * Ends the requests that the test has left open. Requests that have already ended get no further
+ * event, because that could hide a leak.
+ */
 function endEverything(fake: FakeTransport): void {
   const { raft, asked } = fake;
   Object.assign(raft, { isBusy: false, refusal: undefined, removed: 0n });

@@ -38,7 +38,7 @@ export class Transport {
     return this.#context.counters;
   }
 
-  /** Answers a request whose path is `/raft` or begins with `/raft/`. */
+  /** Handles a request whose path is `/raft` or begins with `/raft/`. */
   handle(request: PeerRequest, response: PeerResponse): void {
     this.#handlers.handle(request, response);
   }
@@ -142,7 +142,10 @@ export class Transport {
     return count;
   }
 
-  /** Ends all connections. Requests that still come are refused or end with their server. */
+  /**
+   * Closes all connections. Requests that arrive later are rejected, or end when their HTTP server
+   * closes.
+   */
   stop(): void {
     if (this.#isStopped) return;
     this.#isStopped = true;
@@ -214,7 +217,10 @@ export class Transport {
   }
 }
 
-/** A member of Go's etcd may have stored a URL that we would refuse. Dialing it fails, and is logged. */
+/**
+ * Returns the URLs to dial. An invalid URL is kept, because Go's etcd may have stored one that we
+ * would reject. Dialling it then fails, and the failure is logged.
+ */
 const dialedUrls = (urls: readonly string[]): string[] =>
   (peerUrls(urls) ?? urls).map(withoutQuery);
 

@@ -1,4 +1,5 @@
-// Which versions of etcd talk to each other (rafthttp util.go). Only major and minor count.
+// Decides which versions of etcd are compatible (rafthttp's util.go). Only the major and minor
+// version count.
 import { parseVersion } from "../../base/index.ts";
 
 export interface MajorMinor {

@@ -36,7 +36,7 @@ export class MessageDecoder implements StreamDecoder {
     this.#bytesMax = bytesMax;
   }
 
-  /** What Go's readers say when the input ends here. */
+  /** The error that Go's readers would report if the input ended here. */
   get errorAtEnd(): string {
     return this.#input.isAtBoundary ? "EOF" : "unexpected EOF";
   }

@@ -25,7 +25,7 @@ export class StreamError extends Error {
 
 export const limitExceeded = (): StreamError => new StreamError("rafthttp: error limit exceeded");
 
-/** No frame of a stream holds a larger message (msg_codec.go readBytesLimit). */
+/** The size limit for a message in a stream (readBytesLimit in msg_codec.go). */
 export const streamMessageBytesMax = 512 * 1024 * 1024;
 
 /**

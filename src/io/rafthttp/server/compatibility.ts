@@ -5,7 +5,10 @@ import type { TransportContext } from "../ports.ts";
 import { clusterMismatchText, incompatibleText } from "../requests.ts";
 import { incompatibility, parsePeerVersion } from "../version.ts";
 
-/** The text of the refusal (status 412), or undefined. Where Go's parser panics, we refuse. */
+/**
+ * Returns the text of the 412 response if the request is incompatible, and otherwise undefined. A
+ * version on which Go's parser would panic is treated as incompatible.
+ */
 export function refusalOf(context: TransportContext, request: PeerRequest): string | undefined {
   const { options } = context;
   const name = request.header("X-Server-From");

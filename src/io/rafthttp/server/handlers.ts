@@ -61,7 +61,7 @@ export class Handlers {
   }
 
   #snapshot(request: PeerRequest, response: PeerResponse): void {
-    // Closing keeps a refused sender from uploading gigabytes.
+    // Close the connection with a rejection, so that the sender does not upload gigabytes in vain.
     const headers = { ...this.#clusterHeaders, Connection: "close" };
     if (request.method === "POST" && this.#admits(request, response, headers)) {
       this.#introduce(request);

@@ -71,7 +71,7 @@ export class PostHandler {
         return;
       }
       this.#warn("failed to process Raft message", error);
-      // Never answer 403: a Go sender would conclude that it was removed, and stop.
+      // Never respond with 403: a Go sender would conclude that it was removed, and stop.
       replyError(response, 500, "error processing raft message", {
         ...this.#headers,
         Connection: "close",

@@ -1,4 +1,4 @@
-// Short answers, as Go's http.Error writes them.
+// Short responses, formatted as Go's http.Error writes them.
 import type { HeaderFields, PeerResponse } from "../../http/index.ts";
 import { encodeUtf8, type Id64, id64FromHex } from "../../../base/index.ts";
 

@@ -231,7 +231,10 @@ class Reception {
     this.#refuse(500, `failed to save KV snapshot (${error.message})`);
   }
 
-  /** Whatever is left of the body is not read, so the connection cannot be used again. */
+  /**
+   * Rejects the snapshot and closes the connection, which cannot be reused because the rest of the
+   * body is not read.
+   */
   #refuse(status: number, text: string): void {
     this.#context.counters.of(this.#senderLabel()).snapshotReceiveFailures++;
     this.#finish();
@@ -255,7 +258,10 @@ class Reception {
     else this.#request.resume();
   }
 
-  /** A stalled sender loses its slot. Time spent waiting for our own disk does not count. */
+  /**
+   * Aborts the reception if the sender stalls, which frees its slot. Time spent waiting for our own
+   * disk does not count.
+   */
   #watchStall(): void {
     const { clock } = this.#context.options;
     const { snapshotStallMs } = this.#context.limits;

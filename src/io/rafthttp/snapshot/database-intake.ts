@@ -4,7 +4,10 @@ import type { DatabaseReceiver } from "../../snap/index.ts";
 
 /** Bytes that may wait for the disk before the sender is paused. Also the size of one write. */
 const waitingBytesMax = 1024 * 1024;
-/** Each waiting chunk takes about 200 bytes beside its content, however short it is. */
+/**
+ * Limits the number of waiting chunks, because each has about 200 bytes of overhead, however short
+ * it is.
+ */
 const waitingChunksMax = 4096;
 
 export interface IntakeEvents {

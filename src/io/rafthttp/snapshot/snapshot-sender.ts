@@ -28,7 +28,7 @@ export interface SnapshotSource {
   readInto(target: Uint8Array, targetStart: number, length: number, position: number): number;
   /** Returns true if the next bytes are still on the disk. `done` is called when they are loaded. */
   prefetch?(done: () => void): boolean;
-  /** How long to wait before the next piece is read, because others have work to do. */
+  /** Returns how long to wait before reading the next chunk, to leave time for other work. */
   pauseMs?(): number;
   /** Releases the source. Called once, with the error if sending failed. */
   close(error: Error | undefined): void;
@@ -45,8 +45,9 @@ const pieceBytes = 256 * 1024;
 const progressIntervalMs = 10_000;
 
 /**
- * After a stream reconnects, older connections may be dead too. A transfer that then stalls this long
- * is restarted. Once all is sent, the receiver gets time to sync.
+ * When a stream reconnects, older connections to that peer may be dead too, so a transfer that then
+ * stalls for this long is aborted. If everything has been sent, the receiver gets extra time to
+ * sync the file, at the rate of `syncedBytesPerMs`.
  */
 const standstillMs = 2_000;
 const syncedBytesPerMs = 20_000;
@@ -148,7 +149,7 @@ class Sending {
   #buffer: Uint8Array | undefined;
   #cancelStall: Cancel = () => {};
   #cancelPace: Cancel = () => {};
-  /** The pause before this piece is over. */
+  /** True once the pause before the next chunk has been taken. */
   #hasPaused = false;
 
   constructor(
@@ -201,7 +202,10 @@ class Sending {
     this.#end(error);
   }
 
-  /** Aborts the transfer unless it progresses soon, because the full timeout would delay the member. */
+  /**
+   * Called when a stream to the member has reconnected. Aborts the transfer unless it makes
+   * progress soon, because waiting for the full timeout would delay the member's recovery.
+   */
   memberIsBack(): void {
     this.#cancelStallTimer?.();
     const { clock } = this.#context.options;
@@ -259,7 +263,7 @@ class Sending {
     this.#awaitsDrain = false;
     this.#movedMs = this.#context.options.clock.nowMs();
     this.#cancelStall();
-    // A fast connection drains before the event loop has served anybody else.
+    // Yield to the event loop, because a fast connection drains before any other work has run.
     this.#context.options.clock.later(() => this.#next());
   }
 

@@ -1,5 +1,5 @@
-// The receiving end of a stream: dials the other member, again and again, and reads what it sends
-// (rafthttp stream.go streamReader).
+// The receiving end of a stream. It dials the other member, reads its messages, and dials again
+// whenever the stream is lost (streamReader in rafthttp's stream.go).
 import { type Id64, id64Hex, latin1FromBytes } from "../../../base/index.ts";
 import type { Message } from "../../../core/raft/index.ts";
 import type { Cancel } from "../../host/index.ts";
@@ -169,7 +169,7 @@ export class StreamReader {
     this.#notOpened(error.message);
   }
 
-  /** The answer was not a stream. */
+  /** Handles a response that rejects the stream. */
   #refused(dial: Dial): void {
     const { context, peer, picker } = this.#deps;
     const { log, raft } = context.options;
@@ -228,7 +228,9 @@ export class StreamReader {
     });
   }
 
-  /** A token bucket with one token, as etcd's limiter. */
+  /**
+   * Schedules the next dial. Dials are rate-limited as in etcd, by a token bucket with one token.
+   */
   #openLater(): void {
     if (this.#isStopped) return;
     const { clock } = this.#context.options;

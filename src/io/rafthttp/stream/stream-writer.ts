@@ -1,5 +1,5 @@
-// The sending end of a stream: messages wait in a bounded queue for the connection that the other
-// member has dialled (rafthttp stream.go streamWriter).
+// The sending end of a stream (streamWriter in rafthttp's stream.go). The other member dials the
+// connection, and messages wait in a bounded queue until it can take them.
 import { assert, BoundedQueue, type Id64, id64Hex } from "../../../base/index.ts";
 import type { Message } from "../../../core/raft/index.ts";
 import type { Cancel } from "../../host/index.ts";
