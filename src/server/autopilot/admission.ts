@@ -1,4 +1,5 @@
-// Decides what a member without data does: found a cluster, join one, or wait. It is a pure function.
+// Decides what a member without data does: bootstrap a cluster, join one, or wait. It is a pure
+// function.
 import type { Id64 } from "../../base/index.ts";
 import type { Member } from "../../core/membership/index.ts";
 import type { BootstrapOptions } from "../member/index.ts";
@@ -23,11 +24,17 @@ import { supersedingFork } from "./forks.ts";
 /** The cluster in which an empty member starts. */
 export interface Admission extends Founding {
   readonly local: Member;
-  /** The member writes the first entries itself. Otherwise it gets them from the leader. */
+  /**
+   * True if this member bootstraps the cluster, and so writes the first entries itself. Otherwise
+   * it gets them from the leader.
+   */
   readonly isFounder: boolean;
 }
 
-/** Returns the options for `bootstrap`. Under the autopilot, the flags alone never found a cluster. */
+/**
+ * Returns the options for `bootstrap`. Under the autopilot, the flags alone never bootstrap a
+ * cluster.
+ */
 export function bootstrapOptionsOf(
   admission: Admission | undefined,
 ): Pick<BootstrapOptions, "initialClusterState" | "founders" | "joined"> {
@@ -48,7 +55,7 @@ export type EmptyStep =
     }
   /** The id was added and removed again before this member started under it. It needs a new one. */
   | { readonly kind: "renew" }
-  /** `member add` has made this id for the member's address. */
+  /** `member add` has created this id for the member's address. */
   | { readonly kind: "adopt"; readonly id: Id64 }
   | { readonly kind: "wait"; readonly wait: Wait };
 
@@ -58,7 +65,7 @@ export interface EmptyView {
   readonly rules: Rules;
   /** For how long this process has listened on its peer addresses. */
   readonly listenedMs: number;
-  /** It is asked only when this member would otherwise help to found a cluster. */
+  /** Consulted only when this member would otherwise help to bootstrap a cluster. */
   readonly objection?: Objection | undefined;
 }
 
@@ -68,7 +75,8 @@ export function decideEmpty(view: EmptyView): EmptyStep {
   if (reports.some(({ cluster }) => cluster?.removedId === self.id)) return { kind: "renew" };
   for (const { founding } of reports) {
     if (!hasMember(founding, self.id)) continue;
-    // The proposer may lack the flag that objects. Once its cluster serves, there is nothing left to prevent.
+    // This member checks its own objection, because the proposer may run without the flag that
+    // raises it. Once the new cluster serves, it is too late to object.
     const objection = reports.some(({ cluster }) => cluster?.isReady)
       ? undefined
       : view.objection?.();
@@ -108,7 +116,8 @@ export function decideEmpty(view: EmptyView): EmptyStep {
 }
 
 /**
- * Explains why a running cluster has not added this member. Undefined if no running member has answered.
+ * Explains why a running cluster has not added this member. Undefined if no running member has
+ * responded.
  */
 function clusterWait({ self, answers }: EmptyView, reports: readonly Report[]): Wait | undefined {
   const running = reports.filter(({ cluster }) => cluster !== undefined);
@@ -127,8 +136,8 @@ function clusterWait({ self, answers }: EmptyView, reports: readonly Report[]): 
 }
 
 /**
- * Explains why data may exist somewhere. Undefined only if every known address has answered that it has
- * none.
+ * Explains why data may exist somewhere, which forbids a bootstrap. Returns undefined only if every
+ * known address has reported that it has none, and the flags allow a bootstrap.
  */
 function dataWait({ self, answers, rules, objection }: EmptyView): Wait | undefined {
   const unknown = (what: string, advice: string): Wait =>
@@ -181,8 +190,8 @@ function foundingWait(view: EmptyView, reports: readonly Report[]): Wait | undef
     const advice = "give all members the same --initial-cluster and --initial-cluster-token";
     return wait("lists-differ", what, advice);
   }
-  // Answers arrive at different times. If each was confirmed after the last one changed, all were true at
-  // once.
+  // Responses arrive at different times. If every address was polled again after the last response
+  // changed, then there was a moment at which all members were empty at once.
   const allSeenMs = Math.max(...[...answers.values()].map(({ sinceMs }) => sinceMs));
   const isConfirmed = [...answers.values()].every(({ askedMs }) => askedMs > allSeenMs);
   const founder = self.list[0]!.name;

@@ -1,4 +1,5 @@
-// Reports and answers for the tests of the decisions. A member's name is one letter, and so is its address.
+// Reports and responses for the tests of the decisions. A member's name is one letter, which is
+// also its host name.
 import type { Member } from "../../core/membership/index.ts";
 import type { Rules } from "./options.ts";
 import type { Report } from "./report.ts";
@@ -57,7 +58,10 @@ export function running(
   return empty(name, list, { isEmpty: false, id: idOf(name), cluster, ...more });
 }
 
-/** Each answer has been the same for a minute. `silent` and `plain` are names. */
+/**
+ * Returns responses that have not changed for a minute. `silent` names the members that do not
+ * respond, and `plain` those that run without the autopilot.
+ */
 export function answersOf(
   reports: readonly Report[],
   silent = "",

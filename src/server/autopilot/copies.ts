@@ -1,9 +1,9 @@
-// Tells a member that has moved from a copy of its machine. These are pure functions.
+// Distinguishes a member that has moved from a copy of its machine. These are pure functions.
 //
-// Both have the member's id and a new address. The difference is at the address in the membership record:
-// a member that has moved no longer responds there. So a process at another address counts for nothing
-// until the recorded address is found vacant. If both respond, the other address is remembered as a copy,
-// and it remains one when the original goes silent.
+// Both have the member's id and a new address. The difference is at the address in the membership
+// record: a member that has moved no longer responds there. So a process at another address is not
+// trusted until the recorded address is found vacant. If both respond, the other address is
+// remembered as a copy, and it remains one when the original goes silent.
 import { type Id64, zeroId } from "../../base/index.ts";
 import { type Claim, isListedAt, type RecordedMember, type Report, serves } from "./report.ts";
 import { type Answer, type Answers, bareUrl, reportsOf } from "./survey.ts";
@@ -73,8 +73,8 @@ const answerOf = (view: CopyView, { id, peerUrls }: Claim): Answer | undefined =
   answersAt(view, peerUrls).find((answer) => runsAs(view, answer?.report, id));
 
 /**
- * Whether the response shows that the member no longer runs at this address. One lost request is not enough,
- * and neither is a response from before `afterMs`.
+ * Returns true if the response shows that the member no longer runs at this address. A single lost
+ * request does not show that, and neither does a response to a request sent before `afterMs`.
  */
 function isVacant(
   view: CopyView,
@@ -83,7 +83,7 @@ function isVacant(
   afterMs: number,
 ): boolean {
   if (answer === undefined) return false;
-  // Members of Go's etcd may send any URLs, and there is no way to ask them more.
+  // Members of Go's etcd may send any URLs, and they have no report against which to check them.
   if (answer.kind === "withoutAutopilot") return true;
   if (answer.askedMs <= Math.max(answer.sinceMs, afterMs)) return false;
   const { report } = answer;
@@ -92,7 +92,7 @@ function isVacant(
   return !isStarting && !runsAs(view, report, member.id);
 }
 
-/** The place of another process that claims to be `member`. */
+/** Classifies the address of another process that claims to be `member`. */
 function placeOf(view: CopyView, member: RecordedMember, claim: Claim): Place {
   if (overlap(member.peerUrls, claim.peerUrls)) return "recorded";
   // The same process may listen at both addresses.
@@ -165,7 +165,8 @@ export function answersForEmpty({ list }: Report, answers: Answers): Answers {
 export function admits(view: CopyView, sender: Sender): boolean {
   const member = recordOf(view.membership, sender.id);
   if (member !== undefined) {
-    // A copy that listens on all interfaces may still advertise the address of its original.
+    // Compare run ids if both are known. The address is weaker evidence, because a copy that
+    // listens on all interfaces may still advertise the address of its original.
     const runId = answerOf(view, member)?.report!.runId;
     if (runId !== undefined && sender.runId !== undefined) return runId === sender.runId;
     return isMember(view, member, sender);
@@ -198,14 +199,15 @@ export function currentMembership(view: CopyView): Membership {
   return { ...membership, members };
 }
 
-/** Whether the process responded while the member's original ran. */
+/** Returns true if the process was seen running at the same time as the member's original. */
 function ranWithOriginal(view: CopyView, member: RecordedMember, report: Report): boolean {
   const original = answerOf(view, member);
   const other = answerOf(view, report);
   if (original === undefined || other === undefined) return false;
   if (isSameClaim(original.report!, report)) return false;
   if (isStopping(original.report!) || isStopping(report)) return false;
-  // A response outlasts its process. So each address must have responded again after both had appeared.
+  // A stored response may be from a process that has since exited. So each address must have
+  // responded again after both processes had appeared.
   return Math.min(original.askedMs, other.askedMs) > Math.max(original.sinceMs, other.sinceMs);
 }
 
@@ -215,7 +217,10 @@ const claimOf = ({ id, copyOfId, peerUrls }: Report): Claim => ({
   peerUrls,
 });
 
-/** The copies to remember: the known ones, those that other members know, and those that show now. */
+/**
+ * Returns the copies to remember: those already known, those that other members report, and those
+ * that the latest responses reveal.
+ */
 export function knownCopies(view: CopyView): Claim[] {
   const { membership, copies } = view;
   const seen = otherReports(view).filter((report) => {
@@ -238,7 +243,10 @@ function respondsAtRecord({ self, answers, membership }: CopyView): boolean {
   return urls.some((url) => answers.get(bareUrl(url))?.report?.runId === self.runId);
 }
 
-/** The place of this process. It stays a copy until the record names it, or an operator declares a move. */
+/**
+ * Classifies this process's own address. Once it is known to be a copy, it remains one until the
+ * membership records its address or an operator declares a move.
+ */
 export function ownPlace(view: CopyView): Place {
   const { self, answers, membership } = view;
   const member = recordOf(membership, membership.id);

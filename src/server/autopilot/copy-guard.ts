@@ -54,8 +54,9 @@ export class CopyGuard {
   }
 
   /**
-   * A copy may advertise its original's address, and finds that out by polling it. A member does so only
-   * with a reason, because its own certificate check may reject the connection and report a failure.
+   * Whether this member polls the address that it advertises. A copy may advertise its original's
+   * address, and finds that out by polling it. This is done only when a copy is suspected, because
+   * the member's own certificate check may reject the connection and report a failure.
    */
   get pollsOwnAddress(): boolean {
     const { clock, electionMs } = this.#options;
@@ -69,7 +70,10 @@ export class CopyGuard {
     return own !== undefined && !overlap(own.peerUrls, this.#options.peerUrls);
   }
 
-  /** Judges the latest responses. `self` is this member's report. */
+  /**
+   * Classifies this process and finds new copies, from the latest responses. `self` is this
+   * member's report.
+   */
   update(self: Report): void {
     const { cluster, id } = self;
     const membership =
@@ -92,7 +96,10 @@ export class CopyGuard {
     this.place = ownPlace(this.#view);
   }
 
-  /** Stores the result of `update`. A member that is catching up has an outdated membership, and keeps none. */
+  /**
+   * Stores the result of `update`. A member that is catching up has an outdated membership, and
+   * does not store it.
+   */
   save(): void {
     if (this.#view === undefined) return;
     const { self, membership, copies } = this.#view;
@@ -120,8 +127,8 @@ export class CopyGuard {
       const own = recordOf(membership, membership.id)!;
       return [this.place === "copy" ? copyWait(own, self) : newAddressWait(own, self)];
     }
-    // Copies that have formed a cluster take their originals for copies. So only a process that knows
-    // itself to be a copy is named as the one to stop.
+    // Copies that have formed a cluster mistake their originals for copies. So only a process that
+    // knows itself to be a copy is named as the one to stop.
     const copies = runningCopies(view).map(({ report, member }) =>
       report.copyOfId === undefined ? twinWait(member, report) : copyWait(member, report),
     );

@@ -1,5 +1,7 @@
-// Keeps the other side of a fork from writing into the member that was forced. That member keeps its id, so
-// both sides address it. It has removed the old members, but not those that the old side has added since.
+// Keeps the other side of a fork from sending Raft messages to the member that was forced.
+//
+// A forced member keeps its id, so both sides send to it. It rejects the old members because it has
+// removed them, but that does not cover members that the old side has added since.
 import type { Id64 } from "../../base/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 import { hasEveryFork } from "./forks.ts";
@@ -7,7 +9,10 @@ import type { Memory } from "./memory.ts";
 import { hasMember } from "./report.ts";
 import { reportsOf, type Survey } from "./survey.ts";
 
-/** Returns whether a sender is shown to share this member's lineage. Call it before the member starts. */
+/**
+ * Returns a function that accepts a sender only if it is known to share this member's lineage. Call
+ * this before the member starts.
+ */
 export function forkGuard(
   member: EtcdMember,
   memory: Memory,

@@ -35,7 +35,10 @@ const isWrite = ({ type, data }: Entry): boolean =>
   legacyRequestOf(data) === undefined &&
   !harmless.has(decodeInternalRaftRequest(data).request?.case);
 
-/** Uncommitted entries count too, because another member may have acknowledged them. */
+/**
+ * Returns true if the log has a write after `index`. Uncommitted entries count too, because another
+ * member may have acknowledged them.
+ */
 function logHasWriteAfter(index: number, storage: Storage): boolean {
   const first = Math.max(index + 1, storage.firstIndex());
   return first <= storage.lastIndex() && entriesFrom(first, storage).some(isWrite);
@@ -44,7 +47,10 @@ function logHasWriteAfter(index: number, storage: Storage): boolean {
 const entriesFrom = (first: number, storage: Storage): Entry[] =>
   storage.entries(first, storage.lastIndex() + 1, Infinity)!;
 
-/** Changes with every write that has an effect. It stands in for entries that the log has dropped. */
+/**
+ * Returns a summary of the data that changes with every write that has an effect. It is compared in
+ * place of entries that have been compacted out of the log.
+ */
 function stateOf({ store, auth, lessor }: EtcdMember): string {
   const leases = lessor.ids().reduce((sum, id) => sum + id, 0n);
   return `${store.currentRevision} ${auth.revision} ${auth.isEnabled} ${leases}`;
@@ -54,7 +60,8 @@ function stateOf({ store, auth, lessor }: EtcdMember): string {
 export function lastSharedIndex(storage: Storage): number {
   const first = storage.firstIndex();
   const entries = first <= storage.lastIndex() ? entriesFrom(first, storage) : [];
-  // A forced start ends the log with removals. So does one that a crash has cut short.
+  // A forced start appends member removals to the log, even if a crash interrupts it. So the shared
+  // part ends with the last normal entry.
   return entries.findLast(({ type }) => type === EntryType.EntryNormal)?.index ?? first - 1;
 }
 

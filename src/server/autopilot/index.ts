@@ -1,6 +1,9 @@
-// server/autopilot: keeps a cluster's members equal to --initial-cluster. It promises that no cluster is
-// founded while a listed member may have data, that an id never outlives its disk, and that no change
-// costs the quorum. docs/internals/autopilot.md has the rules. It opens no socket and takes no clock.
+// server/autopilot: keeps a cluster's members equal to --initial-cluster.
+//
+// It promises that no cluster is bootstrapped while a listed member may have data, that a member id
+// is never used again once its disk is lost, and that no membership change loses the quorum.
+// docs/internals/autopilot.md has the rules. The module does its I/O and reads the time only
+// through the interfaces that it is given.
 export { type Admission, bootstrapOptionsOf } from "./admission.ts";
 export { Autopilot } from "./autopilot.ts";
 export { chosenMs, type Lineage, lineageOf, replaces, supersedes } from "./lineage.ts";

@@ -36,7 +36,10 @@ const coversMachine = (restored: Lineage, other: Lineage): boolean =>
 const namesCluster = (restored: Lineage, other: Lineage): boolean =>
   restored.restore?.clusterIds.includes(other.clusterId) === true;
 
-/** A cluster id is not enough, because a staging copy is restored from production's backup too. */
+/**
+ * Returns true if `restored` came from a restore that was meant to replace `old`. A matching
+ * cluster id is not enough, because a staging copy is restored from production's backup too.
+ */
 function wasRestoredOver(restored: Lineage, old: Lineage): boolean {
   if (!coversMachine(restored, old)) return false;
   if (namesCluster(restored, old)) return true;
@@ -61,7 +64,10 @@ export function supersedes(winner: Lineage | undefined, loser: Lineage | undefin
     : replaces(winner, loser);
 }
 
-/** Whether `rival` may stop `own` by having more members. That is left for clusters that nobody chose between. */
+/**
+ * Returns true if `rival` may stop `own` merely by having more members. That rule applies only if
+ * no restore or force has decided between the two.
+ */
 export function mayOutnumber(rival: Lineage, own: Lineage): boolean {
   if (replaces(own, rival) || namesCluster(own, rival)) return false;
   const isCopyElsewhere = namesCluster(rival, own) && !coversMachine(rival, own);

@@ -1,8 +1,9 @@
-// Decides who is wanted while members hold different lists.
+// Decides which members the cluster should have while their --initial-cluster lists differ.
 //
-// A longer list counts at once: whoever lists itself is admitted. A shorter list counts when all members
-// that it names hold it. A member remembers the names that it dropped, which tells a list that has shrunk
-// from one that has not grown yet. A dropped name is not admitted, so no member is added and removed in turn.
+// A longer list takes effect at once: any process that lists itself is admitted. A shorter list
+// takes effect when all members that it names have it. Each member remembers the names that were
+// dropped from its list, which distinguishes a list that has shrunk from one that has not grown
+// yet. A dropped name is not admitted, so that no member is added and removed over and over.
 import { type Rules, timeouts } from "./options.ts";
 import { isListed, type Listed, listsItself, listText, type Report } from "./report.ts";
 import type { MemberObservation } from "./member-observations.ts";
@@ -19,7 +20,10 @@ const dropperOf = (name: string, members: readonly Report[]): Report | undefined
 export const isLeftOut = (name: string, members: readonly Report[]): boolean =>
   members.some((one) => listsItself(one) && !isListed(one.list, name));
 
-/** Returns why an empty process is not admitted, or undefined. The first member's token counts. */
+/**
+ * Returns why an empty process is not admitted, or undefined. Its token must equal that of the
+ * first member.
+ */
 export function refusalOf(newcomer: Report, members: readonly Report[]): Wait | undefined {
   if (!listsItself(newcomer)) return unlistedWait(newcomer);
   const [first] = members;
@@ -82,8 +86,8 @@ export class Lists {
   }
 
   /**
-   * The listed members that must join before this surplus member goes. A mistyped name never joins, so
-   * it costs no member.
+   * Returns the listed members that must join before this surplus member is removed. A mistyped
+   * name never joins, so a typo in the list does not cost the cluster a member.
    */
   successorsOf(
     { name, report, silentMs }: MemberObservation,

@@ -23,7 +23,8 @@ export function objectionTo(
     return isFull && target?.member.isLearner
       ? `${full}: remove a voter first, or raise the limit`
       : undefined;
-  // A report outlasts its member by a poll, but Raft's connection does not.
+  // Check Raft's connection too, because a member's last report remains until the next poll after
+  // it stops.
   const isRunning = request.id === self.id || connected.has(request.id);
   const report = isRunning ? target?.report : undefined;
   if (report === undefined) return undefined;
@@ -41,7 +42,10 @@ export function objectionTo(
   );
 }
 
-/** The id that `member add` has made for this empty member's address, if no member has ever run under it. */
+/**
+ * The id that `member add` has created for this empty member's address, if no member has ever run
+ * under it.
+ */
 export function addedIdOf(self: Report, reports: readonly Report[]): Id64 | undefined {
   const isCurrent = (view: ClusterView, id: Id64): boolean => {
     const fellows = reports.filter(({ cluster }) => cluster?.clusterId === view.clusterId);

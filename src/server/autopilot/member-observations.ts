@@ -1,4 +1,4 @@
-// What is known about each member of a cluster, from the answers of the peer addresses.
+// What is known about each member of a cluster, from the responses of the peer addresses.
 import type { Member } from "../../core/membership/index.ts";
 import { type ClusterView, isListedAt, type Report } from "./report.ts";
 import { type Answers, bareUrl, byName, reportsOf } from "./survey.ts";
@@ -8,13 +8,13 @@ export interface MemberObservation {
   readonly name: string;
   /**
    * - reports: a process responds under the member's id.
-   * - withoutAutopilot: a server without the autopilot answers at its address.
-   * - wiped: an empty process has its address, or succeeds it under its name.
+   * - withoutAutopilot: a server without the autopilot responds at its address.
+   * - wiped: an empty process has its address, or has taken over its name.
    * - silent: none of these.
    */
   readonly presence: "reports" | "withoutAutopilot" | "wiped" | "silent";
   readonly report?: Report;
-  /** How long a silent member's addresses have given the same answer. */
+  /** How long a silent member's addresses have been silent. */
   readonly silentMs: number;
 }
 
@@ -23,7 +23,7 @@ export const isVoter = ({ member }: MemberObservation): boolean => !member.isLea
 export const namesOf = (all: readonly { name: string }[]): string =>
   all.map(({ name }) => name).join(", ");
 
-/** Whether `member add` has made this member, and the empty process will take its id. */
+/** Whether `member add` has created this member, and the empty process will take its id. */
 export const isAddedFor = (member: Member, { isEmpty, takesAddedId, peerUrls }: Report): boolean =>
   member.name === "" &&
   isEmpty &&
@@ -57,9 +57,12 @@ export function observeMembers(
         one.cluster?.clusterId === cluster.clusterId &&
         isListedAt(one.list, { name, peerUrls: urls }),
     );
-    // A namesake that was removed before, or was already waiting, may be the machine that this member replaced.
+    // Decides whether an empty process with the same name replaces this member. One that was
+    // removed before, or was already waiting, may instead be the old machine that this member
+    // replaced.
     const isSuccessor = ({ hasOldData, peerUrls }: Report): boolean => {
-      // The lists may be outdated, so an earlier member must not take over during a mere restart.
+      // The lists may be outdated, so a former member must not take over while this one merely
+      // restarts.
       if (!isExpected) return !hasOldData || silentMs >= deadAfterMs;
       const appearedMs = answers.get(peerUrls[0]!)?.sinceMs ?? -Infinity;
       const isNew = atAddress.every(({ sinceMs }) => sinceMs < appearedMs);

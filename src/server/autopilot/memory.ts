@@ -14,14 +14,14 @@ interface Content {
   readonly owner?: WalIdentity | undefined;
   /** An id that has sent no Raft message yet. */
   readonly id?: Id64 | undefined;
-  /** Kept until the cluster serves, so that a crash cannot leave a founding half done. */
+  /** Kept until the cluster serves, so that a crash cannot leave a bootstrap half done. */
   readonly founding?: Founding | undefined;
   /** The names of the last list. */
   readonly names?: readonly string[];
   readonly dropped?: readonly string[];
   /** The member was removed, and its files are being set aside. */
   readonly isLeaving?: boolean;
-  /** The last start had --force-new-cluster, and has used or ignored it. */
+  /** True if the last start had --force-new-cluster, whether it used the flag or ignored it. */
   readonly isForceSpent?: boolean;
   readonly forks?: readonly Fork[];
   readonly restore?: Restore | undefined;
@@ -30,7 +30,10 @@ interface Content {
   /** A forced start has begun, and its fork is not recorded yet. */
   readonly isForcing?: boolean;
   readonly split?: Split | undefined;
-  /** The cluster is proved to have had every write in `member/removed`. */
+  /**
+   * True if the cluster is known to have had every write in `member/removed`, so those files may be
+   * deleted.
+   */
   readonly isKeptRedundant?: boolean | undefined;
   /** The recorded addresses of the members, so that a copy can ask them before it opens its files. */
   readonly members?: readonly RecordedMember[];
@@ -115,8 +118,9 @@ export class Memory {
     return this.#content.isForcing === true;
   }
   /**
-   * Whether a member that finds itself alone was forced. That also shows when it was forced without the
-   * autopilot, because ordinary removals take one member at a time.
+   * Whether a member that finds itself alone must have been forced. This also detects a forced
+   * start without the autopilot: ordinary removals take one member at a time, so they cannot go
+   * from three or more members straight to one.
    */
   get wasForcedIfAlone(): boolean {
     return this.isForcing || (this.#content.memberCount ?? 0) > 2;
@@ -145,7 +149,10 @@ export class Memory {
     return "empty";
   }
 
-  /** The file of another member is ignored, unless it tells of a fork in this cluster. */
+  /**
+   * Reads the file, and ignores it if it belongs to another member. Throws if that other member's
+   * file records a fork or split of this cluster, which must not be forgotten.
+   */
   #readOwn(): Content {
     const content = this.#file.read() ?? {};
     const logged = this.#logOwner();

@@ -5,8 +5,11 @@ import { chosenMs, lineageOf, mayOutnumber, replacerOf } from "./lineage.ts";
 import { type Fork, hasMember, type Report } from "./report.ts";
 
 /**
- * The report to send to the member `askerId`. Release 0.5 ignores restores, but stops and keeps its files
- * when its own cluster has forked. So a replaced member of that release is shown a fork that shares no entry.
+ * Returns the report to send to the member `askerId`.
+ *
+ * Release 0.5 knows nothing of restores, but it stops and keeps its files when its own cluster has
+ * forked. So if a restore has replaced the data of such a member, the report pretends that its
+ * cluster has forked at index 0, which leaves no shared entry.
  */
 export function reportFor(askerId: Id64, self: Report, reports: readonly Report[]): Report {
   const asker = reports.find(({ id }) => id === askerId);
@@ -21,8 +24,9 @@ export function reportFor(askerId: Id64, self: Report, reports: readonly Report[
 }
 
 /**
- * Returns the running members of other clusters that may stop `self` by being more. A member of release 0.5
- * does not report its cluster's restore, so one member that may not do so exempts its whole cluster.
+ * Returns the running members of other clusters that may stop `self` by outnumbering its cluster.
+ * Members of release 0.5 do not report their cluster's restore, so if any member of a cluster may
+ * not stop `self`, that whole cluster is left out.
  */
 export function rivalsAmong(foreign: readonly Report[], self: Report): Report[] {
   const exempt = foreign

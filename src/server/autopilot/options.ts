@@ -32,7 +32,7 @@ export interface AutopilotOptions extends Host, Rules {
   readonly peerUrls: readonly string[];
   readonly initialCluster: string;
   readonly token: string;
-  /** --force-new-cluster is given. `Autopilot.forces` says whether it counts. */
+  /** Whether --force-new-cluster is given. `Autopilot.forces` says whether it takes effect. */
   readonly forceNewCluster: boolean;
   /** The member is a pod of the Helm chart, so advice names the chart's steps instead of flags. */
   readonly isInChart?: boolean;
@@ -43,7 +43,9 @@ export const timeouts = {
   /** The interval between two polls of one address. */
   poll: 0.5,
   answer: 2,
-  /** A member listens this long for a running cluster, before it founds or forces one, or stops. */
+  /**
+   * A member listens this long for a running cluster, before it bootstraps or forces one, or stops.
+   */
   listen: 2,
   /** A learner keeps up this long before it is promoted. */
   stable: 2,
@@ -51,7 +53,10 @@ export const timeouts = {
   gone: 5,
   /** A member that has drained its clients waits this long for its removal. It is longer than `gone`. */
   removal: 10,
-  /** A member that has had no leader for this long, when it is told to stop, has no quorum to keep. */
+  /**
+   * A member that is told to stop does not wait if it has had no leader for this long, because
+   * there is no quorum to protect.
+   */
   leaderless: 10,
   /** An address is polled for this long after its last request to us. */
   caller: 10,

@@ -21,7 +21,10 @@ export function findProblems(
   ];
 }
 
-/** The smaller side stops serving, and then reports more. A member of an earlier version does not. */
+/**
+ * Reports members of other clusters that share names with this one. Normally the smaller side stops
+ * serving and reports a split with more detail, but members of earlier versions do not.
+ */
 function otherClusters(self: Report, reports: readonly Report[]): Wait[] {
   return reports.flatMap((report) => {
     const { name, cluster } = report;

@@ -110,7 +110,10 @@ class Reconciliation {
     return undefined;
   }
 
-  /** etcd refuses a URL that another member has. A query makes it differ, and dialers ignore it. */
+  /**
+   * Returns the peer URLs to record for a member. etcd rejects a URL that another member already
+   * has, so such a URL gets a query. That makes it differ, and dialers ignore it.
+   */
   #freeUrls({ id, peerUrls }: Report): string[] {
     const isTaken = (url: string): boolean =>
       this.#members.some(({ member }) => member.id !== id && member.peerUrls.includes(url));
@@ -214,7 +217,7 @@ class Reconciliation {
     return undefined;
   }
 
-  /** Removes a working voter that is surplus, or one more than --quorate-autopilot-voters. */
+  /** Removes a working voter that is surplus, or that exceeds --quorate-autopilot-voters. */
   #shrink(): Change | undefined {
     const { self } = this.#view;
     const { agreed, votersMax } = this.#lists;

@@ -72,7 +72,7 @@ export interface ClusterView extends Side {
   /** The last entry of the member's log. Term and index are 0 while it has a leader. */
   readonly lastTerm: number;
   readonly lastIndex: number;
-  /** The id of the member that asked, if that id was removed. Otherwise 0. */
+  /** The id of the member that requested this report, if that id was removed. Otherwise 0. */
   readonly removedId: Id64;
 }
 
@@ -88,7 +88,10 @@ export interface Report {
   readonly rejoins: boolean;
   /** The member has no log. It has never used `id`, and asks to be added under it. */
   readonly isEmpty: boolean;
-  /** An empty member takes the id that `member add` has made for its address. Earlier versions do not. */
+  /**
+   * True if, while empty, the member takes the id that `member add` has created for its address.
+   * Earlier versions do not.
+   */
   readonly takesAddedId?: boolean;
   /** 0 while the member opens its files. */
   readonly id: Id64;
@@ -96,7 +99,7 @@ export interface Report {
   readonly hasOldData: boolean;
   /** The member runs with a --force-new-cluster that its next start would ignore. */
   readonly isForceSpent?: boolean;
-  /** Set until the cluster that this member helps to found has served. */
+  /** Set until the cluster that this member helps to bootstrap has served. */
   readonly founding?: Founding | undefined;
   /** The forced starts in this member's lineage, oldest first. An earlier version reports none. */
   readonly forks?: readonly Fork[];
@@ -110,7 +113,10 @@ export interface Report {
   readonly isStopping?: boolean;
   /** The member was told to stop, whether or not it waits. */
   readonly isExiting?: boolean;
-  /** A random number that tells this start of the member from any other, and from its copies. */
+  /**
+   * A random number that distinguishes this start of the member from any other, and from its
+   * copies.
+   */
   readonly runId?: Id64;
   /** The copies of members that this member remembers. */
   readonly copies?: readonly Claim[];

@@ -19,7 +19,10 @@ export type Standing =
   | { readonly kind: "member" }
   /** A forced side has replaced this member's, and does not serve yet. */
   | { readonly kind: "superseded" }
-  /** The cluster that goes on has every write that this member has. */
+  /**
+   * This member was removed. `isProved` is true if the remaining cluster is known to have every
+   * write that this member has.
+   */
   | { readonly kind: "removed"; readonly isProved: boolean }
   /** This member may hold writes that the other side lacks. It must stop serving and keep its files. */
   | { readonly kind: "split"; readonly other: Side; readonly isReplaced?: true };
@@ -70,7 +73,7 @@ export function standingOf(view: StandingView): Standing {
   return removal.kind === "member" && forked.length > 0 ? { kind: "superseded" } : removal;
 }
 
-/** Judges a removal for which no fork is on record. */
+/** Decides whether this member was removed, in the case that no recorded fork explains it. */
 function removalOf({ self, answers, isRefused }: StandingView, others: Report[]): Standing {
   const { members, removedId, revision = 0 } = self.cluster!;
   // A member that has applied its own removal was part of the lineage that removed it.
@@ -99,8 +102,9 @@ function removalOf({ self, answers, isRefused }: StandingView, others: Report[])
 }
 
 /**
- * Whether removed members are a quorum of their own, and serve. That happens when old copies of their
- * disks return. One that has stopped for this reason still counts.
+ * Returns true if removed members form a quorum of their own and serve clients. That happens when
+ * old copies of their disks are started. It remains true after one of them has stopped for this
+ * reason.
  */
 function servesApart(self: Report, witness: Report, answers: Answers): boolean {
   const reports = [self, ...reportsOf(answers)];
@@ -116,7 +120,10 @@ function servesApart(self: Report, witness: Report, answers: Answers): boolean {
   return apart.length >= quorumOf(voters.length);
 }
 
-/** Whether the cluster of `rival` holds more of the names that it and this member both claim. */
+/**
+ * Returns true if the cluster of `rival` has more members than this one, counting a name that both
+ * claim for the rival. In a tie, the side that serves wins, and if both do, the lower cluster id.
+ */
 function isOutnumbered(self: Report, rival: Report, foreign: readonly Report[]): boolean {
   const { clusterId } = rival.cluster!;
   const namesUs = ({ list }: Report): boolean =>
@@ -177,7 +184,10 @@ export function withOtherFigures(split: Split, answers: Answers): Split {
   return { ...split, other: { ...sideOf(ready), members: other.members } };
 }
 
-/** A side's member list may still name machines that have gone over to the other side. */
+/**
+ * Describes a split. A side's member list may still name machines that now belong to the other
+ * side, so those are left out.
+ */
 export function splitOf(self: Report, other: Side, answers: Answers): Split {
   const reports = [self, ...reportsOf(answers)];
   const isReplaced = ({ id, name }: Member): boolean =>

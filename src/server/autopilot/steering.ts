@@ -31,7 +31,10 @@ export class Steering {
   readonly #options: AutopilotOptions;
   readonly #member: EtcdMember;
   readonly #storage: Booted["storage"];
-  /** Since when each learner has had what was committed one poll earlier. */
+  /**
+   * For each learner, the time since which it has always had the entries that were committed one
+   * poll earlier.
+   */
   readonly #keepsUpSinceMs = new Map<Id64, number>();
   #lastCommitted = Infinity;
   /** The addresses that the transport dials in place of a member's record. */
@@ -44,7 +47,7 @@ export class Steering {
   readonly #forkIndex: number;
 
   readonly #ask: AskPeer;
-  /** The member that was last asked to drain its clients, and when it answered. */
+  /** The member that was last asked to drain its clients, and when it responded. */
   #drained: { readonly id: Id64; readonly atMs: number } | undefined;
 
   constructor(
@@ -131,8 +134,8 @@ export class Steering {
   }
 
   /**
-   * Dials members at the addresses where they answer. If most have moved, there is otherwise no quorum
-   * to record their new URLs.
+   * Makes the transport dial members at the addresses where they respond. If most members have
+   * moved, there would otherwise be no quorum to record their new URLs.
    */
   #redirect(observations: readonly MemberObservation[]): void {
     // The transport ignores the new address of a member that it does not know yet.
@@ -167,7 +170,10 @@ export class Steering {
     );
   }
 
-  /** Under a leader without the autopilot, the first voter that has it decides. */
+  /**
+   * Returns true if this member decides in place of a leader that runs without the autopilot. That
+   * falls to the first ready voter that has it.
+   */
   #standsIn(observations: readonly MemberObservation[]): boolean {
     const leader = observations.find(({ member }) => member.id === this.#member.loop.lead);
     const first = observations.find((one) => isVoter(one) && one.report?.cluster?.isReady);
@@ -192,8 +198,9 @@ export class Steering {
   }
 
   /**
-   * A removed member never learns what became of its clients' last writes, so those clients leave first.
-   * Whatever the answer is, the next poll decides again and may remove the member.
+   * Asks a member to drain its clients before it is removed. A removed member never learns the
+   * outcome of its clients' last writes, so they must leave first. Whatever the response is, the
+   * next poll decides again and may remove the member.
    */
   #askToDrain({ id, peerUrls }: Report): void {
     const url = bareUrl(peerUrls[0]!) + drainPath;

@@ -1,15 +1,18 @@
 // Decides when a member that was told to stop may do so. It is a pure function.
 //
-// Kubernetes stops surplus pods before any remaining pod has the shorter list, and a pod is not told
-// whether it will come back. Only the first member is sure to, if any does. So the others keep a quorum
-// for it, until the list that it brings has removed them.
+// Kubernetes stops surplus pods before any remaining pod has the shorter list, and a pod is not
+// told whether it will be restarted. If any pod is restarted, the first member is. So the others
+// keep running to preserve a quorum, until the first member returns with a list that removes them.
 import { quorumOf } from "../../core/membership/index.ts";
 import { isLeftOut } from "./lists.ts";
 import { hasMember, type Report } from "./report.ts";
 import type { Answers } from "./survey.ts";
 import { isVoter, observeMembers } from "./member-observations.ts";
 
-/** `names` are those of the member's list. `isOverdue` says that any shrink would have shown by now. */
+/**
+ * Returns true if the cluster can do without this member. `names` are the names on its list.
+ * `isOverdue` is true once it has waited so long that a shrink would have become visible.
+ */
 export function isDispensable(
   self: Report,
   answers: Answers,
@@ -35,7 +38,8 @@ export function isDispensable(
   );
   // Members decide in the order of their names, so that no two count on each other.
   if (running.some(({ name, report }) => report?.isStopping && name < self.name)) return false;
-  // If none of the members before it restarts, this one remains, and may be the one to bring the list.
+  // If none of the earlier members has stopped by now, this member will remain in the cluster, and
+  // may be the one that restarts with the new list.
   const before = names.filter((name) => name < self.name);
   if (isOverdue && before.every((name) => running.some((one) => one.name === name))) return true;
   // A silent member may be restarting, or its machine may be gone.

@@ -1,4 +1,5 @@
-// Asks peer addresses for their reports, and keeps the last answer of each. A slow address delays no other.
+// Polls peer addresses for their reports, and keeps the last response of each. A slow address does
+// not delay the others.
 import { decodeUtf8, id64Hex, peerUrls } from "../../base/index.ts";
 import type { AskPeer, PeerAnswer } from "../../io/rafthttp/index.ts";
 import { type AutopilotOptions, timeouts } from "./options.ts";
@@ -8,22 +9,22 @@ export interface Answer {
   /** "withoutAutopilot" is a server without the autopilot. "silent" is unknown, and never counts as empty. */
   readonly kind: "report" | "withoutAutopilot" | "silent";
   readonly report?: Report;
-  /** The report as it came. Most answers repeat it, and are not parsed again. */
+  /** The report's raw text. Most responses repeat it, and then need not be parsed again. */
   readonly text?: string;
   /** Why it is silent. */
   readonly problem?: string;
-  /** When an answer of this kind, with this id, first arrived. */
+  /** When a response of this kind, with this id, first arrived. */
   readonly sinceMs: number;
-  /** When the request for the last answer was sent. */
+  /** When the request for the last response was sent. */
   readonly askedMs: number;
 }
 
-/** The last answer of every address that is asked. */
+/** The last response of every address that is polled. */
 export type Answers = ReadonlyMap<string, Answer>;
 
 /** The most callers that are tracked. Further ones are ignored until one of these expires. */
 const callersMax = 64;
-/** Further addresses are not asked, and so stay unknown. */
+/** The most addresses that are polled. Further ones stay unknown. */
 const addressesMax = 256;
 
 const identityOf = ({ kind, report }: Pick<Answer, "kind" | "report">): string =>
@@ -60,7 +61,7 @@ export class Survey {
     return this.#answers;
   }
 
-  /** Notes the header X-PeerURLs of a request, so that its sender is asked too. */
+  /** Notes the header X-PeerURLs of a request, so that its sender is polled too. */
   noteCaller(header: string): void {
     for (const url of peerUrls(header.split(",")) ?? []) {
       const calledMs = this.#callers.get(url);
@@ -77,7 +78,8 @@ export class Survey {
     const { clock, electionMs } = this.#options;
     const askedMs = clock.nowMs();
     for (const [url, calledMs] of this.#callers) {
-      // An empty member never forgets a caller with data. Its silence must prevent a founding.
+      // An empty member never forgets a caller that has data. If that caller goes silent, it must
+      // still prevent a bootstrap.
       if (self.isEmpty && hasData(this.#answers.get(url))) this.#callers.set(url, Infinity);
       else if (askedMs - calledMs > timeouts.caller * electionMs) this.#callers.delete(url);
       else if (!self.isEmpty && calledMs === Infinity) this.#callers.delete(url);
@@ -91,8 +93,8 @@ export class Survey {
       }
       if (this.#pending.has(url)) continue;
       this.#pending.add(url);
-      // Send our URLs only to known addresses. Otherwise two strangers would keep each other polling for
-      // ever.
+      // Send our URLs only to known addresses. Otherwise two unrelated processes would each count
+      // the other as a caller, and poll it forever.
       const headers = {
         "X-Server-From": id64Hex(self.id),
         ...(known.includes(url) && { "X-PeerURLs": self.peerUrls.join(",") }),
@@ -117,7 +119,10 @@ export class Survey {
 
 export const bareUrl = (url: string): string => url.replace(/[?#].*$/, "");
 
-/** The addresses to poll. An empty member also asks everybody that others know of, because any may have data. */
+/**
+ * Returns the addresses to poll. An empty member also polls every address that the others know,
+ * because any of them may have data.
+ */
 export function knownAddresses(self: Report, answers: Answers): string[] {
   const heard = [...answers.values()].flatMap(({ report }) => report ?? []);
   const named = ({ list, cluster }: Report): Listed[] => [...list, ...(cluster?.members ?? [])];

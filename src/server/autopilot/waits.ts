@@ -113,7 +113,10 @@ export function leaderlessWait(observations: readonly MemberObservation[]): Wait
   );
 }
 
-/** The advice is read on both sides, so it names neither as the one to give up. */
+/**
+ * Reports two sides with different data. Both sides show this advice, so it does not say which one
+ * to give up.
+ */
 export function differentDataWait(what: string): Wait {
   const choose =
     "copy the data of both sides, and choose one: the larger or newer side is not always right. Then";
@@ -150,7 +153,10 @@ export function replacedWait(report: Report, what: string, replacer: Report | un
   return hasMoved ? conflict : { ...conflict, remedy: { kind: "recover-disk", name } };
 }
 
-/** Either of the two may be the machine that the operator wants. */
+/**
+ * Reports a second process with a member's name. The advice covers both cases, because the operator
+ * may want to keep either machine.
+ */
 export const namesakeWait = ({ name, peerUrls }: Report, { member }: MemberObservation): Wait =>
   wait(
     "conflict",
@@ -161,7 +167,10 @@ export const namesakeWait = ({ name, peerUrls }: Report, { member }: MemberObser
 
 const declareMove = 'see "Declare a move" in docs/autopilot.md';
 
-/** The advice is read on both machines, and must never stop the original. */
+/**
+ * Reports a copy of a member. Both machines show this advice, so it must never tell the operator to
+ * stop the original.
+ */
 export function copyWait(member: RecordedMember, copy: Report): Wait {
   const original = member.peerUrls.join(",");
   const advertised = copy.peerUrls.join(",");
@@ -179,7 +188,10 @@ export function copyWait(member: RecordedMember, copy: Report): Wait {
   );
 }
 
-/** The other process may belong to a cluster that takes this one for the copy, so the advice names neither. */
+/**
+ * Reports two processes with the same data. The other one may belong to a cluster that regards ours
+ * as the copy, so the advice does not say which to stop.
+ */
 export const twinWait = (member: RecordedMember, other: Report): Wait =>
   wait(
     "conflict",

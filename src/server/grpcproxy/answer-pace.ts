@@ -1,10 +1,12 @@
-// Lets a member send an answer only as fast as the proxy's client reads it. The call's window to the member
-// is all that the proxy holds of it. Beyond the first window, it is borrowed from the byte account.
+// Lets a member send a response only as fast as the proxy's client reads it.
+//
+// The flow-control window of the call to the member bounds how much of the response the proxy
+// buffers. Any window beyond the initial one is borrowed from the byte account.
 import type { ByteAccount, Holder } from "../../io/byte-account/index.ts";
 import type { ServerCall } from "../../io/grpc/index.ts";
 import type { PacedCall, Pacer } from "../../io/grpc-client/index.ts";
 
-/** What a member may send on each call without being asked. */
+/** The initial flow-control window of each call to a member. */
 export const firstWindowBytes = 64 * 1024;
 
 export class AnswerPace implements Pacer {
@@ -32,7 +34,9 @@ export class AnswerPace implements Pacer {
     return Math.max(0, fullBytes - bufferedBytes);
   }
 
-  /** The answer that was collected is now with the transport, which is charged for it. */
+  /**
+   * Releases the charge for a collected response. The transport now has it, and is charged instead.
+   */
   onDelivered(): void {
     if (this.#isHolding) this.#call.holder!.setHandlerBytes(0);
     this.#isHolding = false;
@@ -42,7 +46,10 @@ export class AnswerPace implements Pacer {
     this.#keep(0);
   }
 
-  /** A layer needs this answer whole. Like an upload, it is charged as it arrives, and its rest must fit. */
+  /**
+   * Returns true if more may arrive of a response that some layer needs as a whole. Like an upload,
+   * it is charged as it arrives, and continues only while the rest fits into the memory budget.
+   */
   #mayCollect({ heldBytes, missingBytes }: PacedCall, holder: Holder): boolean {
     this.#isHolding = true;
     holder.setHandlerBytes(heldBytes);

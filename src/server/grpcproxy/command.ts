@@ -106,7 +106,9 @@ async function start(flags: ProxyFlags, log: Log): Promise<void> {
   log.info("started gRPC proxy", { address });
 }
 
-/** Gives up the leased keys, and then lets the signal end the process. */
+/**
+ * On SIGTERM or SIGINT, gives up the leased keys, and then lets the signal terminate the process.
+ */
 function closeOnSignal(leasing: Leasing): void {
   for (const signal of ["SIGTERM", "SIGINT"] as const) {
     // A signal that has a listener already is one that the process ignores.

@@ -36,7 +36,7 @@ export function forwardingMethods(options: ForwardingOptions): Map<string, Metho
   return methods;
 }
 
-/** Opens the call to the member, whose answers go to the client as they arrive. */
+/** Opens the call to the member, whose responses go to the client as they arrive. */
 function forward(
   options: ForwardingOptions,
   call: ServerCall,

@@ -24,7 +24,7 @@ import { proxyMembers, type Registration } from "./registry.ts";
 
 export interface GrpcProxyOptions {
   readonly channel: Upstream;
-  /** Takes the calls that must not be answered from the cache. */
+  /** Takes the calls that must not be served from the cache. */
   readonly uncached: Upstream;
   readonly meters: ProxyMeters;
   readonly methodCounts?: ReadonlyMap<string, MethodCounts>;
@@ -32,7 +32,7 @@ export interface GrpcProxyOptions {
   readonly callLog?: Log | undefined;
   /** If set, MemberList names all registered proxies. */
   readonly registration?: Registration | undefined;
-  /** Bounds what clients have not read. */
+  /** Limits the memory for responses that clients have not read yet. */
   readonly account?: ByteAccount;
   readonly http: RequestListener;
   readonly clock: Clock;
@@ -119,8 +119,8 @@ export class GrpcProxy {
 }
 
 /**
- * For --experimental-enable-grpc-logging: logs one line when a client's call ends, and refuses no call.
- * Messages are logged by size, because they hold values and passwords.
+ * For --experimental-enable-grpc-logging: logs one line when a client's call ends, and never
+ * rejects a call. Messages are logged by size, because they hold values and passwords.
  */
 function logCall(call: ServerCall, clock: Clock, log: Log): undefined {
   const startedMs = clock.nowMs();

@@ -1,4 +1,4 @@
-// --namespace: adds a prefix to the keys of requests, and takes it off those of answers
+// --namespace: adds a prefix to the keys of requests, and takes it off those of responses
 // (client/v3/namespace). As in etcd, the lock and election services are not covered.
 import { compareBytes } from "../../base/index.ts";
 import { errors } from "../../core/errors/index.ts";
@@ -25,7 +25,7 @@ class Namespace {
     if (rangeEnd.length > 0) range.rangeEnd = rangeEnd;
   }
 
-  /** With its prefix, an empty key would pass the member's check. */
+  /** Like `enter`, but rejects an empty key. Once it has the prefix, the member would accept it. */
   enterChecked(range: KeyRange): void {
     if (range.key.length === 0) throw errors.emptyKey();
     this.enter(range);

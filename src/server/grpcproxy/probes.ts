@@ -1,4 +1,5 @@
-// What the proxy answers over HTTP: probes of the cluster and of itself, and a member's metrics.
+// The proxy's HTTP endpoints: health checks of the cluster and of the proxy, and a member's
+// metrics.
 import { BytePieces, errorText, httpUrlOf } from "../../base/index.ts";
 import {
   encodeRangeRequest,
@@ -47,7 +48,10 @@ export function probes(deps: ProbeDeps): RequestListener {
   };
 }
 
-/** Tries a linearizable read. Returns the problem, or "" if a member answered, even with a refusal. */
+/**
+ * Tries a linearizable read. Returns the problem, or "" if a member responded, even with
+ * "permission denied".
+ */
 async function readFault(channel: GrpcChannel): Promise<string> {
   const request = encodeRangeRequest(makeRangeRequest({ key: probeKey }));
   try {
@@ -95,7 +99,7 @@ function replyText(response: ServerResponse, status: number, text: string): void
   response.end(text);
 }
 
-/** Replies with the metrics of the first endpoint that answers. */
+/** Replies with the metrics of the first endpoint that responds. */
 function replyMetrics(response: ServerResponse, deps: ProbeDeps, at: number): void {
   const endpoint = deps.cluster.endpoints[at];
   if (endpoint === undefined) return replyText(response, 500, "no member is responding\n");

@@ -69,7 +69,7 @@ async function register(
   return lease;
 }
 
-/** Answers MemberList with the registered proxies, or with this one if none can be read. */
+/** Responds to MemberList with the registered proxies, or with this one if none can be read. */
 export const proxyMembers = (
   upstream: Upstream,
   address: string,

@@ -1,5 +1,6 @@
-// LeaseKeepAlive: clients that renew the same lease share one renewal. Every answer comes from a renewal
-// that was sent after its request arrived, so its TTL is true. The proxy never renews on its own.
+// LeaseKeepAlive: clients that renew the same lease share one renewal. Every response comes from a
+// renewal that was sent after its request arrived, so its TTL is accurate. The proxy never renews
+// on its own.
 import { Code } from "../../core/errors/index.ts";
 import * as proto from "../../core/proto/index.ts";
 import {
@@ -29,7 +30,7 @@ const unansweredMax = 1000;
 /** The proxy remembers who renews this many leases. It forgets the least recently renewed first. */
 const leasesMax = 65_536;
 const leasesBytesMax = 32 * 1024 * 1024;
-/** A stream ends when this many upstream streams in a row were lost without an answer. */
+/** A stream ends when this many upstream streams in a row were lost without a response. */
 const lostStreamsMax = 3;
 
 interface RenewalDeps {
@@ -51,7 +52,7 @@ interface Lease {
   gathering: Renewal | undefined;
 }
 
-/** One request to a member, and the clients that wait for its answer. */
+/** One request to a member, and the clients that wait for its response. */
 interface Renewal {
   readonly lease: Lease;
   readonly waiters: KeepAliveStream[];
@@ -74,11 +75,14 @@ class KeepAliveStream implements RequestSink {
   readonly #metadata: Metadata;
   readonly #credentials: string;
   #upstream: ClientCall | undefined;
-  /** The renewals on the upstream stream, by lease. Go's proxy as upstream answers in any order. */
+  /**
+   * The renewals on the upstream stream, by lease. If the upstream is Go's proxy, it responds in
+   * any order.
+   */
   readonly #sent = new Map<bigint, Renewal[]>();
   #unanswered = 0;
   #lostStreams = 0;
-  /** True while the client reads its answers too slowly. */
+  /** True while the client reads its responses too slowly. */
   #isBackedUp = false;
   #isHalfClosed = false;
 

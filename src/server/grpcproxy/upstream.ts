@@ -17,7 +17,7 @@ import type { ServerCall } from "../../io/grpc/index.ts";
 /** Where the proxy's calls go: the channel to the cluster, or a layer before it. */
 export type Upstream = Pick<GrpcChannel, "open">;
 
-/** Sends one request and resolves with one answer. The compiler checks both against the path. */
+/** Sends one request and resolves with one response. The compiler checks both against the path. */
 export const callMethod: <Path extends MethodPath>(
   upstream: Upstream,
   request: CallRequest & { readonly path: Path },
@@ -54,7 +54,7 @@ export const rewriting = (
         const message = rewritten("response", bytes);
         if (message !== undefined) events.onMessage(message);
       },
-      // An answer that is rewritten must be whole.
+      // A response can only be rewritten as a whole, so it is not streamed in parts.
       onPart: rewrite.response === undefined ? events.onPart : undefined,
       onDrain: () => events.onDrain?.(),
       onEnd: (status) => events.onEnd(failure ?? status),
@@ -76,7 +76,9 @@ export const rewriting = (
   },
 });
 
-/** Returns the status that ends a call after `error`. It rethrows errors that are our own fault. */
+/**
+ * Returns the status that ends a call after `error`. Unexpected errors are bugs, and are rethrown.
+ */
 export function statusOf(error: unknown): CallStatus {
   if (error instanceof EtcdError) return { code: error.code, message: error.message };
   if (!(error instanceof MalformedError)) throw error;

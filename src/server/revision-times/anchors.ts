@@ -1,4 +1,5 @@
-// Ties the times to one history. Another history uses the same revision numbers, but for other records.
+// Anchors tie the recorded times to one history of the store. After a restore, for example, the
+// same revision numbers belong to different records, and their checksums show that.
 import { crc32c } from "../../base/index.ts";
 import type { Backend } from "../../core/mvcc/index.ts";
 
@@ -32,7 +33,10 @@ export function confirmedAnchors(
   return confirmed;
 }
 
-/** Adds the newest anchor. A full list loses the one whose neighbours are closest for their age. */
+/**
+ * Adds the newest anchor. If the list is full, drops the anchor whose neighbours are closest
+ * together relative to their age, so that old anchors thin out.
+ */
 export function withAnchor(anchors: readonly Anchor[], newest: Anchor): Anchor[] {
   const all = [...anchors.filter(({ revision }) => revision < newest.revision), newest];
   if (all.length <= anchorsMax) return all;

@@ -2,7 +2,10 @@
 // after C was committed later. A member that replays or catches up has no such observation for what it
 // applies.
 
-/** A member that is further behind skips observations, which only widens its bounds. */
+/**
+ * The most observations that are kept. A member that is further behind skips some, which only
+ * widens its bounds.
+ */
 const observationsMax = 1024;
 
 export class CommitObservations {

@@ -1,21 +1,24 @@
-// Implements --quorate-history-retention: keeps history for a time, or as long as there is room for it.
+// Implements --quorate-history-retention: keeps history for a time, or as long as there is room for
+// it.
 //
 // A revision is compacted for its age only if two clocks agree that it is old enough: the times of
-// revisions, and the member's running time (running-ages.ts). Both can only underestimate an age that
-// they do not know. So every member may compact by its own evidence, and a new leader changes nothing.
+// revisions, and the member's running time (running-ages.ts). Both can only underestimate an age
+// that they do not know. So every member may compact by its own evidence, and a new leader changes
+// nothing.
 //
-// History goes early once the data takes half of the quota, or the index a quarter of the memory. The
-// member then compacts the oldest quarter of the revisions, measures again, and repeats that as needed.
-// It spares the newest history, whose writes took about a twentieth of that room. Otherwise live keys
-// that fill half of the quota by themselves would leave no history at all, and break every watch that resumes.
-// Free pages in the file cost no history: member/upkeep/auto-defrag.ts removes them.
+// History is compacted early once the data takes half of the quota, or the index a quarter of the
+// memory. The member then compacts the oldest quarter of the revisions, measures again, and repeats
+// that as needed. It spares the newest history, whose writes took about a twentieth of that room.
+// Otherwise live keys that fill half of the quota by themselves would leave no history at all, and
+// break every watch that resumes. Free pages in the file cost no history:
+// member/upkeep/auto-defrag.ts removes them.
 import { formatDuration, type Id64, id64Low } from "../../base/index.ts";
 import type { Clock, Disk, Log } from "../../io/host/index.ts";
 import { RunningAges } from "./running-ages.ts";
 import { emptyRevision, type RevisionTimeline } from "./timeline.ts";
 import { TimesFile } from "./times-file.ts";
 
-/** What the rule reads of a member, and does to it. */
+/** The member's store, as the retention rule sees it. */
 export interface RetainedStore {
   readonly currentRevision: number;
   readonly compactedRevision: number;
@@ -23,7 +26,10 @@ export interface RetainedStore {
   readonly mayCompact: boolean;
   /** The larger of the used shares of the quota and of the index's memory, as far as they are measured. */
   readonly usedShare: number;
-  /** The share of that room which all writes so far have taken. It goes back to 0 with a new store. */
+  /**
+   * The share of the same limits that all writes so far have used. It returns to 0 when the store
+   * is replaced.
+   */
   readonly writtenShare: number;
   /** Calls back when `usedShare` shows the effect of all finished compactions. */
   measure(done: () => void): void;
@@ -50,13 +56,15 @@ const stepMsMin = 1000;
 const sampleMsMax = 60_000;
 const retryMs = 1000;
 
-/** Above this share the oldest quarter goes. */
+/** Above this used share, the oldest quarter of the revisions is compacted. */
 const earlyShare = 0.5;
-/** Above this share all but the spared history goes at once. */
+/** Above this used share, everything but the spared history is compacted at once. */
 const urgentShare = 0.65;
 /** Above this share only the newest chunk is spared. */
 const criticalShare = 0.85;
-/** The newest two or three chunks of writes are spared. */
+/**
+ * The share of the limits that one chunk of writes uses. The newest two or three chunks are spared.
+ */
 const chunkShare = 0.025;
 
 export class HistoryRetention {
@@ -160,7 +168,7 @@ export class HistoryRetention {
     store.compact(revision, (error) => {
       this.#isBusy = false;
       if (error === undefined) return onCompacted();
-      // Another member has been faster.
+      // Another member has already compacted this revision.
       if (error.includes("compacted")) return;
       this.#retryMs = clock.nowMs() + retryMs;
       log.warn("failed to compact history", { "compact-revision": revision, error });

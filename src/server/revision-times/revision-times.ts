@@ -48,7 +48,7 @@ export class RevisionTimes {
   #revision = 0;
   #appliedIndex = 0;
   #appliedTerm = 0;
-  // The leader's last message.
+  // The term and the arrival time of the leader's last message.
   #heardTerm = 0;
   #heardMs = 0;
   #staleUntilMs = 0;
@@ -65,12 +65,16 @@ export class RevisionTimes {
     this.timeline = this.#load();
   }
 
-  /** Takes a peer's message. Only an append has the leader's own commit index; a heartbeat's may be lower. */
+  /**
+   * Observes a peer's message. Only an append has the leader's own commit index; a heartbeat's may
+   * be lower.
+   */
   onMessage({ type, term, commit }: Pick<Message, "type" | "term" | "commit">): void {
     if (type !== MessageType.MsgApp && type !== MessageType.MsgHeartbeat) return;
     const { clock, electionMs } = this.#deps;
     const wallMs = clock.wallMs();
-    // What arrives after a silence may have waited in the network, or for this process to wake up.
+    // Ignore messages for a while after a silence. They may have been delayed in the network, or
+    // while this process was paused, so their commit index may be old.
     if (term === this.#heardTerm && wallMs - this.#heardMs > electionMs) {
       this.#staleUntilMs = clock.nowMs() + electionMs;
     }
@@ -98,7 +102,10 @@ export class RevisionTimes {
     if (isLeader) this.#observations.observe(term, committedIndex, wallMs);
   }
 
-  /** Ties the times so far to the store's history. A stop calls it before the database is closed. */
+  /**
+   * Ties the times so far to the store's history. On shutdown, call this before the database is
+   * closed.
+   */
   anchor(): void {
     try {
       this.#addAnchor();
@@ -139,7 +146,7 @@ export class RevisionTimes {
     this.#unsavedFrom = Math.min(this.#unsavedFrom, this.timeline.spans.length);
   }
 
-  /** Like `anchor`, but waits for a cold record off the main thread. */
+  /** Like `anchor`, but a record that is not in the cache is read from disk off the main thread. */
   async #anchorWhenLoaded(): Promise<void> {
     const { backend } = this.#deps;
     const attempts = new ReadAttempts();

@@ -1,7 +1,7 @@
 // Revisions and their times, as a bounded list of spans without gaps.
 import { firstIndex } from "../../base/index.ts";
 
-/** These revisions were all made between these wall-clock times. */
+/** A range of revisions that were all created between two wall-clock times. */
 export interface Span {
   readonly firstRevision: number;
   readonly lastRevision: number;
@@ -10,12 +10,18 @@ export interface Span {
   readonly latestMs: number;
 }
 
-/** Revision 1 is the empty store: no change made it. */
+/** Revision 1 is the empty store, which no change has created. */
 export const emptyRevision = 1;
 const secondMs = 1000;
-/** A change whose bounds are further apart was not seen when it was made. */
+/**
+ * If a change's bounds are further apart than this, the member did not see it when it was
+ * committed.
+ */
 const commitMsMax = 1000;
-/** One second of changes, and the time that the first of them took to commit. */
+/**
+ * The widest span that counts as exact: one second of changes, plus the time that the first of them
+ * took to commit.
+ */
 const exactWidthMs = secondMs + commitMsMax;
 export const spansMax = 65_536;
 
@@ -98,7 +104,10 @@ export class RevisionTimeline {
     return this.#spans.slice(start, Math.min(end, start + limit));
   }
 
-  /** The revisions the store may have been at. An exact span, and all after it, count once it has ended. */
+  /**
+   * Returns the lowest and highest revision that the store may have had at this time. An exact span
+   * that has not ended by then is left out, along with all later spans.
+   */
   revisionAt(timeMs: number): { readonly revision: number; readonly revisionMax: number } {
     const ended = firstIndex(this.#spans, (span) => span.latestMs >= timeMs);
     const begun = firstIndex(this.#spans, (span) => span.earliestMs >= timeMs);
@@ -109,8 +118,9 @@ export class RevisionTimeline {
   }
 
   /**
-   * Widens the last span until it is not exact, which the file has no other way to say. The spans before it
-   * follow to keep the order. They end earlier, so they stay exact.
+   * Lowers the last span's lower bound until the span is not exact, because the file has no other
+   * way to mark it as inexact. Earlier spans are lowered too, to keep the bounds in order. They end
+   * earlier, so they stay exact.
    */
   #lowerBoundsTo(earliestMs: number): void {
     const from = firstIndex(this.#spans, (span) => span.earliestMs > earliestMs);
@@ -120,7 +130,10 @@ export class RevisionTimeline {
     }
   }
 
-  /** After the clock was set back, times that now lie in the future become "before now". */
+  /**
+   * Handles a wall clock that was set back: spans that now end in the future are merged into one
+   * that ends now.
+   */
   #followClockBack(nowMs: number): void {
     const last = this.#spans.at(-1);
     if (last === undefined || last.latestMs <= nowMs + secondMs) return;
@@ -129,7 +142,10 @@ export class RevisionTimeline {
     this.#replaceFrom(at, { ...joined(this.#spans[at]!, last), earliestMs, latestMs: nowMs });
   }
 
-  /** Joins the older half by the minute, or by longer periods, until it has shrunk by half. */
+  /**
+   * Merges the older half of the spans by the minute, or by longer periods, until that half has
+   * shrunk by half.
+   */
   #thin(): void {
     const newer = this.#spans.splice(spansMax / 2);
     for (let periodMs = 60 * secondMs; this.#spans.length > spansMax / 4; periodMs *= 5) {

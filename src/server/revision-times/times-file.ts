@@ -1,6 +1,8 @@
-// member/db.times: one fixed-size record a span, four float64 and a checksum. Each record is true by itself,
-// so the file needs no sync. The spans end at the first that is damaged or does not fit.
-// The anchors follow the spans, in records whose first field is 0. Version 0.3.0 stops reading there.
+// The file member/db.times. Each span is a fixed-size record of four float64 values and a checksum.
+//
+// Each record is valid by itself, so the file needs no sync. The spans end at the first record that
+// is damaged or does not continue the previous one. The anchors follow the spans, in records whose
+// first field is 0. Version 0.3.0 stops reading there.
 import { crc32c } from "../../base/index.ts";
 import { type Disk, type DiskFile, existsOn, type Synced } from "../../io/host/index.ts";
 import { type Anchor, anchorsMax } from "./anchors.ts";
@@ -56,7 +58,8 @@ export class TimesFile {
     const start = position * recordBytes;
     const bytes = this.#encode([
       ...spans.map((one) => [one.firstRevision, one.lastRevision, one.earliestMs, one.latestMs]),
-      // Without a span before them, 0.3.0 would take the first anchor for one.
+      // Write anchors only after a span, because version 0.3.0 would read a leading anchor as a
+      // span.
       ...(position + spans.length > 0 ? anchors : []).map(({ revision, sum }) => [
         0,
         revision,

@@ -28,7 +28,7 @@ export const runGateway = (argv: readonly string[]): Promise<void> =>
     start,
   });
 
-/** What etcd makes of --retry-delay=0. */
+/** The delay that etcd uses for --retry-delay=0. */
 const zeroRetryMs = 5 * 60_000;
 
 async function start(given: FlagSet, log: Log): Promise<void> {
@@ -53,7 +53,10 @@ async function start(given: FlagSet, log: Log): Promise<void> {
 const refusal = (failure: string, address: string): Error =>
   new Error(`${failure} "${redactLogins(address)}"`);
 
-/** A gateway that is its own endpoint would call itself forever. */
+/**
+ * Throws if an endpoint resolves to the gateway's own address, because it would connect to itself
+ * forever.
+ */
 async function refuseLoop(listen: Endpoint, endpoints: readonly Endpoint[]): Promise<void> {
   const own = await addressesOf(listen.host, "failed to resolve listen host:");
   for (const { host, port } of endpoints) {

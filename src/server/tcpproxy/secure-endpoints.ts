@@ -9,7 +9,10 @@ interface CheckedEndpoints {
   readonly problems: string[];
 }
 
-/** Anybody may forge a DNS answer, so an endpoint must show a certificate for the domain that was asked. */
+/**
+ * Returns the endpoints that present a valid certificate for the queried domain. The check is
+ * needed because DNS responses can be forged.
+ */
 export async function checkEndpoints(
   endpoints: readonly string[],
   trust: { readonly serverName: string; readonly roots: CertificatePool },

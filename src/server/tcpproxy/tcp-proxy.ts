@@ -50,7 +50,7 @@ export class TcpProxy {
       address: joinHostPort(host, port),
       isActive: true,
     }));
-    // A client that has finished sending may still expect answers.
+    // A client that has finished sending may still expect responses.
     this.#server = createServer({ allowHalfOpen: true }, (client) => this.#serve(client));
   }
 

@@ -27,7 +27,10 @@ interface TracingHost {
 }
 
 const million = 1_000_000;
-/** A collector that is gone must not hold up the end of the process. */
+/**
+ * How long `close` waits for the last export, so that an unreachable collector cannot delay the
+ * exit.
+ */
 const closeTimeoutMs = 2000;
 const keepAlivePath: MethodPath = "/etcdserverpb.Lease/LeaseKeepAlive";
 
@@ -75,7 +78,7 @@ export class CallTracing {
     );
   }
 
-  /** Sends what is left, if the collector takes it soon. */
+  /** Exports the remaining spans, but waits only briefly for the collector. */
   async close(): Promise<void> {
     const { promise: timeout, resolve } = Promise.withResolvers<void>();
     const cancel = this.#clock.after(closeTimeoutMs, resolve);
@@ -130,7 +133,7 @@ export class CallTracing {
     };
   }
 
-  /** Undefined for a call that nobody samples. */
+  /** Starts the span of a call. Returns undefined if the call is not sampled. */
   #begin(call: ServerCall): Span | undefined {
     const parent = traceParent(call.metadata);
     const context = parent === undefined ? this.#newTrace() : this.#within(parent);
@@ -221,7 +224,10 @@ const canonicalName = (code: number): string =>
         .replaceAll(/(?<=[a-z])(?=[A-Z])/g, "_")
         .toUpperCase();
 
-/** Reads `name=value,name=value` with percent-encoded values. Like Go's SDK, it skips what is no pair. */
+/**
+ * Reads `name=value,name=value` with percent-encoded values. Like Go's SDK, it skips malformed
+ * items.
+ */
 function pairsOf(list = ""): [string, string][] {
   return list.split(",").flatMap((pair): [string, string][] => {
     const [, name, value = ""] = /^\s*([^=\s]+)\s*=(.*)$/.exec(pair) ?? [];

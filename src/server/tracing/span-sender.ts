@@ -1,4 +1,4 @@
-// Ended spans wait here and go to the collector together.
+// Queues finished spans, and exports them to the collector in batches.
 import { errorText } from "../../base/index.ts";
 import { Code, EtcdError } from "../../core/errors/index.ts";
 import { callUnary, GrpcChannel, parseEndpoint } from "../../io/grpc-client/index.ts";
@@ -6,8 +6,10 @@ import type { Cancel, Clock, Log } from "../../io/host/index.ts";
 import type { Attributes, Span } from "./span.ts";
 import { exportRequest } from "./export-request.ts";
 
-// OpenTelemetry's defaults for its batches (OTEL_BSP_*).
-/** More than these are dropped: a collector that is slow or gone must not cost memory. */
+/**
+ * The limits are OpenTelemetry's defaults for batching (OTEL_BSP_*). Spans beyond this number are
+ * dropped, so that a slow or unreachable collector cannot use up memory.
+ */
 const waitingSpansMax = 2048;
 const batchSpansMax = 512;
 const batchDelayMs = 5000;
@@ -17,7 +19,7 @@ const retryDelayMs = 5000;
 const path = "/opentelemetry.proto.collector.trace.v1.TraceService/Export";
 const answerBytesMax = 1024 * 1024;
 
-/** OTLP allows another try after these. */
+/** The status codes after which OTLP allows a retry. */
 const retryable: ReadonlySet<number> = new Set([
   Code.Canceled,
   Code.DeadlineExceeded,

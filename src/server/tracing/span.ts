@@ -37,7 +37,7 @@ const form = /^(?!ff)([\da-f]{2})-([\da-f]{32})-([\da-f]{16})-([\da-f]{2})(-.*)?
 const nothing = /^0+$/;
 const sampledFlag = 1;
 
-/** Undefined when the client names no trace, or not in the right form. */
+/** Parses the client's trace context. Returns undefined if it is missing or malformed. */
 export function traceParent(metadata: Metadata): SpanContext | undefined {
   const text = metadata.get("traceparent")?.trim() ?? "";
   const [, version = "", traceId = "", spanId = "", flags = "", more] = form.exec(text) ?? [];

@@ -1,5 +1,5 @@
-// --experimental-serializable-ordering: no serializable read is older than an earlier answer of this
-// proxy (client/v3/ordering).
+// Implements --experimental-serializable-ordering: a serializable read never returns an older
+// revision than an earlier response of this proxy (client/v3/ordering).
 import { Code, EtcdError } from "../../../core/errors/index.ts";
 import * as proto from "../../../core/proto/index.ts";
 import type { GrpcChannel } from "../../../io/grpc-client/index.ts";
@@ -17,7 +17,7 @@ import {
   type ProxiedCall,
 } from "./unary.ts";
 
-/** A read fails after this many old answers for each endpoint. */
+/** A read fails after this many stale responses for each endpoint. */
 const attemptsPerEndpoint = 5;
 const orderingRetryMs = 20;
 
@@ -29,7 +29,7 @@ const noGreaterRevision = new EtcdError(
 type Channel = Upstream & Pick<GrpcChannel, "endpoints" | "switchEndpoint">;
 
 export class Ordering {
-  /** The highest revision sent to a client. Zero until the cluster has answered. */
+  /** The highest revision sent to a client. Zero until the cluster has responded. */
   revision = 0;
   readonly upstream: Upstream;
   readonly #channel: Channel;
@@ -48,14 +48,18 @@ export class Ordering {
       [kvPaths.put]: linearizable,
       [kvPaths.deleteRange]: linearizable,
     });
-    // A stream's header comes last, when it is too late to ask another member.
+    // Streamed ranges are made linearizable. Their header comes last, when it is too late to retry
+    // on another member.
     const streams = rewriting(channel, {
       [kvPaths.rangeStream]: { request: linearizableRange, response: this.#noteChunk.bind(this) },
     });
     this.upstream = handling(streams, handlerOf);
   }
 
-  /** The first read is linearizable, because an earlier run of the proxy may have answered. */
+  /**
+   * The first read is made linearizable, because clients may have seen newer revisions through an
+   * earlier run of the proxy.
+   */
   async #range(
     message: proto.Encoded<"etcdserverpb.RangeRequest">,
     call: ProxiedCall,
@@ -84,7 +88,8 @@ export class Ordering {
     const before = this.revision;
     const answer = await call.forward(message);
     const revision = revisionOf(answer);
-    // Only a cluster that was restored from a backup goes back in a linearizable answer.
+    // A linearizable response has a lower revision only if the cluster was restored from a backup.
+    // Follow it back in that case.
     this.revision = revision < before ? revision : Math.max(this.revision, revision);
     return answer;
   }
@@ -100,7 +105,7 @@ export class Ordering {
         return answer;
       }
       this.#meters.orderViolations++;
-      // Reads that got old answers at the same time switch only once.
+      // Concurrent reads that got stale responses switch the endpoint only once.
       if (switches === this.#switches) {
         this.#switches++;
         this.#channel.switchEndpoint();

@@ -20,9 +20,15 @@ import {
 const cacheEntriesMax = 2048;
 const cacheBytesMax = 64 * 1024 * 1024;
 const cachedAnswerBytesMax = 1024 * 1024;
-/** Each client gets a copy, so a longer answer is not served while memory is scarce. */
+/**
+ * Each client gets its own copy, so larger responses are not served from the cache while memory is
+ * scarce.
+ */
 const scarceAnswerBytesMax = 64 * 1024;
-/** This bounds how long a change that bypasses the proxy stays unseen, also one of permissions. */
+/**
+ * The age at which an entry expires. It bounds how long the cache can miss a change that bypassed
+ * the proxy, including a change of permissions.
+ */
 const cacheAgeMsMax = 5000;
 /** A transaction that touches more ranges empties the cache. */
 const invalidatedRangesMax = 256;
@@ -36,7 +42,7 @@ const clearingPaths = new RegExp(
 interface CacheDeps {
   readonly clock: Clock;
   readonly meters: ProxyMeters;
-  /** Answers with a lower revision are not served. */
+  /** Cached responses with a lower revision are not served. */
   readonly revisionMin: () => number;
   readonly account: Pick<ByteAccount, "isScarce">;
 }
@@ -47,7 +53,7 @@ interface Entry {
   readonly interval: Interval;
   readonly askedMs: number;
   answer: Uint8Array | undefined;
-  /** Collects a long answer while that passes to the first of its readers. */
+  /** Collects a large response while it is streamed to the first of its readers. */
   parts: BytePieces | undefined;
 }
 
@@ -58,7 +64,8 @@ export function cached(upstream: Upstream, deps: CacheDeps): Upstream {
     (message: Bytes, call: ProxiedCall): Promise<Uint8Array | undefined> => {
       const ranges = rangesOf(message);
       const invalidate = (): void => cache.invalidate(ranges);
-      // The write has been applied when its answer begins, and the client may take long to read that.
+      // Invalidate as soon as the response begins: the write has been applied by then, and the
+      // client may take long to read the rest.
       return call
         .pass(message, (_part, total) => total === undefined || invalidate())
         .finally(invalidate);
@@ -77,7 +84,10 @@ export function cached(upstream: Upstream, deps: CacheDeps): Upstream {
   );
 }
 
-/** A failed comparison shows that the client's view was old. Its next read must not be. */
+/**
+ * Returns the ranges that a transaction invalidates. They include the compared keys: a failed
+ * comparison shows that the client's view was stale, so its next read must not come from the cache.
+ */
 function touchedByTxn(message: proto.Encoded<"etcdserverpb.TxnRequest">): KeyRange[] {
   const value = proto.decodeTxnRequest(message);
   return [...value.compare, ...writesOf({ case: "requestTxn", value })];
@@ -128,7 +138,7 @@ class RangeCache {
       answer = isCollector ? entry.parts?.take() : whole;
       return whole;
     } finally {
-      // A reader whose long answer another collects leaves the entry to that one.
+      // If another reader is collecting the large response, that reader settles the entry.
       if (answer !== undefined || isCollector || entry.parts === undefined)
         this.#settle(entry, answer);
     }
@@ -174,7 +184,10 @@ class RangeCache {
     return entry;
   }
 
-  /** The whole answer counts against the cache's size from now on. */
+  /**
+   * Starts to collect a large response, if it can be cached. Its full size counts against the
+   * cache's limit from now on.
+   */
   #beginCollecting(entry: Entry, total: number): boolean {
     if (total > cachedAnswerBytesMax || entry.parts !== undefined) return false;
     if (this.#entries.peek(entry.key) !== entry) return false;

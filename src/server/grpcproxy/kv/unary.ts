@@ -1,4 +1,4 @@
-// Lets a layer of the proxy answer unary calls with an async function.
+// Lets a layer of the proxy handle unary calls with an async function.
 import { emptyBytes, ownBytes } from "../../../base/index.ts";
 import { Code, errors } from "../../../core/errors/index.ts";
 import {
@@ -29,7 +29,10 @@ export const kvPaths = {
 export const sleep = (clock: Clock, ms: number): Promise<void> =>
   new Promise((resolve) => clock.after(ms, resolve));
 
-/** One call of a client. What is opened through it ends when the client stops waiting. */
+/**
+ * One call of a client. Upstream calls that are opened through it are cancelled when the client
+ * stops waiting.
+ */
 export class ProxiedCall implements Upstream {
   readonly request: CallRequest;
   readonly #upstream: Upstream;
@@ -37,7 +40,7 @@ export class ProxiedCall implements Upstream {
   readonly #onPart: CallEvents["onPart"];
   #isCanceled = false;
 
-  /** `onPart` takes the parts of a long answer to the client. */
+  /** `onPart` sends the parts of a large response to the client. */
   constructor(upstream: Upstream, request: CallRequest, onPart?: CallEvents["onPart"]) {
     this.#onPart = onPart;
     this.#upstream = upstream;
@@ -63,7 +66,7 @@ export class ProxiedCall implements Upstream {
     return callUnary(this, this.request, message);
   }
 
-  /** Like `forward`, for a call of the proxy's own making. */
+  /** Like `forward`, but for a request that the proxy itself has built. */
   ask<Path extends MethodPath>(
     path: Path,
     message: RequestBytes<NoInfer<Path>>,
@@ -72,8 +75,9 @@ export class ProxiedCall implements Upstream {
   }
 
   /**
-   * Like `forward`, for an answer that the client gets unchanged. A long one goes to it as it arrives, after
-   * `see` has borrowed each part. The result is then undefined.
+   * Like `forward`, but for a response that the client gets unchanged. A large response is streamed
+   * to the client as it arrives, and the result is then undefined. `see` is called with each part
+   * first, and must not keep the bytes.
    */
   async pass(message: Uint8Array, see?: CallEvents["onPart"]): Promise<Uint8Array | undefined> {
     const toClient = this.#onPart;
@@ -81,7 +85,7 @@ export class ProxiedCall implements Upstream {
     let hasParts = false;
     const open: Upstream["open"] = (request, events) => {
       const onPart = (part: Uint8Array, total: number | undefined): void => {
-        // `callUnary` accepts no call without an answer.
+        // `callUnary` fails a call without a response message, so give it an empty one.
         if (!hasParts) events.onMessage(emptyBytes);
         hasParts = true;
         see?.(part, total);
@@ -99,7 +103,10 @@ export class ProxiedCall implements Upstream {
   }
 }
 
-/** A handler owns `message`. It may throw an EtcdError or a MalformedError. See `pass` for undefined. */
+/**
+ * Handles a unary call and owns `message`. It may throw an EtcdError or a MalformedError. It
+ * returns undefined if `pass` has already streamed the response.
+ */
 type UnaryHandler<Path extends MethodPath> = (
   message: RequestBytes<Path>,
   call: ProxiedCall,
@@ -161,6 +168,9 @@ export const handling = (
   },
 });
 
-/** Every answer has its header in field 1. CompactionResponse has nothing else, so it skips the rest. */
+/**
+ * Returns the revision of any response. All have their header in field 1, and decoding one as a
+ * CompactionResponse, which has no other field, skips the rest.
+ */
 export const revisionOf = (answer: Uint8Array): number =>
   decodeCompactionResponse(answer).header?.revision ?? 0;

@@ -13,7 +13,10 @@ const txnOpsMax = 128;
 const revocationsMax = 64;
 const rewatchMs = 100;
 
-/** Returns the answer to `request`, with the header of the transaction around it. */
+/**
+ * Applies `request` inside a transaction that checks the markers of its keys. If another proxy owns
+ * one, revokes it and retries. Returns the response to `request`, with the transaction's header.
+ */
 export async function guardedWrite(
   deps: LeasingDeps,
   keys: OwnedKeys,
@@ -29,7 +32,8 @@ export async function guardedWrite(
   let checkedRevision = 0;
   for (;;) {
     const owned = ranges.map((range) => keys.within(range));
-    // A key's marker is the only one under its name, so its revision may serve as the bound.
+    // A single key has at most one marker. If that is ours, the guard can allow everything up to
+    // its revision.
     const compare = guarded.map((markers, index) => {
       const own = markers.rangeEnd.length === 0 ? owned[index]![0] : undefined;
       return compareCreated(

@@ -1,6 +1,6 @@
-// --experimental-leasing-prefix: the proxy takes ownership of the keys that are read, and then answers
-// linearizable reads by itself. It follows the protocol of client/v3/leasing, so Go's proxies may share
-// the prefix.
+// --experimental-leasing-prefix: the proxy takes ownership of the keys that are read, and then
+// serves linearizable reads by itself. It follows the protocol of client/v3/leasing, so Go's
+// proxies may share the prefix.
 import { EtcdError } from "../../../core/errors/index.ts";
 import * as proto from "../../../core/proto/index.ts";
 import type { Log } from "../../../io/host/index.ts";
@@ -20,7 +20,7 @@ import {
 
 interface LeasingOptions extends Omit<LeasingDeps, "session"> {
   readonly log: Log;
-  /** The lowest revision that an answer's header may have. */
+  /** The lowest revision that a response's header may have. */
   readonly revisionMin: () => number;
 }
 
@@ -58,12 +58,15 @@ export class Leasing {
     return this.#deps.session.close();
   }
 
-  /** Only a member can tell what a token may read, so calls with one are never answered here. */
+  /** Only a member can tell what a token may read, so calls with one are never served locally. */
   #mayAnswer(call: ProxiedCall): boolean {
     return this.#deps.session.isValid && credentialsOf(call.request.metadata) === "";
   }
 
-  /** An owned key is the same at every later revision that the proxy has seen. */
+  /**
+   * Returns the state of an owned key. Nobody else can change the key, so the header may name any
+   * later revision that the proxy has seen.
+   */
   #current(key: Uint8Array): proto.RangeResponse | undefined {
     const state = this.#keys.current(key);
     if (state?.header === undefined) return undefined;
@@ -121,7 +124,7 @@ export class Leasing {
       return state;
     }
     this.#keys.release(owned);
-    // Our own marker on a key that we do not own comes from an attempt whose answer was lost.
+    // Our own marker on a key that we do not own comes from an attempt whose response was lost.
     const [marker] = rangeAt(answer, 1).kvs.map((record) => proto.decodeKeyValue(record));
     const isLeftOver = marker?.lease === session.lease && this.#keys.get(key) === undefined;
     if (isLeftOver) void this.#keys.deleteMarker(marker);
@@ -146,7 +149,8 @@ export class Leasing {
     message: Uint8Array,
     call: ProxiedCall,
   ): Promise<Uint8Array> {
-    // An empty key is an error. Inside a transaction, the namespace would turn it into a key.
+    // Let the member reject an empty key. Inside a transaction, the namespace's prefix would turn
+    // it into a valid one.
     if (request.case !== "requestTxn" && request.value.key.length === 0) {
       return call.forward(message);
     }
@@ -154,7 +158,8 @@ export class Leasing {
       return encodeResponse(await guardedWrite(this.#deps, this.#keys, request, call));
     } catch (error) {
       if (!(error instanceof EtcdError) || !isRefusal(error)) throw error;
-      // Authentication is on, so no proxy can keep a session. The user may lack only the markers.
+      // Authentication is enabled, so no proxy can keep a session and the guard is not needed.
+      // Forward the plain write, because the user may only lack permission for the markers.
       this.#deps.session.suspend();
       return call.forward(message);
     }

@@ -1,4 +1,5 @@
-// Answers reads from the state of owned keys, as a member would. Unusual requests are left to a member.
+// Serves reads from the state of owned keys, as a member would. Unusual requests are left to a
+// member.
 import { compareBytes, emptyBytes } from "../../../base/index.ts";
 import * as proto from "../../../core/proto/index.ts";
 

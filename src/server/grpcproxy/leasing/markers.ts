@@ -35,7 +35,10 @@ export function rangeAt(txn: proto.TxnResponse, index: number): proto.RangeRespo
   return { ...response.value, header: txn.header };
 }
 
-/** Reads a key, and takes it if nobody owns it. A key with a lease could expire unnoticed. */
+/**
+ * Builds a transaction that reads a key, and takes ownership if nobody has it. A key with a lease
+ * is not taken, because it could expire unnoticed.
+ */
 export function acquireTxn(
   key: Uint8Array,
   marker: Uint8Array,

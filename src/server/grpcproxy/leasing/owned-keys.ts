@@ -27,7 +27,10 @@ export interface OwnedKey {
   markerRevision: number;
   /** Each marker of this key that was created up to this revision is deleted or revoked. */
   lostRevision: number;
-  /** The key as last read. It is current only if no write is under way or newer. */
+  /**
+   * The key as last read. It is current only if no write is in flight, and none has a newer
+   * revision.
+   */
   state: proto.RangeResponse | undefined;
   writesUnderWay: number;
   lastWriteRevision: number;
@@ -141,7 +144,7 @@ export class OwnedKeys {
     this.#releasing.delete(createRevision);
   }
 
-  /** Forgets all keys. Markers that remain are deleted when somebody asks for them. */
+  /** Forgets all keys. Markers that remain are deleted when a writer revokes them. */
   clear(): void {
     this.#keys.clear();
     this.#count();
@@ -204,7 +207,10 @@ export class OwnedKeys {
     void this.deleteMarker(marker);
   }
 
-  /** For a key that is being taken, `acquired` decides whether the lost marker was its own. */
+  /**
+   * Records that a marker is gone. If the key is still being acquired, `acquired` decides later
+   * whether that marker was its own.
+   */
   #onLost(marker: Uint8Array, revision: number): void {
     const owned = this.#keys.peek(latin1FromBytes(marker.subarray(this.#deps.prefix.length)));
     if (owned === undefined) return;

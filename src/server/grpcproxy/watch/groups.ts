@@ -6,13 +6,18 @@ import type { Watcher } from "./watcher.ts";
 interface SharedWatcher {
   readonly upstream: UpstreamWatcher;
   readonly receivers: Set<Watcher>;
-  /** It will deliver every event after this revision. Infinity until the member has created it. */
+  /**
+   * The shared watcher will deliver every event after this revision. Infinity until the member has
+   * created it.
+   */
   passedRevision: number;
 }
 
 /**
- * `alone`: there is nothing to join. `waiting`: the shared watcher does not exist yet. `behind`: the
- * watcher must first prove that it has seen what the shared one has passed.
+ * The result of an attempt to join a shared watcher:
+ * - alone: the group has no other watcher to share with.
+ * - waiting: the shared watcher does not exist yet.
+ * - behind: the watcher is not yet known to have the events that the shared one has already passed.
  */
 type JoinOutcome = "joined" | "alone" | "waiting" | "behind";
 

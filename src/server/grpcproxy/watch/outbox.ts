@@ -47,7 +47,10 @@ export class Outbox {
     return this.#bytes >= outboxBytesMax || (this.#isBlocked && this.#account.isScarce);
   }
 
-  /** Whether it takes these responses now. If only memory is short, `onChange` follows when they fit. */
+  /**
+   * Returns true if these responses can be queued now. If only the memory budget prevents it,
+   * `onChange` is called once they fit.
+   */
   hasRoomFor(bodies: readonly Uint8Array[]): boolean {
     if (this.isFull) return false;
     const bytes = bodies.reduce((sum, { length }) => sum + length, 0);

@@ -16,7 +16,7 @@ const pollMsMin = 100;
 const pollMsMax = 2000;
 /** A stream ends when no member has accepted its watchers for this long. */
 const resumeMsMax = 10_000;
-/** The most pending progress requests. Further ones get no answer of their own. */
+/** The most pending progress requests. Further ones get no response of their own. */
 const progressOwedMax = 100;
 
 const noWatcher = proto.watchIdField(-1n);
@@ -25,7 +25,10 @@ const memberBehind = {
   message: "the member's revision is lower than the one this watch has seen",
 };
 
-/** Each paused stream to a member may buffer its whole flow-control window, so only these may pause. */
+/**
+ * The most streams to members that stay open while paused. Each may buffer its whole flow-control
+ * window, so further ones are closed and their watchers parked.
+ */
 const pausedStreamsMax = 16;
 
 export interface WatchDeps {
@@ -38,9 +41,12 @@ export interface WatchDeps {
 }
 
 /**
- * One Watch stream of a client. Each watcher begins on the client's own stream to a member, which checks
- * it and sends its history. It then joins a shared watcher if there is one. It returns to the own stream
- * when its client falls behind or the member is lost. Requests are handled one at a time.
+ * One Watch stream of a client.
+ *
+ * Each watcher starts on this client's own stream to a member, where the member checks its
+ * permissions and sends its history. It then joins a shared watcher if there is one. It returns to
+ * the client's own stream when the client falls behind or the member is lost. Requests are handled
+ * one at a time.
  */
 export class ProxyWatchStream implements RequestSink, WatcherOwner {
   readonly metadata: Metadata;
@@ -139,7 +145,8 @@ export class ProxyWatchStream implements RequestSink, WatcherOwner {
     const upstream = this.#own.watch(watcher.requestFrom(startRevision), {
       onCreated: (header) => this.#onCreated(watcher, header),
       onBatch: (batch) => {
-        // The member batches what a resumed watcher has missed, but the client did not ask for history.
+        // The member sends what a resumed watcher has missed in batches. The client did not ask for
+        // history, so it gets one response for each revision.
         if (isResumed) this.#send(watcher, batch, batch.splitFrom(watcher.nextRevision));
         else this.deliver(watcher, batch);
         if (this.#joining.has(watcher)) this.tryJoin(watcher);
@@ -153,7 +160,8 @@ export class ProxyWatchStream implements RequestSink, WatcherOwner {
 
   #onCreated(watcher: Watcher, header: proto.ResponseHeader): void {
     const isNew = watcher.idField === undefined;
-    // The member lags, or the cluster was restored. In the end the client must learn of that.
+    // If the member is behind what this watcher has seen, it lags or the cluster was restored.
+    // Treat it as lost, so that the client gets an error if this persists.
     const hasAdvanced = watcher.nextRevision > watcher.request.startRevision;
     if (!isNew && hasAdvanced && header.revision < watcher.through) {
       return this.#onLost(watcher, memberBehind);

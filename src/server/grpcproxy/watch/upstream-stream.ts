@@ -8,7 +8,7 @@ export const watchPath: proto.MethodPath = "/etcdserverpb.Watch/Watch";
 /** The fragments of one response are collected up to this size. */
 const batchBytesMax = 1024 * 1024 * 1024;
 
-/** Every member refuses this request, and the refusal has its current revision. */
+/** A request that every member rejects. The rejection carries the member's current revision. */
 const refusedRequest = proto.makeWatchCreateRequest({
   key: Uint8Array.of(2),
   rangeEnd: Uint8Array.of(1),
@@ -86,7 +86,7 @@ export class UpstreamStream {
     else this.close();
   }
 
-  /** Asks for the member's revision. The answer is undefined if the stream ends first. */
+  /** Requests the member's revision. The callback gets undefined if the stream ends first. */
   askRevision(answer: (header: proto.ResponseHeader | undefined) => void): void {
     const watcher = this.watch(refusedRequest, {
       onCreated: (header) => {
@@ -99,7 +99,10 @@ export class UpstreamStream {
     });
   }
 
-  /** Calls `listener` after the next answer. A member gives none while a watcher is behind. */
+  /**
+   * Sends a progress request, and calls `listener` after the next progress response. A member sends
+   * none while a watcher is behind.
+   */
   requestProgress(listener?: () => void): void {
     if (this.#call === undefined) return;
     if (listener !== undefined) this.#progressListeners.add(listener);
@@ -167,7 +170,8 @@ export class UpstreamStream {
     const watcher = this.#watchers.get(id);
     if (watcher === undefined) return;
     if (response.canceled) {
-      // etcd keeps a compacted watcher until it is cancelled, and answers no progress request.
+      // etcd keeps a compacted watcher until it is cancelled, and ignores progress requests until
+      // then.
       this.cancel(watcher);
       watcher.events.onCanceled(response);
     } else if (response.created) {
@@ -194,8 +198,10 @@ export class UpstreamStream {
   }
 
   /**
-   * A `created` response can overtake an older progress response, which says nothing about the new
-   * watcher. The response counts for a watcher only if its number or revision proves it younger.
+   * Handles a progress response. A `created` response can overtake an older progress response,
+   * which then says nothing about the new watcher. So the response counts for a watcher only if its
+   * revision, or its position among the progress responses, proves that it is newer than the
+   * watcher.
    */
   #progressed(revision: number): void {
     this.#progressResponses++;

@@ -9,7 +9,7 @@ type WatcherSource =
   /** From a watcher that the member created for this client, with this client's token. */
   | { readonly at: "own"; readonly upstream: UpstreamWatcher }
   | { readonly at: "shared"; readonly upstream: UpstreamWatcher }
-  /** No source, until its client reads again or a member answers. */
+  /** No source, until its client reads again or a member responds. */
   | { readonly at: "parked" }
   | { readonly at: "ended" };
 
@@ -57,7 +57,10 @@ export class Watcher {
     return Math.max(this.nextRevision - 1, this.upstream?.through ?? 0);
   }
 
-  /** Notifications are always asked for, so that a quiet watcher can resume after a compaction. */
+  /**
+   * Returns the request to send to a member. It always asks for progress notifications, so that a
+   * quiet watcher can resume after a compaction.
+   */
   requestFrom(startRevision: number): proto.WatchCreateRequest {
     return { ...this.request, startRevision, watchId: 0, progressNotify: true };
   }
