@@ -34,7 +34,10 @@ export function autopilotFindings(pages: readonly Metrics[]): Finding[] {
   return [...new Map(findings.map((finding) => [finding.what, finding])).values()];
 }
 
-/** A member that waits gives no status, but serves its metrics. */
+/**
+ * Reads the autopilot's state from the metrics, which a waiting member serves although it gives no
+ * status.
+ */
 export async function checkAutopilot(
   endpoints: readonly string[],
   access: ClusterAccess,

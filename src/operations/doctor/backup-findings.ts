@@ -3,7 +3,7 @@ import { escapeForTerminal, formatDuration } from "../../base/index.ts";
 import { type Finding, unchecked } from "./finding.ts";
 import type { MemberMetrics } from "./pages.ts";
 
-/** These count from the end of the upload interval. */
+/** The thresholds for a late backup, counted from the end of the upload interval. */
 const lateSeconds = 60;
 const veryLateSeconds = 900;
 const snapshotLateSeconds = 3600;
@@ -38,7 +38,10 @@ export function lateness(
   return overdue > veryLateSeconds ? "critical" : "warning";
 }
 
-/** Finds nothing where no member has backup flags. A backup from outside shows only in its store. */
+/**
+ * Returns no findings if no member has backup flags. A backup that a separate process writes can
+ * only be seen in the backup storage.
+ */
 export function backupFindings(members: readonly MemberMetrics[]): Finding[] {
   if (!members.some(writesBackup)) return [];
   const leader = members.find(({ isLeader }) => isLeader);
@@ -89,7 +92,10 @@ function followerFindings(follower: MemberMetrics, leader: MemberMetrics | undef
   );
 }
 
-/** What the writer has found in the store. The store itself tells the same in more detail. */
+/**
+ * Reports what the writing member has found in the backup storage. The check of the storage itself
+ * reports the same in more detail.
+ */
 export function eventFindings(members: readonly MemberMetrics[]): Finding[] {
   const writer = members.find(({ isLeader }) => isLeader);
   if (writer === undefined) return [];

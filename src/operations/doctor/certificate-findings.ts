@@ -25,7 +25,8 @@ export async function checkCertificates(
   const files = [tls?.cert, tls?.cacert].filter(Boolean);
   if (urls.length + files.length + reported.certificates.length === 0)
     return notApplicable("no URL uses TLS");
-  // A member that reports its files needs no visit. Its peer port may be closed to this machine.
+  // There is no need to connect to a member that reports its own files, and its peer port may be
+  // closed to this machine.
   const reporting = pages.filter(reportsFiles);
   const covered = members
     .filter(({ member }) => reporting.some(({ name }) => name === nameOf(member)))
@@ -72,7 +73,10 @@ function servedFindings(url: string, [leaf]: Chain): Finding[] {
   return [unchecked(what, "run the doctor on a member's machine", "note")];
 }
 
-/** Findings for --cert and --cacert. Of several CAs, those count that the known certificates depend on. */
+/**
+ * Returns the findings for --cert and --cacert. If --cacert has several CAs, only those that the
+ * known certificates depend on are checked.
+ */
 function ownFindings(cert: string, cacert: string, served: readonly Chain[]): Finding[] {
   const read = (path: string) => new CertificatePool(path ? [readFileSync(path, "utf8")] : []);
   const [own, pool] = [read(cert).certificates, read(cacert)];
@@ -90,7 +94,10 @@ function ownFindings(cert: string, cacert: string, served: readonly Chain[]): Fi
   ];
 }
 
-/** Nothing is sent, so nothing is verified: an expired certificate must be readable, too. */
+/**
+ * Returns the certificate chain that a server presents. It is not verified, so that an expired
+ * certificate can be read too. That is safe because no request is sent.
+ */
 function servedChain(url: string, timeout: number): Promise<Chain> {
   return new Promise((resolve) => {
     if (!url.startsWith("https://") || !URL.canParse(url)) return resolve([]);

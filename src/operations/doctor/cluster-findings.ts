@@ -158,7 +158,10 @@ export const noLeader: Finding = {
     'if they are permanently lost, follow "Lost quorum" in docs/recovery.md',
 };
 
-/** Gives what an operator needs to choose the member that continues. */
+/**
+ * Reports a member without a leader, with the figures that an operator needs to choose which member
+ * to force.
+ */
 export const leaderless = (
   member: string,
   { index, revision, isLearner }: { index: number; revision: number; isLearner: boolean },
@@ -172,7 +175,7 @@ export const leaderless = (
     "leave it running, because a member that is started without a quorum does not respond to clients",
 });
 
-/** How far each member has come, while there is no leader. */
+/** Reports each member's index and revision, if there is no leader. */
 export const positionFindings = (members: readonly SeenMember[]): Finding[] =>
   members.some(({ isLeader }) => isLeader)
     ? []
@@ -260,7 +263,10 @@ const alarmFindings = (members: readonly SeenMember[], alarms: readonly RaisedAl
         };
   });
 
-/** Several releases of Quorate report one version of etcd. */
+/**
+ * Compares the releases of Quorate as well as the etcd versions, because several releases report
+ * the same etcd version.
+ */
 export function versionFindings(
   members: readonly SeenMember[],
   pages: readonly MemberMetrics[],

@@ -1,5 +1,5 @@
-// Whether the members hold the same data: equal revisions at an equal index, HashKV, the keys that they
-// serve, and auth revisions.
+// Checks that the members have the same data. It compares their revisions at the same index, their
+// HashKV, the keys that they serve, and their auth revisions.
 import { createHash } from "node:crypto";
 import { counted, errorText } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
@@ -54,7 +54,10 @@ export async function checkData(
   };
 }
 
-/** HashKV reads the records, but clients are served through the key index. */
+/**
+ * Compares the keys that the members serve. HashKV does not cover that, because it reads the stored
+ * records, whereas clients are served through the key index.
+ */
 async function servedFindings(
   etcd: Etcd,
   members: readonly AnsweringMember[],
@@ -129,7 +132,10 @@ async function userFindings(
   return [unchecked("the members' users and roles could not be compared", "run the doctor again")];
 }
 
-/** A member that has applied an index must have every revision that another had at or before it. */
+/**
+ * Reports members whose revisions differ at the same index. A member that has applied an index must
+ * have every revision that another member had at or before that index.
+ */
 function revisionFinding({ caughtUp, first }: Observation): Finding | undefined {
   const reached = Math.max(...caughtUp.map(({ member }) => first.get(member.id)!.revision));
   if (caughtUp.every(({ status }) => status.revision >= reached)) return undefined;
@@ -150,9 +156,11 @@ function sidesOf<Member extends AnsweringMember>(
 }
 
 /**
- * Hashes are comparable only at the same revision and the same compaction. A compaction under way
- * spoils an attempt. A revision that was just compacted has a stored hash on some members, which asking
- * for the newest revision (0) avoids.
+ * Compares the members' HashKV.
+ *
+ * Hashes are comparable only at the same revision and the same compact revision, so a concurrent
+ * compaction makes an attempt fail. For a revision that was just compacted, some members return a
+ * stored hash. The second attempt avoids that by requesting the newest revision (0).
  */
 async function compareHashes(
   etcd: Etcd,

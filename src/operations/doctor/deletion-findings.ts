@@ -5,9 +5,9 @@ import type { SeenMember } from "../members/index.ts";
 import type { Outcome } from "./finding.ts";
 import { answering, type AnsweringMember } from "./observation.ts";
 
-/** Fewer keys come and go in normal use. */
+/** The smallest loss that is reported. Fewer keys are deleted in normal use. */
 const deletedKeysMin = 100;
-/** Each doubling of this costs one more count of all keys. */
+/** How many revisions back the search goes. Each doubling costs one more count of all keys. */
 const revisionsMax = 65_536;
 
 /** Undefined if the revision is compacted. */

@@ -34,7 +34,7 @@ import { checkStore, deferStarts, describeStore, type ReadStore } from "./store-
 
 export interface ExamineOptions {
   readonly access: ClusterAccess;
-  /** Without it the backup store is not examined. */
+  /** Without it, the backup storage is not examined. */
   readonly readStore?: ReadStore | undefined;
   readonly skip?: readonly CheckName[];
 }
@@ -75,7 +75,7 @@ async function checksOf(etcd: Etcd, options: ExamineOptions): Promise<Checks> {
   }
 }
 
-/** etcd answers a wrong password and a missing user with InvalidArgument. */
+/** etcd rejects a wrong password and a missing user with InvalidArgument. */
 const credentialCodes: readonly Code[] = [
   Code.InvalidArgument,
   Code.Unauthenticated,

@@ -18,7 +18,7 @@ export interface Outcome {
   /** What was examined. */
   readonly detail: string;
   readonly findings: readonly Finding[];
-  /** The cluster has nothing that this check is about. */
+  /** True if the check does not apply to this cluster. */
   readonly isNotApplicable?: true;
 }
 

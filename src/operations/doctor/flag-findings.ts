@@ -1,5 +1,5 @@
-// Flags that cause trouble. Go's etcd shows its command line, but not its environment or its configuration
-// file, so there a flag that is absent is never taken as proof.
+// Finds flags that cause trouble. Go's etcd reports its command line, but not its environment or
+// its configuration file, so a flag that is missing there may still be set.
 import type { ClusterAccess } from "../connection/index.ts";
 import { nameOf } from "../members/index.ts";
 import { Metrics } from "../metrics/index.ts";

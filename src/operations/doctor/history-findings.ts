@@ -1,4 +1,4 @@
-// How far back undo reaches, and whether that is what the flags ask for.
+// Checks how far back the history reaches, and whether that is as long as the flags ask for.
 import type { Metrics } from "../metrics/index.ts";
 import type { Finding } from "./finding.ts";
 
@@ -18,7 +18,10 @@ function spanText(seconds: number): string {
   return `${count} ${name}${count === 1 ? "" : "s"}`;
 }
 
-/** Each member's figure is a lower bound. Undefined for Go's etcd, which has none of these metrics. */
+/**
+ * Returns the largest value of a history metric, because each member's value is a lower bound.
+ * Undefined for Go's etcd, which has none of these metrics.
+ */
 function largest(members: readonly Metrics[], name: string): number | undefined {
   const values = members.flatMap((metrics) => metrics.value(`quorate_history_${name}`) ?? []);
   return values.length === 0 ? undefined : Math.max(...values);
@@ -41,7 +44,7 @@ export function historyFindings(members: readonly Metrics[]): Finding[] {
     return [{ severity: "note", what, advice: "set --auto-compaction-retention, or shorten it" }];
   }
   const reach = largest(members, "reach_seconds") ?? 0;
-  // A young cluster has all the history that it ever had.
+  // A cluster that has never compacted is merely younger than the retention.
   if (reach >= retention || revision("compact") <= 1) return [];
   const what =
     `the undo history covers only ${spanText(reach)}, ` +

@@ -9,7 +9,7 @@ const samplesMin = 100;
 
 /** The log grows by files of this size. */
 const walSegmentBytes = 64_000_000;
-/** A defragmentation or a snapshot needs this much beside a copy of the database. */
+/** A defragmentation or a snapshot needs this much in addition to a copy of the database. */
 const spareBytes = 256 << 20;
 
 const syncs = [
@@ -36,7 +36,8 @@ export function clockFindings({ name, clockMs, askedMs, answeredMs }: MemberMetr
         "check NTP on that machine",
       ),
     ];
-  // The header names a whole second, at some moment between the request and the answer.
+  // The Date header is rounded down to a second, and was set at some moment between the request and
+  // the response.
   const aheadMs = Math.max(0, clockMs - answeredMs) + Math.min(0, clockMs + 1000 - askedMs);
   if (Math.abs(aheadMs) <= clockDifferenceMsMax) return [];
   const how = `${Math.round(Math.abs(aheadMs) / 1000)} s ${aheadMs > 0 ? "ahead of" : "behind"}`;

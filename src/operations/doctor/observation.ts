@@ -30,7 +30,10 @@ export function followsLeader({ status }: SeenMember, members: readonly SeenMemb
   return leader !== undefined && status?.leaderId === leader.member.id;
 }
 
-/** A status is not read at one instant, so indexes and revisions are taken from different samples. */
+/**
+ * Samples the members until they have caught up, or the time is up. A status is not read
+ * atomically, so indexes and revisions are taken from different samples.
+ */
 export async function observe(
   etcd: Etcd,
   firstSample: readonly SeenMember[],

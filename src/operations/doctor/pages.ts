@@ -1,4 +1,4 @@
-// Reads /metrics and /debug/vars of a member, for the checks that its status cannot answer.
+// Reads /metrics and /debug/vars of a member, for the checks that need more than its status.
 import { errorText, escapeForTerminal } from "../../base/index.ts";
 import type { ClusterAccess } from "../connection/index.ts";
 import { fetchMetrics, fetchPage, type MetricsPage, pageOptions, urlOf } from "../metrics/index.ts";

@@ -11,7 +11,7 @@ export async function checkProgress(
   timeoutMs: number,
 ): Promise<Outcome> {
   const { members, goalIndex } = observation;
-  // The check of the leader reports the other members.
+  // Members that do not follow the leader are reported by the leader check.
   const following = answering(members).filter((seen) => followsLeader(seen, members));
   const findings = await Promise.all(
     following.map(
@@ -82,7 +82,10 @@ async function readFinding(
   }
 }
 
-/** An old etcd takes a learner for a voter after `member update`, and we do not. */
+/**
+ * Reports members that list different voters. Old versions of etcd treat a learner as a voter after
+ * `member update`, and Quorate does not.
+ */
 async function listFindings(
   etcd: Etcd,
   members: readonly AnsweringMember[],
@@ -95,7 +98,7 @@ async function listFindings(
     return [nameOf(member), ids.toSorted().join(", ")];
   };
   let lists: [name: string, voters: string][] = [];
-  // The members may change between two answers.
+  // Try twice, because the membership may change between two responses.
   for (let attempt = 0; attempt < 2; attempt++) {
     lists = voters.length > 1 ? await Promise.all(voters.map(describe)) : [];
     if (new Set(lists.map(([, ids]) => ids)).size < 2) return [];

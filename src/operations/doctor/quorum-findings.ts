@@ -1,4 +1,4 @@
-// Explains a lost quorum from the members' metrics, when no call of the client API is answered.
+// Explains a lost quorum from the members' metrics, when the client API does not respond.
 import type { Finding } from "./finding.ts";
 import type { MemberMetrics } from "./pages.ts";
 import { leaderless, noLeader, silenceAdvice } from "./cluster-findings.ts";
@@ -32,7 +32,7 @@ export function quorumFindings(
       "etcd_debugging_mvcc_current_revision",
       "etcd_server_is_learner",
     ].map((name) => page.metrics.value(name));
-    // A member that is being repaired has neither, and a finding of its own.
+    // A member that is being repaired reports neither value, and gets a finding of its own.
     if (index === undefined || revision === undefined) return [];
     return [leaderless(member, { index, revision, isLearner: isLearner === 1 })];
   });

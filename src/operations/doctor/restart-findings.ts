@@ -1,4 +1,5 @@
-// Whether each member would come back after a restart, by what it reports of its files and handshakes.
+// Checks whether each member would come back after a restart, from what it reports about its files
+// and TLS handshakes.
 import { counted, escapeForTerminal, splitHostPort } from "../../base/index.ts";
 import type { ClusterMember } from "../../client/index.ts";
 import { nameOf, namesOf, type SeenMember } from "../members/index.ts";

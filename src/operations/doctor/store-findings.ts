@@ -55,7 +55,7 @@ interface AbsentMember {
 export interface StoreFacts {
   readonly timelines: readonly TimelineReport[];
   readonly clusterId: string;
-  /** The cluster's revision before the store was read, and after. */
+  /** The cluster's revision before the backup storage was read, and after. */
   readonly revisionBefore: number;
   readonly revisionAfter: number;
   /** The doctor has waited longer than an upload should take. */
@@ -126,7 +126,7 @@ export function judgeStore(facts: StoreFacts): Outcome {
     );
   findings.unshift(...timelines.filter(({ lostBy }) => lostBy === clusterId).map(judgeLoss));
   const last = timelines.at(-1);
-  // Without its key, the last timeline may well be this cluster's.
+  // A last timeline that cannot be decrypted may well belong to this cluster.
   if (timeline === undefined && last?.unreadable !== undefined && last.newestRestorable)
     return { detail: `the backup storage has ${counted(timelines.length, "timeline")}`, findings };
   const restorable = timeline?.newestRestorable;
@@ -153,7 +153,7 @@ export function judgeStore(facts: StoreFacts): Outcome {
   }
   findings.push(...restoreFindings(own[0]!, facts), ...neighbourFindings(timeline, facts));
   findings.push(...copyFindings(timeline, facts));
-  // A hole is the same event as its gap.
+  // Report the gap only if no hole is reported below, because both describe the same event.
   if (
     timeline.holes.length === 0 &&
     timeline.lastGapMs > 0 &&
@@ -179,7 +179,10 @@ export function judgeStore(facts: StoreFacts): Outcome {
   };
 }
 
-/** An absent member is normally just started. If it was restored or forced, that stops the members that serve now. */
+/**
+ * Warns about absent members that were restored or forced. The usual advice is to start an absent
+ * member, but starting one of these would stop the members that serve now.
+ */
 function restoreFindings(
   first: TimelineReport,
   { timelines, revisionAfter, absent = [], respondingIds = [] }: StoreFacts,
@@ -213,7 +216,10 @@ function restoreFindings(
   });
 }
 
-/** Other checks advise starting every absent member. That must wait while one of them may hold a recovery. */
+/**
+ * Adds a warning to all advice to start an absent member, if one of them may have recovered data.
+ * The operator must first decide which data to keep.
+ */
 export function deferStarts(outcomes: Map<CheckName, Outcome>): Map<CheckName, Outcome> {
   const held =
     outcomes.get("backup-store")?.findings.filter(({ advice }) => advice === chooseAdvice) ?? [];
@@ -228,7 +234,10 @@ export function deferStarts(outcomes: Map<CheckName, Outcome>): Map<CheckName, O
   );
 }
 
-/** Other clusters whose backups a restore of this one would have to tell apart. */
+/**
+ * Reports other clusters that back up into the same folder, so that a restore would have to choose
+ * between them.
+ */
 const neighbourFindings = (own: TimelineReport, { timelines, nowMs }: StoreFacts): Finding[] =>
   candidatesOf(timelines)
     .filter(({ clusterId }) => clusterId !== undefined && clusterId !== own.clusterId)
@@ -266,7 +275,10 @@ function judgeLoss(timeline: TimelineReport): Finding {
   );
 }
 
-/** Without a cluster to compare it with, the store's last moment tells what a restore would give. */
+/**
+ * Describes what a restore would give, for when there is no running cluster to compare the backup
+ * with.
+ */
 export async function describeStore(readStore: ReadStore): Promise<Finding[]> {
   const timelines = await readStore();
   const last = timelines.at(-1);
@@ -279,7 +291,8 @@ export async function describeStore(readStore: ReadStore): Promise<Finding[]> {
           `${candidates.map((one) => candidateText(one)).join("; ")}`
         : `the latest timeline in the backup storage (of ${timelines.length} in total) is ${endText(last)}`;
   const note = unchecked(what, "run `quorate backup list` to see what can be restored", "note");
-  // A restore leaves the mark of a loss behind, but gives the cluster a new id.
+  // The record of a loss remains after a restore, but the restored cluster has a new id. So report
+  // only the losses of the latest cluster.
   const lost = timelines
     .filter(isLost)
     .filter(({ lostBy }) => lostBy === (last!.clusterId ?? lostBy));

@@ -1,4 +1,5 @@
-// Who overloads a member, which limited prefixes are nearly full, and mistakes in the limits file.
+// Reports clients that overload a member, limited prefixes that are nearly full, and mistakes in
+// the limits file.
 import type { Etcd, PrefixQuota } from "../../client/index.ts";
 import type { SeenMember } from "../members/index.ts";
 import { culpritText, trafficOfMembers } from "../traffic/index.ts";
@@ -8,7 +9,10 @@ import type { MemberMetrics } from "./pages.ts";
 
 const nearlyFull = 0.9;
 
-/** The share of its tighter limit that a prefix uses. A limit of 0 is meant to be reached. */
+/**
+ * Returns the share of its tighter limit that a prefix uses. A limit of 0 is ignored, because such
+ * a prefix is meant to be full.
+ */
 const fillOf = ({ keys, keysMax = 0, bytes, bytesMax = 0 }: PrefixQuota): number =>
   Math.max(keysMax > 0 ? keys / keysMax : 0, bytesMax > 0 ? bytes / bytesMax : 0);
 

@@ -1,4 +1,5 @@
-// What a member has found at its start and left unused: a second data directory, or a root password.
+// Reports what a member found at its start but does not use: a second data directory, or a root
+// password.
 import { errorText } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
 import { type Finding, unchecked } from "./finding.ts";

@@ -7,8 +7,8 @@ import { checkLimits, tooLargeError } from "./limits.ts";
 
 export interface ApplyOptions {
   /**
-   * What to do when somebody changed a key after the plan read it: stop before its transaction, skip
-   * that key, or write it all the same. Default: `stop` for a plan of one transaction, which is then
+   * What to do when somebody changed a key after the plan read it: stop before its transaction,
+   * skip that key, or write it anyway. Default: `stop` for a plan of one transaction, which is then
    * all or nothing, and `skip` for a larger one.
    */
   readonly onConflict?: "stop" | "skip" | "overwrite" | undefined;
@@ -33,7 +33,8 @@ const isRefusal = (error: unknown): boolean =>
 
 /**
  * Checks the server's limits, then writes the plan in as few transactions as the server accepts. It
- * does not throw: the report says what happened. A new plan for the same request holds what remains.
+ * does not throw: the report says what happened. A new plan for the same request contains the
+ * remaining changes.
  */
 export async function applyPlan(
   etcd: Etcd,
@@ -80,7 +81,7 @@ export async function applyPlan(
   return { isComplete, done, conflicts, uncertain, remaining: queue.flat(), revisions, error };
 }
 
-/** Returns the revision that it made, or the changes whose guards failed. */
+/** Writes one batch in a transaction. Returns its revision, or the changes whose guards failed. */
 async function write(
   etcd: Etcd,
   batch: readonly Change[],

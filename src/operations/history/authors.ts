@@ -1,4 +1,4 @@
-// Who made changes, as far as the members know and agree.
+// Finds out who made changes, as far as the members know and agree.
 import { escapeForTerminal } from "../../base/index.ts";
 import { type Author, Code, type Etcd, EtcdError, type MemberAuthors } from "../../client/index.ts";
 import { memberTimeoutOf } from "./revision-times.ts";
@@ -80,7 +80,10 @@ function reasonOf(
   return errors.some((error) => hasCode(error, Code.Unimplemented)) ? "not-quorate" : undefined;
 }
 
-/** A member that does not have the change at all has another history, so it disagrees too. */
+/**
+ * Returns the author on which all members that know one agree. A member that does not have the
+ * change at all has a different history, which counts as disagreement.
+ */
 function agreedAuthor(reported: readonly (Author | undefined)[]): Author {
   const [first = unknown, ...others] = reported.filter((author) => author?.kind !== "unknown");
   const isSame = (other: Author | undefined): boolean =>

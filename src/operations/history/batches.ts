@@ -9,7 +9,7 @@ interface Write {
 
 /** The default of --max-txn-ops. */
 export const changesMax = 128;
-/** Well below the default of --max-request-bytes. A larger change goes alone. */
+/** Well below the default of --max-request-bytes. A larger change gets a transaction of its own. */
 const bytesMax = 1024 * 1024;
 
 /** Estimates a change's size. Its key appears three times: in the condition and in both branches. */

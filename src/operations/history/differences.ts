@@ -6,7 +6,7 @@ import { isSameState, stateOf } from "./plan-builder.ts";
 
 export type Difference = readonly [before: Pair | undefined, after: Pair | undefined];
 
-/** Between near revisions, the history names the few keys to read. */
+/** For revisions at most this far apart, the history is read to find the few keys that changed. */
 const nearRevisionsMax = 2000;
 const touchedKeysMax = 1000;
 
@@ -120,7 +120,7 @@ export async function* sideBySide(
   }
 }
 
-/** Below 0 when the key of `before` comes first or alone. */
+/** Returns a negative number if the key of `before` comes first, or if there is no `after`. */
 function orderOf(before: Pair | undefined, after: Pair | undefined): number {
   if (before === undefined) return 1;
   if (after === undefined) return -1;

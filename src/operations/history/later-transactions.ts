@@ -1,4 +1,5 @@
-// Finds what happened to the keys of a transaction afterwards, which their present state does not show.
+// Finds what later transactions did to the keys of a transaction, which their current state does
+// not show.
 import { compareBytes, keyAfter, latin1FromBytes } from "../../base/index.ts";
 import type { Etcd, Target, WatchEvent } from "../../client/index.ts";
 import { hiddenHistory, unreadHistory } from "./notes.ts";
@@ -21,7 +22,8 @@ export async function keysPutIn(
   const sorted = keys.toSorted(compareBytes);
   const range = { from: sorted[0]!, to: keyAfter(sorted.at(-1)!) };
   const ranges = readableParts(range, permissions);
-  // This search has no bound, because one that gave up would bring a finished job back.
+  // This search has no limit. If it gave up early, an undo could bring back a job that has since
+  // been finished.
   for await (const event of historyOf(etcd, ranges, { revision: first, previous: false, signal })) {
     if (event.modRevision > last) break;
     if (event.type === "put" && names.has(nameOf(event))) found.add(nameOf(event));
@@ -30,9 +32,12 @@ export async function keysPutIn(
 }
 
 /**
- * Returns the further keys of a transaction that changed a key of an earlier one. If there are any, it has
- * built on the earlier one: after a job moved from a to b and then to c, undoing the first move would leave
- * it in both a and c. A transaction that only deletes, such as `del --prefix`, carries no value on.
+ * Returns the other keys that a later transaction changed along with a key of an earlier one.
+ *
+ * If there are any, the later transaction has built on the earlier one. For example, if a job moved
+ * from a to b and then to c, undoing the first move would leave it in both a and c. A transaction
+ * that only deletes, such as `del --prefix`, has no such keys, because it cannot have moved a
+ * value.
  */
 export const furtherKeysOf = (
   { events, hasPut }: Transaction,

@@ -16,9 +16,11 @@ export function isClaimKey(key: Uint8Array, lease: bigint): boolean {
 
 export interface LeasedChange {
   readonly isClaim: boolean;
-  /** The lease of the wanted version has ended, so the key would never expire. */
+  /** The lease of the wanted version has expired or was revoked, so the key would never expire. */
   readonly hasEnded: boolean;
-  /** The key is absent, and would come back as one of a range, without being named. */
+  /**
+   * The key is absent, and would be restored as part of a range, without the user having named it.
+   */
   readonly returnsUnnamed: boolean;
 }
 
@@ -27,7 +29,8 @@ export function leaseReasonOf(
   { isClaim, hasEnded, returnsUnnamed }: LeasedChange,
   includeLeased: boolean | "live",
 ): LeaseReason | undefined {
-  // The owner of a deleted claim has moved on. Nobody would release it again, even if its lease lives.
+  // A lock or election key whose owner has released it would never be released again if it came
+  // back, even while its lease is alive.
   if (isClaim) return includeLeased !== true || hasEnded || returnsUnnamed ? "claim" : undefined;
   if (hasEnded) return includeLeased === true ? undefined : "expired";
   return includeLeased === false ? "leased" : undefined;

@@ -11,9 +11,11 @@ const probedRequestBytesMin = 8 * 1024;
 const quotaCheckBytesMin = 1024 * 1024;
 
 /**
- * Changes no key and makes no revision. `applyPlan` calls it; a preview may call it too.
+ * Checks that the server can accept the plan, without changing a key or creating a revision.
+ * `applyPlan` calls it, and a preview may call it too.
  *
- * @throws OperationError if a value is larger than the server accepts, or the plan exceeds the quota.
+ * @throws OperationError if a value is larger than the server accepts, or the plan exceeds the
+ * quota.
  */
 export async function checkLimits(etcd: Etcd, { changes }: Plan): Promise<void> {
   let [bytes, largest] = [0, changes[0]];
@@ -40,9 +42,11 @@ async function checkQuota(etcd: Etcd, bytes: number): Promise<void> {
 }
 
 /**
+ * Checks that the server accepts a request as large as this change.
+ *
  * etcd does not publish its limit, and applies it only to requests that may write. So this sends a
- * transaction of the change's size whose condition is never true. The value is in a comparison, where
- * it does not count against the quota.
+ * transaction of the change's size whose condition is never true. The value is in a comparison,
+ * where it does not count against the quota.
  */
 async function probe(etcd: Etcd, change: Change): Promise<void> {
   const { key, wanted } = change;
@@ -54,7 +58,8 @@ async function probe(etcd: Etcd, change: Change): Promise<void> {
       .commit();
   } catch (error) {
     if (isTooLarge(error)) throw tooLargeError(change, error);
-    // The size is checked first. A user who may not read the key may still write it.
+    // etcd checks the size before the permissions, so a denied probe has passed. A user who may not
+    // read the key may still be allowed to write it.
     if (!isPermissionDenied(error)) throw error;
   }
 }

@@ -24,11 +24,12 @@ const timePattern =
   /^(\d\d?)(:\d\d(?::\d\d(?:[.,]\d+)?)?) ?(?:(z|utc|gmt)|(?:utc|gmt)?([+-])(\d\d?):?(\d\d)?)?$/;
 
 /**
- * Reads a revision or a time. Undefined if the text is neither. A time without a date is on the day
- * that it is now in that time's zone.
+ * Reads a revision or a time. Undefined if the text is neither. A time without a date means today
+ * in that time's zone.
  *
  * @param timeZone The IANA zone of a time that names none. The default is this machine's.
- * @throws OperationError if the zone is unknown, or if a change of the clocks skipped or repeated the time.
+ * @throws OperationError if the zone is unknown, or if a change of the clocks skipped or repeated
+ * the time.
  */
 export function parseMoment(given: string, nowMs: number, timeZone?: string): Moment | undefined {
   const text = given.trim().toLowerCase();

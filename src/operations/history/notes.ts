@@ -25,7 +25,9 @@ export function keyList(
   return names.join(", ") + (count > names.length ? ` and ${count - names.length} more` : "");
 }
 
-/** The warning of a plan that goes on although later transactions built on what it takes back. */
+/**
+ * The warning for a plan that proceeds although later transactions built on the one that it undoes.
+ */
 export const laterChangesStay = (keys: readonly { readonly key: Uint8Array }[]): string =>
   `later transactions built on this one, and their changes to ${keyList(keys)} are kept`;
 
@@ -114,13 +116,16 @@ export function planNotes(plan: Plan): PlanNote[] {
   return notes;
 }
 
-/** Why a plan is refused for taking back a part of a transaction. Undefined if it is not. */
+/**
+ * Explains that a plan is refused because it would undo only part of a transaction. Returns
+ * undefined if it would not.
+ */
 export const splitText = ({ splitKeys }: Plan): string | undefined =>
   splitKeys.length === 0
     ? undefined
     : `leaving out ${keyList(splitKeys)} could undo only part of a transaction`;
 
-/** What going on without the split keys means, where that is the remedy. */
+/** Describes the effect of continuing without the split keys. */
 export const partialText = ({ splitKeys }: Plan): string =>
   splitKeys.some(({ reason }) => reason === "unknown")
     ? "leaves those keys unchanged. Their history has been compacted, " +

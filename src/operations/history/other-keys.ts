@@ -31,8 +31,8 @@ async function readableOtherKeys(etcd: Etcd, search: Search): Promise<OtherKeys>
   const { range, changes, revisionOf } = search;
   if (changes.length === 0 || (isOpenEnd(range.from) && isOpenEnd(range.to))) return noOtherKeys;
   const planned = new Set(changes.map(({ key }) => latin1FromBytes(key)));
-  // The target's own history gives the revisions to look at. All keys are read only from the first to the
-  // last of them.
+  // The target's own history tells which revisions matter. The history of all keys is then read
+  // only from the first to the last of those.
   const revisions = new Set(revisionOf && [...planned].map((key) => revisionOf.get(key)!));
   const knowsAllRevisions =
     revisionOf !== undefined ||

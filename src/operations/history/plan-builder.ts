@@ -29,7 +29,7 @@ export const isSameState = (a: KeyState | undefined, b: KeyState | undefined): b
     ? a === b
     : a.lease === b.lease && equalBytes(a.value, b.value);
 
-/** Asks for a key to be as in this version, or absent without one. */
+/** Returns the wanted state of a key: that of `version`, or absent if there is no version. */
 export const wantedAs = (key: Uint8Array, version: Pair | undefined): WantedKey => ({
   key,
   value: version?.bytes,
@@ -91,7 +91,7 @@ export class PlanBuilder {
   finish(revision: number, otherKeys = noOtherKeys, split: readonly SplitKey[] = []): Plan {
     const { changes, leftOut, warnings } = this;
     const splitKeys = this.#options.partial === true || changes.length === 0 ? [] : split;
-    // The other split keys are named as left out.
+    // Warn only of the "later" keys. The other split keys are already listed as left out.
     const later = split.filter(({ reason }) => reason === "later");
     if (this.#options.partial === true && changes.length > 0 && later.length > 0)
       warnings.push(laterChangesStay(later));
@@ -144,7 +144,8 @@ export class PlanBuilder {
     const isLive = await this.#etcd.leases.get(lease, { signal: this.#options.signal }).then(
       (info) => info !== undefined,
       (error: unknown) => {
-        // etcd refuses only for a lease that exists and holds keys that the user may not read.
+        // etcd denies this request only if the lease exists and has keys that the user may not
+        // read.
         if (isPermissionDenied(error)) return true;
         throw error;
       },

@@ -15,7 +15,7 @@ interface NamespaceOptions extends PlanOptions {
   readonly root?: string | undefined;
 }
 
-/** These describe what runs right now. An old version would be wrong. */
+/** These resources describe what is running right now, so an old version would be wrong. */
 const liveResources = new Set(["leases", "events"]);
 /** The same is true of these, if a controller made them. */
 const derivedResources = new Set(["pods", "endpointslices"]);
@@ -52,7 +52,7 @@ export async function planNamespace(
       "Kubernetes is still deleting the namespace and may delete more objects. " +
         "Run this command again until it finds nothing to do",
     );
-  // First, so that the namespace's controller stops deleting.
+  // Restore the namespace object first, so that the namespace controller stops deleting.
   await builder.add(wantedAs(ownKey, then), now);
   const partsOf = (key: Uint8Array): string[] =>
     latin1FromBytes(key.subarray(Buffer.byteLength(root))).split("/");
@@ -71,7 +71,8 @@ export async function planNamespace(
     const { keyBytes, bytes } = (old ?? current)!;
     const [resource = ""] = partsOf(keyBytes);
     const metadata = kubernetesMetadata(bytes);
-    // The key of a custom object outside any namespace has its resource's name in that position.
+    // The key of a cluster-scoped custom object has its resource name where others have the
+    // namespace.
     if (metadata !== undefined && metadata.namespace !== namespace) continue;
     const isDerived = derivedResources.has(resource) && metadata?.hasController !== false;
     if (isDerived || liveResources.has(resource)) builder.leaveOut(keyBytes, "controlled");

@@ -35,7 +35,8 @@ export async function planRevert(
     if (!isCompacted(error) || !isOneKey(range)) throw error;
     const oldest = await etcd.maintenance.oldestRevision(range.from);
     const kept: Pair | undefined = await etcd.get(range.from, { revision: oldest, signal });
-    // A version that was written by `to` and outlived the compaction is the one of that time.
+    // The version that survived the compaction is the right one only if it was written at or before
+    // `to`.
     if (kept === undefined || kept.modRevision > to) throw error;
     const current = await etcd.get(range.from, { revision: at, signal });
     await builder.add(wantedAs(range.from, kept), current);

@@ -7,16 +7,19 @@ import type { Plan, PlanOptions, WantedKey } from "./plan.ts";
 import { currentRevision, rangeOf, scan, withPairs } from "./ranges.ts";
 
 export interface StateOptions extends PlanOptions {
-  /** The source is the whole of this target: its keys that the source lacks are deleted. */
+  /**
+   * The source describes this whole target, so keys of the target that the source lacks are
+   * deleted.
+   */
   readonly replace?: Target | undefined;
-  /** The source is the state of `replace` at this revision, so the plan takes back the later ones. */
+  /** The source is the state of `replace` at this revision, so the plan undoes the later ones. */
   readonly to?: number | undefined;
   /** Leave out the keys that exist. */
   readonly ifAbsent?: boolean | undefined;
 }
 
 /**
- * Plans to make keys what a source says, such as a file, another prefix or a backup. The writes follow
+ * Plans to make keys match a source, such as a file, another prefix or a backup. The writes follow
  * the source's order, and the last mention of a key counts. Deletions for `replace` come last.
  *
  * @example
@@ -81,7 +84,10 @@ export async function planWrites(
   }
 }
 
-/** Warns of keys that a file gives different values. */
+/**
+ * Returns the last value that the source gives for each key, and warns if a file gives a key
+ * different values.
+ */
 async function lastMentions(
   source: Iterable<WantedKey> | AsyncIterable<WantedKey>,
   { warnings }: PlanBuilder,

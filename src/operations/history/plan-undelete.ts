@@ -20,7 +20,9 @@ export interface UndeleteOptions extends PlanOptions {
 }
 
 export interface UndeletePlan extends Plan {
-  /** Set to the bulk deletion's revision if the plan also takes back later deletions, without `since`. */
+  /**
+   * Set to the bulk deletion's revision if the plan also undoes later deletions, without `since`.
+   */
   readonly ambiguousSince: number | undefined;
   /** Every deletion whose keys are still absent and could come back, whether or not the plan has it. */
   readonly deletions: readonly OpenDeletion[];
@@ -37,7 +39,10 @@ export interface OpenDeletion {
   readonly isPlanned: boolean;
   /** Its transaction also put a key. */
   readonly isMove: boolean;
-  /** No key that it deleted was written since, and none has lost its last value. */
+  /**
+   * True if none of the keys that it deleted has been written since, or has had its last value
+   * compacted.
+   */
   readonly isUntouched: boolean;
 }
 
@@ -164,15 +169,16 @@ async function addLastVersion(
 
 interface LaterSearch extends Pick<Deletions, "recreations" | "keysOf"> {
   readonly target: Target;
-  /** The revisions that the plan takes back. */
+  /** The revisions that the plan undoes. */
   readonly undone: ReadonlySet<number>;
   readonly permissions: Permissions | undefined;
   readonly signal: AbortSignal | undefined;
 }
 
 /**
- * Returns the further keys of the transactions that created a key of an undone deletion again, as a new user
- * takes over the unique index of a deleted one. A key that was set again alone has none.
+ * Returns the other keys of the transactions that recreated a key of an undone deletion. For
+ * example, a new user may have taken over the unique index key of a deleted one. A transaction that
+ * only sets the key again has no other keys.
  */
 async function laterKeysOf(
   etcd: Etcd,

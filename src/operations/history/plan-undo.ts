@@ -1,19 +1,21 @@
-// Plans to take back one revision.
+// Plans to undo one revision.
 //
-// Each key of the revision goes back to what it held just before. That is simple while the keys are as the
-// revision left them. For a key that has changed since, it depends on what the later transaction did:
+// Each key of the revision goes back to what it held just before. That is simple while the keys are
+// as the revision left them. For a key that has changed since, it depends on what the later
+// transaction did:
 //
 //   revision 5 moves a job:   delete todo/1, put doing/1
 //   revision 6 is either      put doing/1                      (A)
 //              or             delete doing/1, put done/1       (B)
 //
-// After A, undoing 5 also discards 6. The change is marked `isChangedSince`, so that the caller can ask.
-// B has built on 5: it changed one of its keys together with a further key. Undoing 5 would leave the job
-// in both todo/1 and done/1, so done/1 becomes a split key, and the plan is refused.
+// After A, undoing 5 also discards 6. The change is marked `isChangedSince`, so that the caller can
+// ask. B has built on 5: it changed one of its keys together with a further key. Undoing 5 would
+// leave the job in both todo/1 and done/1, so done/1 becomes a split key, and the plan is refused.
 //
-// A revision that only deleted is treated more leniently, because its keys do not depend on each other.
-// If `del --prefix todo/` is undone, and todo/1 was meanwhile put back and moved to done/1, then todo/1 is
-// left out as "moved", and the other keys come back. An interrupted undo can thus be repeated.
+// A revision that only deleted is treated more leniently, because its keys do not depend on each
+// other. If `del --prefix todo/` is undone, and todo/1 was meanwhile put back and moved to done/1,
+// then todo/1 is left out as "moved", and the other keys come back. An interrupted undo can thus be
+// repeated.
 import { latin1FromBytes } from "../../base/index.ts";
 import type { Etcd, Pair, Target, WatchEvent } from "../../client/index.ts";
 import { OperationError } from "../connection/index.ts";
@@ -40,14 +42,17 @@ interface UndoOptions extends PlanOptions {
   /** Undo only these keys of the revision. The plan names the others. Default: all keys. */
   readonly target?: Target | undefined;
   /**
-   * Takes back a revision that only put keys, even if later ones that only put keys overlap it, as two
-   * imports do. History cannot tell those from two transfers between accounts, so the caller must ask.
+   * Undoes a revision that only put keys, even if later ones that only put keys overlap it, as two
+   * imports do. History cannot distinguish those from two transfers between accounts, so the caller
+   * must ask.
    */
   readonly force?: boolean | undefined;
 }
 
 export interface UndoPlan extends Plan {
-  /** The revision put no key, so excluding one of its keys cannot double or lose a moved value. */
+  /**
+   * The revision put no key, so excluding one of its keys cannot duplicate or lose a moved value.
+   */
   readonly isDeletion: boolean;
 }
 
@@ -209,7 +214,9 @@ async function planKey(
   await builder.add(wantedAs(key, before), current, isChangedSince);
 }
 
-/** Returns the keys that were left out, although the revision cannot be taken back whole without them. */
+/**
+ * Returns the keys that were left out, although the revision cannot be fully undone without them.
+ */
 const neededKeys = (
   keys: TouchedKeys,
   { leftOut }: PlanBuilder,
@@ -232,8 +239,9 @@ function dependentTransactions(
   for (const [name, { event, laterUses }] of keys) {
     if (excluded.has(name)) continue;
     for (const { kind, transaction } of laterUses) {
-      // After a deletion, a key that stays as it is matters only if the transaction took its place, as a
-      // new user takes over the unique index of a deleted one.
+      // When a deletion is undone, a key that the plan leaves unchanged matters only if a later
+      // transaction recreated it, as when a new user takes over the unique index key of a deleted
+      // one.
       const tookItsPlace = kind === "create" && event.previous?.lease === 0n;
       if (!isDeletion || changed.has(name) || tookItsPlace) dependents.add(transaction);
     }

@@ -18,7 +18,10 @@ export interface Change {
   /** The write is guarded by this state's `modRevision`. */
   readonly current: StoredKeyState | undefined;
   readonly wanted: KeyState | undefined;
-  /** The wanted version had this lease, which has ended. The key is written without one. */
+  /**
+   * The wanted version had this lease, which has expired or was revoked. The key is written without
+   * one.
+   */
   readonly endedLease?: bigint | undefined;
   /** The key changed again after the revision that is undone. This write discards that change too. */
   readonly isChangedSince?: boolean | undefined;
@@ -27,23 +30,23 @@ export interface Change {
 }
 
 export type LeftOutReason =
-  /** The key has or had a lease that still lives. `includeLeased` includes it. */
+  /** The key has or had a lease that is still alive. `includeLeased` includes it. */
   | "leased"
-  /** The version to bring back had a lease that has ended. */
+  /** The version to bring back had a lease that has expired or was revoked. */
   | "expired"
-  /** The key is that of a lock's holder or waiter, or of a candidate. */
+  /** The key belongs to a lock's holder or waiter, or to a candidate in an election. */
   | "claim"
   /** The key matches `exclude`. */
   | "excluded"
   /** It exists, and only absent keys are written: by `planUndelete`, or with `ifAbsent`. */
   | "exists"
-  /** The transaction that deleted it also put a key, and the plan takes back only deletions. */
+  /** The transaction that deleted it also put a key, and the plan undoes only deletions. */
   | "moved"
-  /** It was deleted before the deletion that `planUndelete` takes back. */
+  /** It was deleted before the deletion that `planUndelete` undoes. */
   | "earlier"
   /** The version to bring back is compacted. */
   | "compacted"
-  /** Every version that is left has Kubernetes' mark of deletion. */
+  /** Every remaining version has a Kubernetes deletionTimestamp. */
   | "terminating"
   /** A Kubernetes controller maintains it. */
   | "controlled";
@@ -58,7 +61,7 @@ export interface LeftOut {
 export interface SplitKey extends Omit<LeftOut, "reason"> {
   readonly reason:
     | LeftOutReason
-    /** A later transaction changed it together with a key of a transaction that the plan takes back. */
+    /** A later transaction changed it together with a key of a transaction that the plan undoes. */
     | "later"
     /** The transactions that may connect it with the plan are compacted. */
     | "unknown";
@@ -82,11 +85,12 @@ export interface Plan {
   readonly changes: readonly Change[];
   readonly leftOut: readonly LeftOut[];
   /**
-   * The keys that stay as they are and share a transaction with the changes, or may. A plan that has any would
-   * take back a part of that transaction, so `applyPlan` refuses it.
+   * The keys that the plan leaves unchanged although they share, or may share, a transaction with
+   * its changes. A plan that has any would undo only part of that transaction, so `applyPlan`
+   * refuses it.
    */
   readonly splitKeys: readonly SplitKey[];
-  /** How many of the keys that were asked for are as wanted already. */
+  /** The number of requested keys that already have the wanted state. */
   readonly unchanged: number;
   /** Those keys. They are not written, but the result is only right while they keep their values. */
   readonly unchangedKeys: readonly { readonly key: Uint8Array }[];
@@ -104,7 +108,7 @@ export interface PlanOptions {
    * `live` includes neither locks nor versions whose lease has ended.
    */
   readonly includeLeased?: boolean | "live" | undefined;
-  /** Allows taking back a part of a transaction: the plan has no `splitKeys`. */
+  /** Allows undoing only part of a transaction. The plan then has no `splitKeys`. */
   readonly partial?: boolean | undefined;
   /** Also puts a key that already has the wanted value, so that the transaction guards it. */
   readonly putsEqualValues?: boolean | undefined;
@@ -133,7 +137,7 @@ export interface Report {
   readonly done: readonly Change[];
   /** Not written, because somebody else changed the key. */
   readonly conflicts: readonly Change[];
-  /** Sent in a transaction that got no answer. Either all of them were written or none. */
+  /** Sent in a transaction that got no response. Either all of them were written or none. */
   readonly uncertain: readonly Change[];
   /** Not written, because the work stopped. */
   readonly remaining: readonly Change[];

@@ -31,7 +31,10 @@ export const contains = ({ from, to }: KeyRange, key: Uint8Array): boolean =>
 
 export const isOneKey = ({ from, to }: KeyRange): boolean => equalBytes(keyAfter(from), to);
 
-/** Asks for one key of the target, so that the user needs no other permission. */
+/**
+ * Returns the current revision. It reads one key of the target, so that the user needs no other
+ * permission.
+ */
 export const currentRevision = async (etcd: Etcd, target: Target): Promise<number> =>
   (await etcd.list(rangeOf(target).from, { keysOnly: true }).first()).revision;
 

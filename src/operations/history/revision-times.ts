@@ -1,4 +1,4 @@
-// When revisions were made, as far as the members know.
+// Finds out when revisions were created, as far as the members know.
 import { firstIndex } from "../../base/index.ts";
 import { Code, type Etcd, EtcdError, type RevisionSpan } from "../../client/index.ts";
 import { OperationError } from "../connection/index.ts";
@@ -6,7 +6,10 @@ import { timeText } from "./moment.ts";
 
 const memberTimeoutMs = 3000;
 
-/** How long to wait for one of several members. The only one gets the client's own timeout. */
+/**
+ * The timeout for a request to one of several members. With a single endpoint, the client's own
+ * timeout applies.
+ */
 export const memberTimeoutOf = ({ endpoints }: Etcd): number | undefined =>
   endpoints.length > 1 ? memberTimeoutMs : undefined;
 
@@ -15,7 +18,8 @@ export const noTimes = "this server does not record revision timestamps (Go's et
 export async function revisionAt(etcd: Etcd, timeMs: number): Promise<number> {
   const answers = await askEach(etcd, (at) => etcd.times.revisionAt(timeMs, at));
   if (answers.length === 0) throw new OperationError(`${noTimes}; specify a revision instead`);
-  // What any member had applied was made. One that denies it got its messages late.
+  // A revision that any member had applied by that time did exist. A member whose upper bound is
+  // lower got its messages late, so that bound is ignored.
   const revision = Math.max(...answers.map((answer) => answer.revision));
   const limits = answers.map((answer) => answer.revisionMax).filter((max) => max >= revision);
   const revisionMax = Math.min(...limits);
@@ -44,7 +48,7 @@ export class UnknownRevisionError extends OperationError {
 
 export interface RevisionTime {
   readonly latestMs: number;
-  /** If not, the revision was made at some time before `latestMs`. */
+  /** If false, the revision was created at some unknown time before `latestMs`. */
   readonly isExact: boolean;
 }
 
@@ -64,7 +68,10 @@ export async function timesFrom(
   };
 }
 
-/** Asks every endpoint, because each records its own times and Go's etcd none. Throws if all fail. */
+/**
+ * Asks every endpoint, because each records its own times and Go's etcd records none. Throws if all
+ * fail.
+ */
 async function askEach<Answer>(
   etcd: Etcd,
   ask: (at: { endpoint: string; timeoutMs: number | undefined }) => Promise<Answer>,

@@ -1,4 +1,5 @@
-// Finds the keys without which a plan would take back only a part of a transaction, and the ways to go on.
+// Finds the keys without which a plan would undo only part of a transaction, and the options that
+// the user has then.
 import { latin1FromBytes } from "../../base/index.ts";
 import type { Etcd, WatchEvent } from "../../client/index.ts";
 import { isLeaseReason } from "./lease-rule.ts";
@@ -21,10 +22,13 @@ export function splits(
   return reason !== "excluded" && reason !== "exists";
 }
 
-/** The options of a plan that a refusal may recommend, and a revert in place of an undo. */
+/** What a refusal may recommend: an option of the plan, or a revert instead of an undo. */
 export type Remedy = "liveLeases" | "partial" | "revert";
 
-/** The way past a refusal that ends in a state which the application could have made, if there is one. */
+/**
+ * Returns the remedy that leads to a state which the application itself could have produced, if
+ * there is one.
+ */
 export function remedyOf({ splitKeys }: Pick<Plan, "splitKeys">): Remedy | undefined {
   if (splitKeys.length === 0) return undefined;
   if (splitKeys.some(({ reason }) => reason === "later")) return "revert";

@@ -1,4 +1,4 @@
-// What is left of history after compactions.
+// Reads the history that compactions have left.
 import {
   type Etcd,
   isCompacted,
@@ -44,8 +44,8 @@ export async function* storedEvents(
 }
 
 /**
- * Like `storedEvents`, but it begins with the versions that outlived the compaction, which no
- * watch reports.
+ * Like `storedEvents`, but it begins with the versions that survived the compaction, which no watch
+ * reports.
  */
 export async function* storedVersions(
   etcd: Etcd,

@@ -34,7 +34,7 @@ export async function* transactionsOf(
   if (open !== undefined) yield open;
 }
 
-/** A search may read the history of all keys, so it is bounded. */
+/** The limits of a search, which may read the history of all keys. */
 export const eventsMax = 100_000;
 const bytesMax = 64 * 1024 * 1024;
 

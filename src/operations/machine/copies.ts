@@ -51,7 +51,10 @@ const here = (...command: string[]): Advice => ({ on: "here", command });
 const moveAside = (from: string, to: string): Advice =>
   here("mv", "-T", "--backup=numbered", from, to);
 
-/** All of the advice is for this machine. The original may be production, and must keep running. */
+/**
+ * Refuses to run on a copy of a member's machine. All of the advice is for this machine, because
+ * the original may be in production and must keep running.
+ */
 export function copyRefusal(
   { name, urls }: Candidate,
   original: Peer,

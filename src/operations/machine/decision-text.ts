@@ -12,7 +12,10 @@ function placeText({ on }: Advice): string {
 export const adviceText = (advice: Advice): string =>
   `  ${shellLine(advice.command)}  # on ${placeText(advice)}`;
 
-/** Each command has a line of its own, which a script can pick out. Machines with the same command share it. */
+/**
+ * Formats advice with each command on a line of its own, so that a script can pick it out.
+ * Consecutive machines with the same command share one line.
+ */
 export function groupedAdviceLines(advice: readonly Advice[]): string[] {
   const groups: { places: string[]; text: string }[] = [];
   for (const one of advice) {

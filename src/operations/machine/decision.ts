@@ -9,7 +9,10 @@ export interface Advice {
   readonly command: readonly string[];
 }
 
-/** A way past a refusal that its text describes, but that only the operator may choose. */
+/**
+ * A way to override a refusal. The refusal's text describes it, but only the operator may choose
+ * it.
+ */
 export type Offer =
   /** Repeat the command with this flag. A value replaces the one that was given before. */
   | { readonly kind: "flag"; readonly flag: string; readonly value?: string }
@@ -18,7 +21,7 @@ export type Offer =
 
 export interface Refusal {
   readonly kind: "refuse";
-  /** One sentence or list item in each. They may quote files and arguments. */
+  /** Each line is one sentence or list item. Lines may quote files and arguments. */
   readonly lines: readonly string[];
   readonly advice: readonly Advice[];
   readonly offer?: Offer | undefined;

@@ -1,4 +1,4 @@
-// Small files that are replaced in one step.
+// Reads small files, and replaces them atomically.
 import {
   closeSync,
   existsSync,
@@ -32,7 +32,10 @@ export function readIfExists(path: string): string | undefined {
   return readFileSync(path, "utf8");
 }
 
-/** A link stays, and the file that it leads to is replaced. */
+/**
+ * Replaces a file atomically and durably. If the path is a symbolic link, the link stays and its
+ * target is replaced.
+ */
 export function writeDurably(path: string, text: string, mode: number, owner?: Owner): void {
   const target = existsSync(path) ? realpathSync(path) : path;
   const temporary = `${target}.quorate-tmp`;
@@ -63,7 +66,7 @@ export function removeFile(path: string): void {
   nodeDisk.syncDirectoryNow(dirname(path));
 }
 
-/** Keeps a second command out of the folder. The lock ends with the process. */
+/** Keeps a second command out of the folder. The lock is released when the process exits. */
 export function lockFolder(folder: string): Disposable {
   const lock =
     nodeDisk.tryLock(folder) ?? refuse(`another quorate command is working in ${folder}`);

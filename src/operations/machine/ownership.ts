@@ -28,7 +28,10 @@ const probeTimeoutMs = 60_000;
 export const isWithin = (path: string, folder: string): boolean =>
   `${path}/`.startsWith(`${folder.replace(/\/$/, "")}/`);
 
-/** Only a process of the user gets the right result from ACLs and from an NFS server. */
+/**
+ * A script that tests the access as the member's user. Only a process of that user gets the right
+ * result from ACLs and from an NFS server.
+ */
 const accessProbe = String.raw`
   const fs = require("node:fs");
   const [path, user, gid, ...groups] = process.argv.slice(1);
@@ -137,7 +140,10 @@ export function refuseDirectory(
   );
 }
 
-/** The directory itself changes its owner last, so that an interrupted change is repeated. */
+/**
+ * Changes the owner of a directory and its contents. The directory itself comes last, so that the
+ * next run repeats an interrupted change.
+ */
 export async function giveDirectory(path: string, user: string): Promise<void> {
   const { uid, gid } = userOf(user) ?? refuse(`this machine has no user ${user}`);
   mkdirSync(dirname(path), { recursive: true });

@@ -1,5 +1,5 @@
-// Asks the members how they are, on their peer ports and with this member's certificate. That needs neither a
-// quorum nor a user.
+// Asks the members for their state, on their peer ports and with this member's certificate. That
+// needs neither a quorum nor a user.
 import { isIPv4 } from "node:net";
 import { createSecureContext } from "node:tls";
 import { errorText, id64Hex } from "../../base/index.ts";
@@ -33,7 +33,7 @@ export interface Running {
   readonly isReady: boolean;
   readonly isLearner: boolean;
   readonly revision: number;
-  /** Undefined where the member does not tell. */
+  /** Undefined where the member does not report it. */
   readonly commitIndex?: number | undefined;
   readonly lastTerm?: number;
   readonly lastIndex?: number;
@@ -62,9 +62,9 @@ type State =
   | Split
   /** Its machine refuses the connection. */
   | { readonly kind: "stopped" }
-  /** Nothing answers, so it may be running behind a partition. */
+  /** Nothing responds, so it may be running behind a partition. */
   | { readonly kind: "silent"; readonly reason: string }
-  /** Something answers, but does not say what it holds. */
+  /** Something responds, but does not report what data it has. */
   | { readonly kind: "unknown"; readonly reason: string; readonly isStarting?: true };
 
 export type Peer = State & { readonly name: string; readonly url: string };
@@ -109,7 +109,10 @@ export async function askPeers(config: Config, keyPair?: KeyPair): Promise<Peers
 
 type Ask = (name: string, url: string) => Promise<Peer>;
 
-/** While a restored member is down, the machines that it replaced may serve at addresses that no list has any more. */
+/**
+ * Adds the machines that a restore has replaced. While the restored member is down, they may still
+ * serve at addresses that are no longer on any list.
+ */
 export async function withReplacedPeers(
   { self, others }: Peers,
   own: Lineage | undefined,
@@ -128,7 +131,10 @@ export async function withReplacedPeers(
   return { self, others: [...others, ...named] };
 }
 
-/** A name appears twice if a machine and its replacement at another address both run. */
+/**
+ * Asks the members at `urls`, and then those that they list. A name appears twice in the result if
+ * a machine and its replacement at another address both run.
+ */
 export async function findPeers(
   ownName: string,
   urls: ReadonlyMap<string, string>,
@@ -228,7 +234,8 @@ async function get(
 }
 
 async function metricsOf({ clientUrls }: Member, target: Target): Promise<Metrics> {
-  // A member that was started without a quorum does not respond on its client port, but on its metrics port.
+  // A member that was started without a quorum does not respond on its client port, but it does on
+  // its metrics port.
   const ownUrls = target.isOwn ? target.config.listenMetricsUrls : [];
   const plainUrl = ownUrls.find(({ text }) => text.startsWith("http:"))?.text;
   const { status, text } = await get("client", plainUrl ?? clientUrls[0] ?? "", "/metrics", target);
@@ -310,7 +317,7 @@ async function stateWithoutAutopilot(url: string, target: Target): Promise<State
   };
 }
 
-/** What a failed question says about the member. */
+/** Returns the state that a failed request implies for the member. */
 function stateAfter(error: unknown): State {
   const { code = "", syscall } = error as NodeJS.ErrnoException;
   const reason = errorText(error).trim();
@@ -360,7 +367,10 @@ export function servingWithout({ others }: Peers): RunningPeer | undefined {
   });
 }
 
-/** The choice that the operator must make before a member with the lineage `own` starts. Empty if there is none. */
+/**
+ * Returns a warning if starting a member with the lineage `own` would take other data out of
+ * service, so that the operator must choose first. Otherwise the result is empty.
+ */
 export function startWarning({ self, others }: Peers, own: Lineage | undefined): string[] {
   const old = others.filter((one) => isRunning(one) && supersedes(own, one.lineage));
   if (old.length === 0 || lineageAt(self) !== undefined) return [];

@@ -81,7 +81,7 @@ export function requireRoot(): void {
   if (process.getuid?.() !== 0) refuse("run this command as root");
 }
 
-/** Runs a program to its end, and throws if it fails. It prints its own errors. */
+/** Runs a program until it exits, and throws if it fails. The program prints its own errors. */
 export async function run(program: string, ...words: string[]): Promise<void> {
   const command = [program, ...words].join(" ");
   // `su` without a dash leaves these folders out of the path.

@@ -23,7 +23,10 @@ export function withVariables(
   return changed;
 }
 
-/** Both systemd and a shell read the file, and they agree only on single quotes. */
+/**
+ * Quotes a value if needed. Both systemd and a shell read the file, and only single quotes mean the
+ * same to both.
+ */
 function quoted(name: string, value: string): string {
   if (/['\p{Cc}]/u.test(value))
     refuse(`${name} cannot contain an apostrophe or a control character`);

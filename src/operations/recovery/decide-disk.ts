@@ -101,7 +101,10 @@ function planWithoutLoss(facts: Facts, others: readonly Peer[]): Plan | undefine
   return plan({ notes });
 }
 
-/** Without the autopilot, a cluster that `member add` has grown to two has no leader until this member runs. */
+/**
+ * Returns a member whose cluster is waiting for this one to start. Without the autopilot, a cluster
+ * that `member add` has grown to two has no leader until then.
+ */
 function awaitingMember({ hasAutopilot, self, others }: Facts): RunningPeer | undefined {
   if (hasAutopilot) return undefined;
   return others
@@ -157,7 +160,10 @@ function noSourceRefusal({ self, others, hasFiles }: Facts): Refusal {
 const replacedBySelf = (facts: Facts, peers: readonly Peer[]): Peer[] =>
   peers.filter((one) => supersedes(ownLineage(facts), lineageAt(one)));
 
-/** `sources` hold the data that this member would get. */
+/**
+ * Refuses to give up recovered data for the data that it replaced, unless the operator accepts the
+ * loss. `sources` are the members whose data this member would get.
+ */
 function checkRecoveryIsKept(
   { acceptsLoss }: DiskRequest,
   facts: Facts,

@@ -44,7 +44,7 @@ import {
   type Step,
 } from "./plan.ts";
 
-/** A member that has data, and says how much. */
+/** A member that has data, and reports its revision. */
 type Survivor = Omit<RunningPeer, "kind" | "hasLeader" | "isReady">;
 
 const restartSteps: readonly Step[] = [{ kind: "stop" }, { kind: "start", until: "serving" }];
@@ -205,7 +205,10 @@ function forceRecordOf(
   };
 }
 
-/** The member that an interrupted run has stopped, if it has applied no write since. */
+/**
+ * Returns the recorded state of a member that an interrupted run has stopped, unless it has applied
+ * a write since.
+ */
 function stoppedSurvivor(facts: Facts): Survivor | undefined {
   const { kind, name, url } = facts.self;
   const data = ownData(facts);
@@ -264,7 +267,10 @@ function checkSelf(
   );
 }
 
-/** A forced member keeps what it knew to be committed, so that counts before the length of its log. */
+/**
+ * Orders survivors by how recent their data is. A forced member keeps only what it knew to be
+ * committed, so the commit index counts before the length of the log.
+ */
 function compare(one: Survivor, other: Survivor): number {
   for (const field of ["revision", "commitIndex", "lastTerm", "lastIndex"] as const) {
     const left = one[field];
@@ -300,7 +306,7 @@ function isInTheWay(peer: Peer, self: Peer, lost: readonly string[]): boolean {
   return self.kind !== "split" || lost.includes(peer.name);
 }
 
-/** Each other member must either say what it holds, or be named as lost. */
+/** Checks that every other member either reports its data or is named as lost. */
 function checkOthers(
   { lost }: QuorumRequest,
   { self, others }: Peers,
@@ -338,7 +344,10 @@ function checkOthers(
   ]);
 }
 
-/** `doubts` say why a restore may save more than a force. */
+/**
+ * Compares the survivor with the backup. `doubts` are the reasons why a restore may save more data
+ * than a force.
+ */
 function compareBackup(
   survivor: Survivor,
   backup: Observed<Backup>,

@@ -83,7 +83,10 @@ function planStart(request: RestoreRequest, facts: Facts, choice: RestoreChoice)
   });
 }
 
-/** Tells the same command, typed twice, from a second loss. Undefined means a second loss. */
+/**
+ * Decides whether the same command was merely run twice, or is meant for a second data loss.
+ * Returns undefined for a second loss, which needs a new restore.
+ */
 function afterFinishedRestore(
   request: RestoreRequest,
   facts: Facts,
@@ -113,7 +116,10 @@ function afterFinishedRestore(
   return hasAutopilot ? refusal([`${self.name} has no leader.`, text], [], offer) : done;
 }
 
-/** A member that continued with the old data would serve at the same time as the restored member. */
+/**
+ * Refuses while another member may be running with the old data, because it would serve at the same
+ * time as the restored member.
+ */
 export function checkOthersAreDown(
   { lost, bump }: RestoreRequest,
   facts: Facts,
@@ -125,7 +131,8 @@ export function checkOthersAreDown(
     return refusal([
       "with the autopilot, only one member is restored, and it chooses the revision bump itself. On the others, run quorate recover disk",
     ]);
-  // The first member has checked this, and runs with the restored data now.
+  // With a given bump, this follows the first member's restore. That one has made this check, and
+  // now runs with the restored data.
   if (bump !== undefined) return undefined;
   const withData = others.filter(({ kind }) => ["running", "split", "unknown"].includes(kind));
   if (withData.length > 0) {
@@ -158,7 +165,7 @@ export function checkOthersAreDown(
   );
 }
 
-/** A restore without --at is meant to lose as little as possible. */
+/** Refuses a restore without --at that may lose more data than necessary. */
 function checkTarget(
   { at, timeline, acceptsLoss }: RestoreRequest,
   facts: Facts,
@@ -195,7 +202,10 @@ function checkTarget(
   );
 }
 
-/** How much of the member's own lineage the target contains. Infinite if the two are unrelated. */
+/**
+ * Returns the last revision of the member's own data that the target contains, or Infinity if the
+ * two are unrelated.
+ */
 function lastBackedUpRevision(facts: Facts, { timeline, revision }: Target): number {
   const lineage = ownLineage(facts);
   if (lineage?.clusterId === timeline.clusterId) return revision;

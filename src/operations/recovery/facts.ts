@@ -52,15 +52,16 @@ export interface RestoreChoice {
   readonly ownRevision: number;
 }
 
-/** A force that was begun. It is finished once none of `otherIds` is a member. */
+/** A force that has begun. */
 export interface ForceRecord {
   readonly begunMs: number;
   readonly otherIds: readonly string[];
   /** The forced process has not been stopped yet. Only the autopilot reports that it runs with the flag. */
   readonly isRestartDue?: boolean;
   /**
-   * What the member said before it was stopped, with ids in hex. Without the autopilot, it may not say that
-   * again until it has a quorum. This is void once the force is done, or the database has a later revision.
+   * What the member reported before it was stopped, with ids in hex. Without the autopilot, it may
+   * not report that again until it has a quorum. This no longer applies once the force is done, or
+   * the database has a later revision.
    */
   readonly before?: {
     readonly revision: number;
@@ -80,7 +81,10 @@ export interface OwnData {
 
 export interface Backup {
   readonly timelines: readonly TimelineReport[];
-  /** The timeline of these members grows while some of them are silent. An idle cluster gives no such proof. */
+  /**
+   * True if these members' timeline is still growing while some of them are silent, which proves
+   * that they serve. An idle cluster gives no such proof.
+   */
   readonly isWrittenElsewhere: boolean;
   /** Only read for a restore. */
   readonly target?: Target | undefined;

@@ -67,7 +67,8 @@ export class LocalHost implements RecoveryHost {
   }
 
   async observe(): Promise<Facts> {
-    // A member that is being forced lists its old members until it has replayed its log.
+    // Wait for a member that is being forced, because it lists its old members until it has
+    // replayed its log.
     if (this.#hadAddedFlags)
       await pollSelf(
         this.#member,
@@ -178,7 +179,8 @@ export class LocalHost implements RecoveryHost {
       if (self.kind === "running") await pollSelf(member, electionMs, hasLeader);
       return;
     }
-    // systemd does not wait for a process that was ready before, and has since left its cluster.
+    // Poll as well, because systemd does not wait for a process that reported readiness earlier and
+    // has since left its cluster.
     const self = await pollSelf(member, Infinity, (one) => !isOnItsWay(one));
     if (self.kind === "split" || self.kind === "stopped")
       refuse(`${peerText(self)}; see journalctl -u etcd for details`);

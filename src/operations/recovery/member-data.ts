@@ -26,7 +26,10 @@ export const memberOf = ({ dataDirectory }: Directories): string => join(dataDir
 export const databaseOf = (directories: Directories): string =>
   join(memberOf(directories), "snap/db");
 
-/** Directories of this name on the member's disks, such as /var/lib/etcd/aside.1 and /mnt/wal/log.aside.1. */
+/**
+ * Returns the directories with this name on the member's disks, such as /var/lib/etcd/aside.1 and
+ * /mnt/wal/log.aside.1.
+ */
 export function beside(member: LocalMember, name: string): Directories {
   const { dataDirectory: own, walDirectory, isWalSeparate } = member;
   const deviceOf = (path: string) => statSync(path, { throwIfNoEntry: false })?.dev;
@@ -59,7 +62,10 @@ export function asideText(member: LocalMember, name: string): string {
 export const hasFiles = (member: LocalMember): boolean =>
   partsOf(member, member, member).some(([path]) => existsSync(path));
 
-/** Undefined without a database, because a log on its own disk outlives the data. */
+/**
+ * Returns the cluster id from the log. Without a database it is undefined, because a log on a
+ * separate disk may be left over from lost data.
+ */
 export function clusterIdIn(directories: Directories): string | undefined {
   if (!existsSync(databaseOf(directories))) return undefined;
   const identity = readIdentity({ disk: nodeDisk, directory: directories.walDirectory });
@@ -78,7 +84,10 @@ function requireStopped(member: LocalMember): void {
   if (isInUse(member)) refuse(`a process outside the unit uses ${member.dataDirectory}; stop it`);
 }
 
-/** A part that finds its target taken, because the member was started in between, gets a number. */
+/**
+ * Moves the member's files aside. If a target already exists, because the member was started in
+ * between, a number is added to its name.
+ */
 export function moveAside(member: LocalMember, name: string): void {
   requireStopped(member);
   for (const at of partsOf(member, member, member).keys()) {
@@ -117,7 +126,10 @@ export async function copyAside(member: LocalMember, name: string): Promise<void
   }
 }
 
-/** A new disk has none of the member's folders, or only root may write to them. */
+/**
+ * Creates the member's folders and sets their owner. On a new disk they are missing, or only root
+ * may write to them.
+ */
 export async function prepareFolders({ config, service }: LocalMember): Promise<void> {
   for (const step of ownershipSteps(
     [config.dataDirectory, config.walDirectory && dirname(config.walDirectory)],
@@ -129,7 +141,10 @@ export async function prepareFolders({ config, service }: LocalMember): Promise<
 /** Where a restore or a copy is built before it is put in place. */
 export const stagingOf = (member: LocalMember): Directories => beside(member, "restored.tmp");
 
-/** The staged files are only a copy of the backup, or an unfinished copy of the member's files. */
+/**
+ * Deletes the staged files. That loses nothing: they are only a copy of the backup, or an
+ * unfinished copy of the member's files.
+ */
 export function clearStaging(member: LocalMember): void {
   const { dataDirectory, walDirectory } = stagingOf(member);
   for (const path of [
@@ -152,7 +167,8 @@ export async function placeStaged(member: LocalMember): Promise<void> {
     ? readdirSync(staged.walDirectory).filter((name) => name.endsWith(".wal"))
     : [];
   if (member.isWalSeparate) {
-    // Two directories cannot be renamed at once. Until both are, the log is one that no member starts on.
+    // Two directories cannot be renamed atomically. Empty segments stand in for the log until both
+    // are in place, so that no member can start in between.
     makeFolder(member.walDirectory);
     await run("chown", `${uid}:${gid}`, member.walDirectory);
     for (const name of segments)

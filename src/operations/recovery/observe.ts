@@ -15,14 +15,19 @@ import { readPendingRestore, readRecords } from "./records.ts";
 const unknownMsMax = 10_000;
 const pollMs = 250;
 
-/** A Clock's timer would let the process exit, with code 0, in the middle of a recovery. */
+/**
+ * Uses a timer that keeps the process alive. A Clock's timer would let it exit with code 0 in the
+ * middle of a recovery.
+ */
 export const sleep = (ms: number): Promise<void> =>
   new Promise((resolve) => after(ms, resolve, { ref: true }));
 
 export const isStarting = (peer: Peer): boolean =>
   peer.kind === "unknown" && peer.isStarting === true;
 
-/** Asks this machine's member until `isDone` holds or the time is up. Returns its last state. */
+/**
+ * Asks this machine's member until `isDone` returns true or the time is up. Returns its last state.
+ */
 export async function pollSelf(
   { config }: LocalMember,
   timeoutMs: number,

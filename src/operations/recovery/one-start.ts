@@ -1,5 +1,6 @@
-// Flags that a member needs for one start. They stand in its settings file between two marks, so that
-// whoever opens the file sees them, and the next run finds them after an interruption.
+// Flags that a member needs for one start. They are written into its settings file between two
+// marker lines, so that whoever opens the file sees them, and the next run finds them after an
+// interruption.
 import { statSync } from "node:fs";
 import { variableOfFlag } from "../../base/index.ts";
 import { readIfExists, refuse, withVariables, writeDurably } from "../machine/index.ts";
@@ -8,10 +9,16 @@ import { type LocalMember, readLocalMember } from "./local-member.ts";
 const begin = "# quorate recover has added these lines for one start.";
 const end = "# End of the lines of quorate recover.";
 const added = new RegExp(`^${begin}\\n[^]*?^${end}\\n?`, "m");
-/** YAML allows each key only once. */
+/**
+ * The prefix that comments out an existing line for the same flag, because YAML allows each key
+ * only once.
+ */
 const hidden = "#quorate recover# ";
 
-/** The last environment file overrides the others. */
+/**
+ * Returns the file to add flags to: the configuration file, or else the last environment file,
+ * which overrides the others.
+ */
 export const settingsFileOf = ({ service }: LocalMember): string =>
   service.configFile ??
   service.environmentFiles.findLast((path) => readIfExists(path) !== undefined) ??

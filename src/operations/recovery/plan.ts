@@ -105,7 +105,7 @@ export function checkLostNames({ others }: Peers, lost: readonly string[]): Refu
   );
 }
 
-/** The data of a member is not replaced while nobody knows what that member is doing. */
+/** Refuses to replace a member's data while its state is unknown. */
 export function checkSelfIsKnown({ self }: Peers): Refusal | undefined {
   if (self.kind !== "unknown" && self.kind !== "silent") return undefined;
   return refusal(
@@ -118,8 +118,8 @@ export function checkSelfIsKnown({ self }: Peers): Refusal | undefined {
 }
 
 /**
- * A copy of a machine cannot join, and neither can a machine whose name has moved. A force or a restore there
- * would make a second cluster.
+ * Refuses on a copy of a member's machine, and on a machine whose member name now belongs to
+ * another. Neither can join the cluster, and a force or a restore there would create a second one.
  */
 export function checkNameIsFree(facts: Facts): Refusal | undefined {
   const { self, others, foreignUrl } = facts;

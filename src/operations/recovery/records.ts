@@ -32,7 +32,10 @@ const recordFile = (directories: Directories): string => join(memberOf(directori
 const pendingFile = (member: LocalMember): string =>
   beside(member, "pending-restore.json").dataDirectory;
 
-/** Without its record a run starts from the beginning, with all checks. So a damaged record is ignored. */
+/**
+ * Reads a record, and ignores a damaged one. That is safe, because a run without its record starts
+ * from the beginning, with all checks.
+ */
 function read<Content>(path: string): Content | undefined {
   try {
     return (JSON.parse(readIfExists(path) ?? "null") as Content | null) ?? undefined;
@@ -77,7 +80,7 @@ export function writeForceRecord(member: LocalMember, force: ForceRecord): void 
   write(recordFile(member), { ...readDataRecord(member, clusterIdIn(member) ?? ""), force });
 }
 
-/** What the member said before a force no longer describes it afterwards. */
+/** Marks the force as done, and drops the member's earlier state, which no longer describes it. */
 export function completeForceRecord(member: LocalMember): void {
   const { force } = readDataRecord(member, clusterIdIn(member) ?? "");
   if (force?.before === undefined) return;
@@ -105,7 +108,10 @@ export function removePendingRestore(member: LocalMember): void {
   if (existsSync(pendingFile(member))) removeFile(pendingFile(member));
 }
 
-/** After a rollback, 0.5.0 would resume its unfinished plan on data that has changed since. */
+/**
+ * Marks a plan of 0.5.0 as finished. After a rollback, 0.5.0 would otherwise resume it on data that
+ * has changed since.
+ */
 export function closeOldPlan(): void {
   const old = read<OldPlan>(oldPlanFile);
   if (old?.isFinished === false) write(oldPlanFile, { ...old, isFinished: true });

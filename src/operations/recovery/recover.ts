@@ -49,7 +49,8 @@ export async function recover(
   dialog: Dialog,
 ): Promise<Plan | Refusal> {
   const { say, confirm, isDryRun } = dialog;
-  // A reboot must not force the member, whatever this run decides.
+  // Remove leftover flags first, so that a reboot cannot force the member, whatever this run
+  // decides.
   if (!isDryRun) host.removeFlags();
   let decided = await decide(request, host, await host.observe());
   if (decided.outcome.kind === "start-member" && !isDryRun) {
@@ -108,7 +109,10 @@ async function decide(request: Request, host: RecoveryHost, facts: Facts): Promi
 
 const losesNothing = ({ steps }: Plan): boolean => steps.every(({ kind }) => kind === "start");
 
-/** The question may have been open for hours, so a plan that loses anything is decided a second time. */
+/**
+ * The confirmation prompt may have been open for hours, so a plan that loses anything is decided a
+ * second time.
+ */
 async function decideAgain(
   request: Request,
   host: RecoveryHost,
@@ -136,7 +140,10 @@ async function decideAgain(
   ]);
 }
 
-/** Copying or restoring a large database takes long, and a lost member may return in that time. */
+/**
+ * Checks the peers again before a force, and before restored files are put in place. Copying or
+ * restoring a large database takes long, and a lost member may return in that time.
+ */
 async function checkBefore(
   step: Step,
   request: Request,

@@ -1,5 +1,6 @@
 // Restores the backup into a scratch member, and starts it in this process. That member has none of
-// production's settings: it lists only itself, has no store, listens on loopback and refuses every call.
+// production's settings: it lists only itself, has no backup storage, listens on loopback and
+// refuses every call.
 import { join } from "node:path";
 import {
   type Moment,
@@ -62,7 +63,7 @@ export function rehearse(
       const servedMs = performance.now();
       scratch.clear();
       const verified = await verifyBackup(context, plan);
-      // A lease may have ended in the scratch member, which makes a revision and takes keys away.
+      // A lease may have expired in the scratch member, which creates a revision and deletes keys.
       const isUntouched = served.revision === restored.revision;
       if (served.revision < restored.revision || (isUntouched && served.keys !== verified.keys))
         refuse(
@@ -88,7 +89,10 @@ export function rehearse(
   });
 }
 
-/** A member is ready only when it has been elected, and has committed an entry. */
+/**
+ * Starts the scratch member, and returns its revision and key count. It is ready only when it has
+ * been elected and has committed an entry.
+ */
 async function serve(dataDirectory: string): Promise<{ revision: number; keys: number }> {
   const flags = {
     name,

@@ -1,4 +1,5 @@
-// What a restore goes to, and which lineages it replaces. These are pure functions.
+// Decides the moment that a restore goes back to, and which lineages it replaces. These are pure
+// functions.
 import { hasPeerUrl, type TimelineReport } from "../../backup/index.ts";
 import { chosenMs, type Restore } from "../../server/autopilot/index.ts";
 import {
@@ -22,14 +23,20 @@ const machineUrls = ({ ownUrls, listedUrls, others }: Facts): string[] => [
 const ownTimelines = (facts: Facts, timelines: readonly TimelineReport[]): TimelineReport[] =>
   timelines.filter((one) => one.peerUrls === undefined || hasPeerUrl(one, machineUrls(facts)));
 
-/** Changes whenever the cluster serves, because even an idle leader writes to its backup every minute. */
+/**
+ * Returns a fingerprint of the backup. It changes whenever the cluster serves, because even an idle
+ * leader writes to its backup every minute.
+ */
 export function backupStateOf(facts: Facts, timelines: readonly TimelineReport[]): string {
   return ownTimelines(facts, timelines)
     .map(({ id, lastRevision, lastWriteMs }) => `${id} ${lastRevision} ${lastWriteMs}`)
     .join();
 }
 
-/** Whether the cluster has served since the choice was made. The choice is then of an earlier incident. */
+/**
+ * Whether the cluster has served since the choice was made. The choice then belongs to an earlier
+ * incident.
+ */
 export function hasExpired(
   choice: RestoreChoice,
   facts: Facts,

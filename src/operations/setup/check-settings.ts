@@ -1,4 +1,5 @@
-// Judges settings as a member's start would, so that a mistake shows before any machine has it.
+// Validates settings as a member's start would, so that a mistake is found before any machine has
+// it.
 import { readPolicy } from "../../backup/index.ts";
 import { memberFlagPrefix } from "../../backup/flags/index.ts";
 import { errorText } from "../../base/index.ts";

@@ -34,7 +34,10 @@ export interface FileFacts {
   readonly publicKey: string | undefined;
 }
 
-/** A machine whose clock is a little behind must accept a new certificate. */
+/**
+ * How far a new certificate is backdated, so that a machine whose clock is a little behind accepts
+ * it.
+ */
 export const backdatedMs = 3_600_000;
 
 const usageIds = { serverAuth: "1.3.6.1.5.5.7.3.1", clientAuth: "1.3.6.1.5.5.7.3.2" } as const;
@@ -65,7 +68,10 @@ export function observing<T>(read: () => T | undefined): Observed<T> {
   }
 }
 
-/** JWK has one form for each key, whereas DER can compress a point. Not every type of key has a JWK. */
+/**
+ * Returns a text by which public keys can be compared. It prefers JWK, which has one form for each
+ * key, whereas DER may or may not compress a point. Not every type of key has a JWK.
+ */
 function keyText(key: KeyObject): string {
   const jwk = observing(() => JSON.stringify(key.export({ format: "jwk" })));
   return jwk.state === "known" ? jwk.value : String(key.export({ format: "pem", type: "spki" }));

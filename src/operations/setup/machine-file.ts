@@ -55,7 +55,10 @@ export interface InstallRecord extends Baseline {
 
 export const jsonText = (value: unknown): string => `${JSON.stringify(value, undefined, 2)}\n`;
 
-/** The parser's message is dropped, because it would quote a file that contains keys. */
+/**
+ * Returns undefined for invalid JSON. The parser's message is dropped, because it would quote a
+ * file that contains keys.
+ */
 export function parseJson(text: string): unknown {
   try {
     return JSON.parse(text.replace(/^\uFEFF/, ""));

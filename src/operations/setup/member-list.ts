@@ -84,7 +84,7 @@ export function settingsOf(text: string, name: string, host: string): string {
   if (variables["ETCD_NAME"] !== "@name@") return settingsOf(patternOf(text), name, host);
   const changes: Record<string, string | undefined> = { [extraNamesVariable]: undefined };
   for (const [variable, value = ""] of Object.entries(variables)) {
-    // A member listens only on addresses.
+    // A member can listen only on an IP address, not on a host name.
     const isListen = variable.startsWith("ETCD_LISTEN_") || variable === "ETCD_QUORATE_CONSOLE";
     const address = isListen && isIP(withoutBrackets(host)) === 0 ? "0.0.0.0" : host;
     const own = value.replaceAll("@name@", name).replaceAll("@ip@", address);

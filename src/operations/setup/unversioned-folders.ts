@@ -21,7 +21,9 @@ export interface Ancestry {
 /** A certificate's time is rounded down to a second, and the machine files are written just after it. */
 const commandMsMax = 3000;
 
-/** For a file that has versions, on a machine whose last install recorded none. */
+/**
+ * Guesses the ancestry of a file that has versions, on a machine whose last install recorded none.
+ */
 export function guessAncestry({ file, plan, slots }: Context): Ancestry {
   const { versions } = file.origin!.history;
   const { writtenMs, settings } = plan.last!;
@@ -51,7 +53,10 @@ export function guessAncestry({ file, plan, slots }: Context): Ancestry {
   };
 }
 
-/** Every copy of the folder that knows a CA is based on the files of the command that created that CA. */
+/**
+ * Returns true if a machine file was written by the command that created one of the CAs. Every copy
+ * of the folder that knows that CA is based on that command's files.
+ */
 function wasWrittenWithCa(writtenMs: number, slots: readonly Slot[]): boolean {
   const authorities = slots.find(({ kind }) => kind === "authorities")?.given?.certificates ?? [];
   return authorities.some(({ notBeforeMs }) => {

@@ -126,7 +126,8 @@ export function memberIdentity(
   const keepsName =
     last !== undefined && (allowed.length === 0 || allowed.includes(last.names.commonName));
   const kept = hasStayed ? namesIn(last).filter((one) => !dropped.includes(one)) : [];
-  // The member's own address may have been matched by a dropped wildcard.
+  // If names are dropped, add the member's own address, because only a dropped wildcard may have
+  // matched it.
   const own = hasStayed && dropped.length === 0 ? [] : [canonicalName(host)];
   return {
     subject: keepsName ? last.subjectDer : { commonName: allowed[0] ?? "member" },
@@ -135,7 +136,7 @@ export function memberIdentity(
   };
 }
 
-/** A nameless certificate names no user, as the JSON API requires. */
+/** Issues a client certificate. A nameless one has no common name, which the JSON API requires. */
 export function issueUser(
   folder: Draft,
   { name, isNameless, days }: { name: string; isNameless: boolean; days: number },
@@ -185,7 +186,7 @@ export function renewCertificates(folder: Draft, names: readonly string[], days?
       urls === undefined ? identityOf(last!) : memberIdentity(folder, name, hostOf(urls));
     issueInto(folder, name, identity, days);
   }
-  // The console's certificate travels in the machines' files too.
+  // The console's certificate is in the machine files too, so nobody needs to be given it.
   const installed = namedFiles(folder.variables).map(({ name }) => name);
   const others = chosen.filter((name) => !members.has(name) && !installed.includes(`${name}.crt`));
   if (others.length > 0)

@@ -19,7 +19,10 @@ export interface Survey {
   readonly urls: ReadonlyMap<string, string>;
 }
 
-/** By member. A failed request is "unknown", and a response that says no is "absent". */
+/**
+ * The result for each member: "unknown" if the request failed, and "absent" if the response was
+ * negative.
+ */
 export type Responses = ReadonlyMap<string, Observed<true>>;
 
 export type Identity = Pick<CertificateTemplate, "subject" | "usages" | "hosts">;
@@ -89,7 +92,7 @@ export class Draft {
       .toSorted();
   }
 
-  /** `parsed` describes the text, if the same decision goes on to use it as a certificate or key. */
+  /** `parsed` describes the text, if the same decision later uses it as a certificate or key. */
   write(name: string, text: string, parsed: Partial<FileFacts> = {}): void {
     if (this.read(name) === text) return;
     const value = { certificates: [], signers: [], publicKey: undefined, ...parsed, text };

@@ -15,7 +15,7 @@ import type { Draft } from "./draft.ts";
 
 const dnsName = /^(?:\*\.)?(?:[a-z0-9_][a-z0-9_-]{0,62}\.)*[a-z][a-z0-9-]{0,62}$/;
 
-/** The spelling in which two names can be compared. */
+/** Normalizes a host name or address, so that two can be compared. */
 export function canonicalName(name: string): string {
   const bare = withoutBrackets(name);
   return isIP(bare) === 0 ? name.toLowerCase().replace(/\.$/, "") : canonicalIp(bare);

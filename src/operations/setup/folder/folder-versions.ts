@@ -99,7 +99,10 @@ export function recordVersion(folder: Draft, settings: ReadonlyMap<string, strin
   changeVersions(folder, { versions: withVersions(versions, [{ atMs, digests }]) });
 }
 
-/** Runs before each command that changes the folder, so that the versions include the state that it starts from. */
+/**
+ * Plans the steps that run before each command that changes the folder. They make sure that the
+ * versions include the state from which the command starts.
+ */
 export function planAdoption(facts: FolderFacts): Decision<FolderStep> {
   return drafting(facts, (folder) => {
     refuseConflicts(folder);
@@ -122,7 +125,10 @@ export function planAdoption(facts: FolderFacts): Decision<FolderStep> {
   });
 }
 
-/** A machine's record has the folder's own etcd.conf and versions, as of that machine's last install. */
+/**
+ * Rebuilds the folder from a machine's install record, which has the folder's etcd.conf and
+ * versions as of that machine's last install.
+ */
 function adoptRecord(folder: Draft): void {
   const text = folder.read(recordName);
   if (text === undefined) return;

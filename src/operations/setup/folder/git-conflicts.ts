@@ -10,7 +10,10 @@ const conflict = /^<{7}.*\r?\n([^]*?)(?:^\|{7}[^]*?)?^={7}\r?\n([^]*?)^>{7}.*\r?
 
 const hasConflict = (text = ""): boolean => text.search(conflict) >= 0;
 
-/** The machine files are written again anyway. Only the operator can choose between two settings or two keys. */
+/**
+ * Refuses if settings or keys have merge conflicts, because only the operator can choose between
+ * them. Conflicts in machine files do not matter, since those are written again.
+ */
 export function refuseConflicts(folder: Draft): void {
   const names = [".conf", ".orig", ".crt", ".key", ".password", ".credentials"]
     .flatMap((suffix) => folder.list(suffix))

@@ -47,7 +47,7 @@ export interface InitOptions extends MemberChanges {
   readonly hasConsole?: boolean | undefined;
   /** Replaces the extra names of the members' certificates. Undefined leaves them as they are. */
   readonly extraNames?: readonly string[] | undefined;
-  /** The texts of the store's credentials file and CA file. */
+  /** The contents of the backup storage's credentials file and CA file. */
   readonly credentials?: string | undefined;
   readonly storeCa?: string | undefined;
 }
@@ -149,7 +149,7 @@ function retireMachines(folder: Draft, names: readonly string[]): void {
   }
 }
 
-/** The pattern's members and store are examples. */
+/** Removes the members and the backup storage from the template, where they are only examples. */
 const withoutExamples = (pattern: string): string =>
   withVariables(pattern, {
     ETCD_INITIAL_CLUSTER: "",
@@ -180,7 +180,7 @@ function changedSettings(old: Variables, options: InitOptions): Variables {
   const wanted = { ...old, ...changes };
   const defaults: Record<string, string | undefined> = {};
   if (hasStore(wanted) && !hasStore(old)) {
-    // A setup that gets its first store gets the pattern's settings for it.
+    // When a setup first gets backup storage, it also gets the template's backup settings.
     for (const [name, value] of Object.entries(
       variablesIn(withoutExamples(templates["etcd.conf"])),
     )) {
@@ -200,7 +200,10 @@ function changedSettings(old: Variables, options: InitOptions): Variables {
   return Object.fromEntries(all.filter(([name, value]) => old[name] !== value));
 }
 
-/** A secret that the settings in use name already is never made anew. */
+/**
+ * Creates the missing secrets. A secret that the settings in use already name is never generated
+ * again.
+ */
 function writeSecrets(
   folder: Draft,
   variables: Variables,
@@ -225,7 +228,10 @@ function writeSecrets(
     );
 }
 
-/** The machines of `installed` have certificates of their own, so the folder can do without theirs. */
+/**
+ * Issues the missing or outdated certificates. The machines of `installed` already have theirs, so
+ * the folder may lack those.
+ */
 function writeCertificates(
   folder: Draft,
   members: MemberList,

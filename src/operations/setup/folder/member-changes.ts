@@ -1,4 +1,5 @@
-// Adds, moves and removes members, and keeps a member with the data in every list.
+// Adds, moves and removes members, and makes sure that the list always keeps a member that has the
+// data.
 import { onMachine, onWorkstation, refuse, refuseWith } from "../../machine/index.ts";
 import {
   hostOf,

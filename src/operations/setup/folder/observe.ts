@@ -39,7 +39,10 @@ export function observeFolder(folder: SetupFolder): FolderFacts {
   return { path: folder.path, nowMs: Date.now(), files };
 }
 
-/** A temporary certificate that names no user, or one of the folder's if the CA's key is elsewhere. */
+/**
+ * Returns the client certificate for a survey: a temporary one that names no user, or one of the
+ * folder's if the CA's key is elsewhere.
+ */
 async function clientPair(
   folder: Draft,
   { question }: Survey,
@@ -66,7 +69,8 @@ export async function askMembers(facts: FolderFacts, survey: Survey): Promise<Re
   const roots = new CertificatePool([
     pemOf(folder.certificates("ca.crt").filter((one) => !includes(retired, one))),
   ]);
-  // Before a switch the members' certificates may have expired with their CA, and the request has no secret.
+  // Do not verify the members before a switch. Their certificates may have expired with their CA,
+  // and the request contains no secret.
   const rules = verifyingServer(
     question === "trusts the new CA" ? { trustsAnyone: true } : { roots },
   );

@@ -7,7 +7,7 @@ import { lockFolder, readIfExists, removeFile, writeDurably } from "../../machin
 
 const planName = ".quorate-plan.json";
 
-/** Everything else is for the operator's eyes only. */
+/** Returns true for the files that other users may read. All others are private to the operator. */
 const isPublic = (name: string): boolean => /\.(?:crt|yml)$/.test(name);
 
 const isSecret = (name: string): boolean =>

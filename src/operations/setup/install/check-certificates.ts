@@ -1,5 +1,6 @@
-// Checks the certificates that a machine would have after an install. Open connections would hide a
-// certificate that the peers reject, until the next restart.
+// Checks the certificates that a machine would have after an install. A certificate that the peers
+// reject would otherwise go unnoticed until the next restart, because open connections keep
+// working.
 import { whyNotValidFor } from "../../../io/x509/index.ts";
 import { onWorkstation, refuse, refuseWith } from "../../machine/index.ts";
 import { type FileFacts, isSignedBy } from "../file-facts.ts";
@@ -65,7 +66,8 @@ export function checkCertificates(
     const key = slotOf(keyFlags.get(flag));
     const trusted = slotOf(authorityFlags[flag]);
     const isNew = isChanged(slot) || (key !== undefined && isChanged(key));
-    // An expired certificate must not block the new CA that will renew it, and the member runs without the console's.
+    // Two unchanged certificates are not checked: an expired one, which must not block the new CA
+    // that will renew it, and the console's, without which the member still runs.
     const isExempt = !isNew && (!(flag in urlFlags) || (authorities.length > 0 && !restarts));
     let problem = isExempt
       ? undefined

@@ -54,7 +54,10 @@ export function divergences(context: Context): string[] {
   return [...new Set(lines)];
 }
 
-/** A rebuilt folder does not know the additional names of other members, such as a load balancer's. */
+/**
+ * Refuses a certificate that drops names which the installed one has. A rebuilt folder does not
+ * know the additional names of other members, such as a load balancer's.
+ */
 function checkNamesAreKept({ flag, name, path, own, result }: Placed, { facts }: Context): void {
   const before = own?.certificates[0]?.names;
   const after = result.certificates[0]?.names;
@@ -99,7 +102,10 @@ function fileDifference({ kind, name, own, given }: Slot): string {
   return `${name} trusts ${commonNamesOf(own!.certificates)} on this machine, and ${commonNamesOf(given!.certificates)} in the file`;
 }
 
-/** A rotation appends the new CA. A certificate of an earlier CA comes from a copy that missed the switch. */
+/**
+ * Reports a peer certificate that an earlier CA signed than the machine's. A rotation appends the
+ * new CA, so such a certificate comes from a copy of the folder that missed the switch.
+ */
 function olderSigners(slots: readonly Slot[]): string[] {
   const trusted =
     slots.find(({ flag }) => flag === "peer-trusted-ca-file")?.given?.certificates ?? [];
@@ -111,7 +117,10 @@ function olderSigners(slots: readonly Slot[]): string[] {
   return [`${name} is signed by the new CA on this machine, and by the old CA in the file`];
 }
 
-/** What the file is older than, if anything. A version that the machine has not seen is never older. */
+/**
+ * Names what the machine has that is newer than the file, if anything. A file with a version that
+ * the machine has not seen never counts as older.
+ */
 function newerThanFile({ file, plan, slots }: Context): string | undefined {
   const { last } = plan;
   const seen = last?.origin?.history.versions;

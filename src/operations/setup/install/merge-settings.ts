@@ -46,7 +46,10 @@ export function mergeSettings(
 export const differingNames = (a: Variables, b: Variables): string[] =>
   Object.keys({ ...a, ...b }).filter((name) => a[name] !== b[name]);
 
-/** An install writes etcd.conf last. If an interrupted install got that far, its file is the baseline. */
+/**
+ * Returns the record that matches the machine's settings. An install writes etcd.conf last, so if
+ * an interrupted install got that far, its file is the baseline.
+ */
 export function effectiveRecord(record: InstallRecord, machine: Variables): InstallRecord {
   const { pending } = record;
   if (pending === undefined || pending.settings === record.settings) return record;

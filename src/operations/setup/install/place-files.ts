@@ -99,7 +99,10 @@ export function placeFiles(context: Context): Placed[] {
 
 export const linesOf = ({ text }: FileFacts): Set<string> => new Set(text.match(/\S.*\S/g));
 
-/** A backup key is rotated by a new first line, which loses no key. */
+/**
+ * Returns true if the given file only adds lines. A backup key is rotated by adding a first line,
+ * which loses no key.
+ */
 function addsLines({ own, given }: Differing): boolean {
   const before = linesOf(own);
   const after = linesOf(given);
@@ -119,7 +122,8 @@ function isOwnNewer(path: string, { file, allowsOlder, facts, slots }: Context):
       String(own!.signers) !== String(given!.signers)
     )
       return false;
-    // Other tools do not backdate, so a start that is a little later proves nothing by itself.
+    // Other tools do not backdate certificates, so a slightly later start date does not prove that
+    // one is newer.
     const marginMs = ours.notAfterMs > theirs.notAfterMs ? 0 : backdatedMs;
     const key = slots.find((slot) => slot.flag === keyFlags.get(flag))?.own;
     return (

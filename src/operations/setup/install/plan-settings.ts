@@ -66,8 +66,9 @@ export function planSettings(file: MachineFile, facts: MachineFacts): SettingsPl
 }
 
 /**
- * `quorate init` sets the initial cluster state of added members by itself. That is not worth a restart of
- * a member with data, and a folder that does not know about it must not remove it.
+ * Returns true if a change of the initial cluster state is applied. `quorate init` sets that state
+ * by itself for added members. That is not worth a restart of a member with data, and a folder that
+ * does not know about it must not remove it.
  */
 function isStateChangeDue({ settings, origin }: MachineFile, hasData: boolean): boolean {
   if (origin === undefined) return true;
@@ -77,7 +78,10 @@ function isStateChangeDue({ settings, origin }: MachineFile, hasData: boolean): 
   );
 }
 
-/** A member that the machine's list lacks counts as new, so that it is added. */
+/**
+ * Returns the baseline for a machine that was set up by hand. A member that the machine's list
+ * lacks is left out of it, so that the merge adds it.
+ */
 function baselineByHand({ original }: MachineFile, machine: Variables): Baseline {
   const listed = membersOf(machine);
   const known = [...membersOf(variablesIn(original.settings))].filter(([name]) => listed.has(name));

@@ -1,5 +1,6 @@
-// The decision of `quorate install`, as a pure function. A step is planned only while the machine lacks its
-// result, so a second run does what the first one left. A restart leaves no such trace, and is recorded as due.
+// The decision of `quorate install`, as a pure function. A step is planned only while the machine
+// lacks its result, so a second run finishes an interrupted one. The files do not show whether a
+// restart has happened, so the record says when one is due.
 import { isIP } from "node:net";
 import { variableOfFlag } from "../../../base/index.ts";
 import { redactValue } from "../../../io/host/index.ts";
@@ -140,7 +141,10 @@ function presentRecord({ plan, slots }: Context): InstallRecord {
   return { writtenMs: 0, ...plan.baseline, digests, authorities: [...authorities] };
 }
 
-/** After an override, the machine forgets the versions that it has left behind. */
+/**
+ * Returns the record to store after this install. After an override, it drops the versions that the
+ * machine has seen before.
+ */
 function nextRecord(context: Context, { isOverride }: { isOverride: boolean }): InstallRecord {
   const { file, plan } = context;
   const present = presentRecord(context);

@@ -30,7 +30,10 @@ function selfText({ peers }: MemberFacts): string {
   return peers.state === "unknown" ? peers.reason : "the member was not asked";
 }
 
-/** The member's own response counts first. Without one, only systemd can show that it is down. */
+/**
+ * Returns whether the member serves. Its own response decides. Without one, only systemd can show
+ * that it is down.
+ */
 function isServing(facts: MemberFacts): boolean | "unknown" {
   const self = facts.peers.state === "known" ? facts.peers.value.self : undefined;
   const phase = phaseOf(facts);
@@ -94,7 +97,8 @@ export function reasonToStayDown(facts: InstallFacts): string[] {
       `${name} holds recovered data, and its unit is disabled. ${danger}`,
       "If none do, or if you want that, run systemctl enable --now etcd here.",
     ];
-  // While the recovered data is in service, starting one more of its members chooses nothing.
+  // If the recovered data is already in service, starting another of its members does not change
+  // which data is served.
   const isInService = others
     .filter(isRunning)
     .some(({ hasLeader, lineage }) => hasLeader && lineage?.clusterId === own.clusterId);
@@ -140,7 +144,7 @@ export function checkRestart(facts: InstallFacts): Goal {
     );
   if (peers !== undefined && servingWithout(peers) !== undefined) return "serving";
   if (!serves) return "running";
-  // A cluster of one or two stops for every restart.
+  // A cluster of one or two voters loses its quorum at every restart, so that is allowed.
   if (self!.members.filter(({ isLearner }) => !isLearner).length > 2) refuseWithoutQuorum(peers!);
   return "serving";
 }

@@ -39,7 +39,10 @@ import { formerUrls, judgeComeback, phaseOf } from "./restart.ts";
 const dropInFile = `${unitFile}.d/quorate-folders.conf`;
 const pollMs = 500;
 
-/** A blocking restart would wait forever for a member that cannot reach a quorum. */
+/**
+ * The restart does not block, because that would wait forever for a member that cannot reach a
+ * quorum.
+ */
 const systemctlWords = {
   "daemon-reload": ["daemon-reload"],
   stop: ["stop", "etcd"],
@@ -53,7 +56,7 @@ const goalTexts = {
   serving: "serves again",
 } as const;
 
-/** It changes nothing. */
+/** Observes the machine and plans the install, without changing anything. */
 export async function decideInstall(
   path: string,
   { allowsOlder }: { allowsOlder: boolean },
@@ -170,13 +173,16 @@ function checkDirectory({ path, isShared }: { path: string; isShared: boolean })
     refuseDirectory(path, { uid: directory?.uid ?? 0, user: service.user, isShared });
 }
 
-/** The copy belongs to root and all may read it, whoever unpacked the archive and with whatever umask. */
+/**
+ * Copies the release. The copy belongs to root and is readable by all, regardless of who unpacked
+ * the archive and with which umask.
+ */
 async function copyRelease({ source, target }: { source: string; target: string }): Promise<void> {
   const partial = `${target}.partial`;
   rmSync(partial, { recursive: true, force: true });
   mkdirSync(dirname(target), { recursive: true });
   await run("cp", "-RP", "--preserve=timestamps", source, partial);
-  // A machine file that was put into the unpacked archive contains keys.
+  // Leave out machine files that were put into the unpacked archive, because they contain keys.
   for (const name of readdirSync(partial)) if (name.endsWith(".setup")) rmSync(join(partial, name));
   await run("chmod", "-R", "u=rwX,go=rX", partial);
   await run("sync", "-f", partial);
