@@ -23,7 +23,7 @@ async function post(name: CallName, args: unknown, signal: AbortSignal | null): 
     throw new Error("The console server is not responding. Is it still running?");
   });
   if (response.ok) return response;
-  // The console refuses in plain text. A proxy sends a web page.
+  // The console sends its errors as plain text, so an HTML page comes from a proxy.
   if (response.headers.get("content-type")?.startsWith("text/html") !== true)
     throw new Error(await response.text());
   const hint =
@@ -52,7 +52,10 @@ async function* linesOf(response: Response): AsyncGenerator<string> {
   }
 }
 
-/** A call that etcd refuses for its token waits for the user to sign in, and is then repeated. */
+/**
+ * Yields the responses of a call. If etcd rejects the token, this waits for the user to sign in,
+ * and then repeats the call.
+ */
 export async function* stream<Name extends CallName>(
   name: Name,
   args: Arguments<Name>,
@@ -92,7 +95,10 @@ export const login = signal<{ readonly user: string; readonly token: string } | 
 
 export const timeZone = new Intl.DateTimeFormat().resolvedOptions().timeZone;
 
-/** What this console offers its user. The server enforces both. */
+/**
+ * Whether the console is read-only, and whether it shows authors to this user. The server enforces
+ * both.
+ */
 export const isReadOnly = signal(false);
 export const showsAuthors = signal(false);
 

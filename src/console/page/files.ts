@@ -1,7 +1,9 @@
 // Files that the user chooses.
 import { hexOf, humanSize, latin1FromBytes } from "../../base/index.ts";
 
-/** A file travels in a call, as text, and a call has at most 16 MiB. */
+/**
+ * The size limit for a file. It is sent as text in one call, whose body may have at most 16 MiB.
+ */
 const fileBytesMax = 6_000_000;
 
 /** Throws if the file is too large. */

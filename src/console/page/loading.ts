@@ -4,7 +4,7 @@ import { useLayoutEffect, useState } from "preact/hooks";
 import { errorText } from "../../base/index.ts";
 import { type Answer, type Arguments, call, type CallName } from "./api.ts";
 
-/** Counts up when every view should load again. */
+/** Incremented to make every view reload. */
 export const refreshes = signal(0);
 export const refresh = (): void => void refreshes.value++;
 
@@ -15,7 +15,7 @@ document.addEventListener("visibilitychange", () => (isVisible.value = !document
 export const sleep = (ms: number): Promise<void> =>
   new Promise((resolve) => setTimeout(resolve, ms));
 
-/** Runs `task` whenever `inputs` change, and aborts the run before. */
+/** Runs `task` whenever `inputs` change, and aborts the previous run. */
 export function useTask(
   task: (abort: AbortSignal) => Promise<void>,
   inputs: readonly unknown[],
@@ -28,17 +28,17 @@ export function useTask(
 }
 
 export interface Loaded<Data> {
-  /** The last answer. It stays while a newer one loads. */
+  /** The last response. It stays while a newer one loads. */
   readonly data?: Data | undefined;
   readonly error?: string | undefined;
   readonly isLoading: boolean;
 }
 
 interface CallOptions<Data> {
-  /** While it is false, nothing is asked and there is no answer. */
+  /** While this is false, no call is made and there is no data. */
   readonly isEnabled?: boolean;
   readonly everyMs?: number;
-  /** Ends the polling at an answer for which it is false. */
+  /** Polling stops at the first response for which this returns false. */
   readonly pollsWhile?: (data: Data) => boolean;
   readonly version?: unknown;
 }
@@ -71,7 +71,7 @@ export function useCall<Name extends CallName>(
   return { ...state, isLoading: state.asked !== asked };
 }
 
-/** The value, once it has stayed the same for a moment. */
+/** Returns the value once it has stayed the same for a moment (debouncing). */
 export function useSettled<Value>(value: Value): Value {
   const [settled, setSettled] = useState(value);
   useTask(

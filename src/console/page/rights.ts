@@ -1,9 +1,12 @@
-// Which buttons a user is offered. This only spares them a refusal: etcd checks every call.
+// Decides which buttons a user is offered. This is only a convenience, because etcd checks every
+// call.
 import { signal } from "@preact/signals";
 import type { ActionName, Rights, Selection } from "../server/index.ts";
 import { isReadOnly } from "./api.ts";
 
-/** Undefined while roles do not count or are not known. Everything is offered then. */
+/**
+ * Undefined if authentication is off or the user's roles are not known. Everything is offered then.
+ */
 export const rights = signal<Rights | undefined>();
 
 export const readsEverything = signal(true);
@@ -16,7 +19,8 @@ const nameOf = (selection: Selection): string =>
 
 function covers(outer: Selection, inner: Selection): boolean {
   if ("key" in outer) return "key" in inner && inner.key === outer.key;
-  // A binary key is spelt in hexadecimal from its first byte on, so its prefix does not show.
+  // A binary key is written in hexadecimal from its first byte on, so its prefix cannot be checked
+  // here.
   return nameOf(inner).startsWith(outer.prefix) || nameOf(inner).startsWith(String.raw`\x`);
 }
 

@@ -1,4 +1,5 @@
-// The values that were typed into a table and are not saved yet. They stay when another page or view is opened.
+// The values that were typed into a table and are not saved yet. They are kept when another page or
+// view is opened.
 import { computed, signal } from "@preact/signals";
 import type { RowEdit } from "../server/index.ts";
 

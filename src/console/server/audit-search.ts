@@ -1,4 +1,5 @@
-// Finds in members' audit logs who made a revision. A log is in the order of time, so it is bisected.
+// Searches the members' audit logs for who made a revision. A log is ordered by time, so it is
+// searched by bisection.
 import { type FileHandle, open } from "node:fs/promises";
 
 export interface Author {
@@ -22,14 +23,18 @@ interface AuditLine extends Author {
   readonly changes?: readonly { op: string; deleted?: number; conditional?: boolean }[];
 }
 
-/** The clocks of members differ, and a line has the time at which its request ended. */
+/**
+ * The tolerance for times in the log. The members' clocks differ, and a line has the time at which
+ * its request finished.
+ */
 export const auditSlackMs = 5000;
 const scannedBytesMax = 32 * 1024 * 1024;
 const probeBytes = 32 * 1024;
 
 /**
- * `paths` name the current logs; their rotated files are read too. A revision that no request claims, or
- * more than one, has no author. The time tells a revision from one with the same number before a restore.
+ * Returns the author of each wanted revision. `paths` name the current logs, and their rotated
+ * files are read too. A revision that matches no request, or more than one, has no author. The time
+ * distinguishes a revision from one that had the same number before a restore.
  */
 export async function findAuthors(
   paths: readonly string[],
@@ -95,7 +100,7 @@ function periodsOf(wanted: readonly DatedRevision[]): Period[] {
   return periods;
 }
 
-/** NaN for a part of a line. */
+/** Returns the time of a line, or NaN for a partial line. */
 const timeOf = (line: string): number => Date.parse(/^\{"time":"([^"]+)"/.exec(line)?.[1] ?? "");
 
 async function* linesBetween(file: FileHandle, { fromMs, toMs }: Period): AsyncGenerator<string> {
@@ -122,7 +127,7 @@ async function readAt(file: FileHandle, position: number): Promise<Buffer> {
   return buffer.subarray(0, bytesRead);
 }
 
-/** An offset that is not after the first line of this time or later. */
+/** Returns an offset at or before the first line whose time is `ms` or later. */
 async function offsetBefore(file: FileHandle, ms: number): Promise<number> {
   let [low, high] = [0, (await file.stat()).size];
   while (high - low > probeBytes) {
@@ -134,7 +139,10 @@ async function offsetBefore(file: FileHandle, ms: number): Promise<number> {
   return low;
 }
 
-/** A request that changed nothing also ends at some revision, but did not make it. */
+/**
+ * Returns the author of a line that changed something. A request that changed nothing also logs a
+ * revision, but did not create it.
+ */
 function authorOf(text: string): Author | undefined {
   let line: AuditLine;
   try {

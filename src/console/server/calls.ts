@@ -1,4 +1,4 @@
-// Everything the page can ask. The page takes its types from this table.
+// Every call that the page can make. The page takes its types from this table.
 import { preview, previewMore, run } from "./actions/index.ts";
 import type { Context } from "./context.ts";
 import { accounts, identity, signIn, signOut, whoMay } from "./reads/access.ts";
@@ -62,7 +62,10 @@ export const callNames = Object.keys(calls) as (keyof Calls)[];
 export const failureLine = (error: unknown): string =>
   `${JSON.stringify({ failure: failureOf(error) })}\n`;
 
-/** Lines of JSON: `{ answer }` once, or often for a stream, and `{ failure }` last if the call fails. */
+/**
+ * Runs a call and yields its response as lines of JSON: one `{ answer }`, or many for a stream, and
+ * a final `{ failure }` if the call fails.
+ */
 export async function* answerLines(
   context: Context,
   name: string,

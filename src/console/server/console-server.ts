@@ -44,7 +44,8 @@ export async function startConsole(
   const state = { ...options, access, clock, gate };
   const server = sharing?.tls ? createTlsServer(sharing.tls, clock) : createServer();
   server.on("request", (request: IncomingMessage, response: ServerResponse) => {
-    // An answer that broke off must not look complete: it may be a snapshot.
+    // Destroy the connection, so that an interrupted response, such as a snapshot, does not look
+    // complete.
     respond(state, request, response).catch(() => response.destroy());
   });
   server.maxConnections = sharing ? sharedConnectionsMax : connectionsMax;
@@ -81,7 +82,8 @@ async function respond(
 ): Promise<void> {
   const { gate } = state;
   response.setHeaders(securityHeaders);
-  // Health checks come from any address, and must not take the console away while the cluster is down.
+  // Health checks may come from any address. They ignore the cluster's state, so that the console
+  // stays reachable while the cluster is down.
   if (state.sharing !== undefined && request.url === "/healthz")
     return sendText(response, 200, "ok");
   const refusal = gate.refusalOf(request);
@@ -147,13 +149,19 @@ async function respondToCall(
 }
 
 /**
- * nginx asks in HTTP/1.0 by default, where only the connection's end ends an answer. Half an export would then
- * look complete. nginx understands chunks all the same, and passes on that the last one is missing.
+ * Forces chunked encoding, so that a truncated response can be detected.
+ *
+ * By default nginx sends HTTP/1.0 requests, where a response ends only with its connection, and
+ * half an export would look complete. nginx understands chunks anyway, and tells its client if the
+ * last one is missing.
  */
 const markEnd = (response: ServerResponse): ServerResponse =>
   response.setHeader("transfer-encoding", "chunked");
 
-/** A proxy ends an answer that is silent for a minute, as a live view may be. The page skips empty lines. */
+/**
+ * Sends empty lines, which the page skips. A proxy closes a response that is silent for a minute,
+ * as a live view may be.
+ */
 function sendKeepAlives(response: ServerResponse, clock: Clock): void {
   const send = (): void => {
     if (response.writableEnded || response.destroyed) return;

@@ -35,9 +35,9 @@ export interface ConsoleOptions {
   readonly isReadOnly?: boolean;
   /** Members' audit logs on this machine. They tell who made a change. */
   readonly auditLogs?: readonly string[];
-  /** Serves a team, whose members sign in. Without it, the console answers only on loopback. */
+  /** Serves a team, whose members sign in. Without it, the console serves only on loopback. */
   readonly sharing?: Sharing | undefined;
-  /** Reports a fault of the console itself. The page shows only its message. */
+  /** Reports a bug in the console itself. The page shows only its message. */
   readonly onBug?: (error: Error) => void;
 }
 
@@ -46,7 +46,7 @@ export interface Context extends ConsoleOptions {
   readonly etcd: Etcd;
   /** On loopback, this is only what the page reports. It grants nothing. */
   readonly user: string;
-  /** Only a shared console has logins. `verify` throws once this one has ended. */
+  /** Only a shared console has logins. `verify` throws once this one has expired or was ended. */
   readonly login?: { verify(): Promise<void>; end(): void };
   /** Narrows each prefix. Only a page of version 0.5.0 or earlier sends it. */
   readonly scope: Scope | undefined;

@@ -18,7 +18,7 @@ export type Caller = Pick<Context, "etcd" | "user" | "downloads" | "login">;
 
 export interface Gate {
   readonly basePath: string;
-  /** Why the request is refused for where it comes from, if it is. */
+  /** Returns why the request is rejected because of its origin, or undefined if it is accepted. */
   refusalOf(request: IncomingMessage): string | undefined;
   /** The largest body of this call. */
   bytesMaxOf(name: string): number;

@@ -1,5 +1,6 @@
-// console/server: serves the console's page, on loopback or to a team, and answers its calls, as a client of any etcd.
-// It has no rights of its own: etcd checks each call as the user's. Pages of other origins get no answer.
+// console/server: serves the console's page, on loopback or to a team, and handles its calls as a
+// client of any etcd. It has no permissions of its own: etcd checks each call as the signed-in
+// user. Requests from pages of other origins are rejected.
 export { type ActionArguments, type ActionName, actionNames } from "./actions/index.ts";
 export type { RowEdit } from "./actions/save-rows.ts";
 export type { Author } from "./audit-search.ts";

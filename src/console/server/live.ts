@@ -6,7 +6,7 @@ import type { Context } from "./context.ts";
 const liveIntervalMs = 200;
 const idleCheckMs = 2000;
 
-/** A revoked permission, an expired token, a changed password. */
+/** The codes for a revoked permission, an expired token and a changed password. */
 const refusedUser: ReadonlySet<number> = new Set([
   Code.PermissionDenied,
   Code.Unauthenticated,
@@ -22,7 +22,10 @@ interface LiveSource<Answer> {
   readonly take: () => Promise<Answer | undefined>;
 }
 
-/** Yields a few times a second. A shared console checks the login and the permission before each answer. */
+/**
+ * Yields the collected changes a few times a second. A shared console checks the login and the
+ * permissions again before each response.
+ */
 export async function* liveAnswers<Answer>(
   { etcd, login, clock, signal }: Context,
   { ranges, options, collect, take }: LiveSource<Answer>,
@@ -36,7 +39,7 @@ export async function* liveAnswers<Answer>(
   Promise.all(watches.map(follow)).catch((error: unknown) => (failure ??= error));
   for (let checkedMs = clock.nowMs(); !signal.aborted;) {
     await new Promise<void>((resolve) => void clock.after(liveIntervalMs, resolve));
-    // A watch retries a refusal for ever, and the page would look live.
+    // A watch retries forever after such an error, so the page would still look live.
     for (const { error } of watches)
       if (error !== undefined && refusedUser.has(error.code)) failure ??= error;
     const answer = failure === undefined ? await take() : undefined;

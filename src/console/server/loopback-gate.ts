@@ -75,7 +75,8 @@ function refusalOf(
   basePath: string,
 ): string | undefined {
   const { host = "", origin } = headers;
-  // After DNS rebinding, a page still sends its own name. Any port is fine: it may be a tunnel's.
+  // This guards against DNS rebinding, after which a page still sends its own host name. Any port
+  // is accepted, because it may be a tunnel's.
   if (!isLoopbackHost(host.replace(/:\d+$/, "")))
     return "The console only accepts requests to localhost or a loopback address.";
   if ((method === "POST" || origin !== undefined) && origin !== `http://${host}`)

@@ -13,7 +13,8 @@ export function commandsFor(
   { access, user, login }: Context,
   recipe: Recipe | undefined,
 ): Commands | undefined {
-  // The files of a shared console are on another machine than its user, who has their own.
+  // A shared console's TLS files are not on the user's machine, so the commands use placeholder
+  // names.
   const tls = login &&
     access.tls && {
       ...access.tls,

@@ -48,7 +48,10 @@ function yamlProblem(documents: readonly Document[]): SyntaxProblem | undefined 
   return offset === undefined ? undefined : { message: "Map keys must be unique", offset };
 }
 
-/** Returns their offsets. The parser's own check compares each key with all before it. */
+/**
+ * Returns the offsets of repeated keys. The parser's own check is not used, because it takes
+ * quadratic time.
+ */
 function repeatedKeysOf(document: Document): number[] {
   const offsets: number[] = [];
   visit(document, {

@@ -1,2 +1,3 @@
-// console/thread: runs a member's console beside it, in a worker thread. It is loaded only when needed.
+// console/thread: runs a member's console in a worker thread of the member's process. It is loaded
+// only when needed.
 export { serveConsole } from "./serve-console.ts";

@@ -78,7 +78,10 @@ export async function preview(context: Context, request: Request) {
   };
 }
 
-/** The keys of a preview from position `start` on. With `isWhole`, only that key, and nothing of it is cut. */
+/**
+ * The keys of a preview from position `start` on. With `isWhole`, only that key, without
+ * truncation.
+ */
 export async function previewMore(
   context: Context,
   { start, isWhole, ...request }: Request & { start: number; isWhole: boolean },

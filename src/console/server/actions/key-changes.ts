@@ -1,4 +1,5 @@
-// Shows and applies a plan of `operations/history`. Undo, restore, copy, rename and import all end here.
+// Shows and applies a plan of `operations/history`. Undo, restore, copy, rename and import all use
+// it.
 import {
   applyPlan,
   type ApplyOptions,
@@ -57,7 +58,10 @@ export const planOptions = (
   signal,
 });
 
-/** A note about later changes begins with a key, which must keep its spelling. */
+/**
+ * Turns a note into a sentence. A note about later changes begins with a key, so it is not
+ * capitalized.
+ */
 const sentenceOf = ({ kind, text }: PlanNote): string =>
   `${kind === "changedSince" ? text : text[0]!.toUpperCase() + text.slice(1)}.`;
 
@@ -86,7 +90,10 @@ export const typeWarningsOf = (changes: readonly Change[]): TypeWarning[] =>
       (wanted && typeWarningOf(key, { current: current?.value, wanted: wanted.value })) ?? [],
   );
 
-/** A plan that copies or restores values is only warned of those that it replaces with text. */
+/**
+ * The type warnings for a plan that copies or restores values. They cover only existing values that
+ * would become text.
+ */
 const lostTypesOf = (changes: readonly Change[]): TypeWarning[] =>
   typeWarningsOf(changes.filter(({ current }) => current !== undefined)).filter(
     ({ isMinor }) => !isMinor,
@@ -134,7 +141,10 @@ interface Extras extends Pick<ApplyOptions, "onConflict"> {
   readonly warnings?: readonly string[];
   /** The label of the option `isWhole`, which includes the other keys of the transaction. */
   readonly wholeLabel?: string;
-  /** The label of the option `includeExpired`. An undo does not offer it, because it revives dead owners. */
+  /**
+   * The label of the option `includeExpired`. An undo does not offer it, because it would bring
+   * back the keys of processes that are gone.
+   */
   readonly expiredLabel?: string;
 }
 
@@ -199,7 +209,10 @@ export async function actionPlanOf(
   };
 }
 
-/** The work goes on to its end if the tab is closed. */
+/**
+ * Applies the plan and yields its progress. The work continues to its end even if the tab is
+ * closed.
+ */
 async function* applyWithProgress(
   { etcd, clock }: Context,
   plan: KeyPlan,

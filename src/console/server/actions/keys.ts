@@ -49,7 +49,7 @@ async function withNewLease(
 ) {
   const lease = await etcd.lease({ ttlSeconds });
   lease.release();
-  // After an error the key may be written all the same, so the lease is left to run out.
+  // If `write` throws, the key may have been written anyway, so the lease is left to expire.
   const isWritten = await write(lease.id);
   if (!isWritten) await etcd.leases.revoke(lease.id);
   return isWritten;

@@ -21,7 +21,10 @@ const areAll = <Kind>(
   is: (value: unknown) => value is Kind,
 ): versions is Versions<Kind> => is(versions.ours) && is(versions.base) && is(versions.theirs);
 
-/** An absent field is undefined. A list's elements have no names, so only one person may change each. */
+/**
+ * Merges three versions of parsed data, in which an absent field is undefined. The elements of a
+ * list have no names, so each may be changed by only one side.
+ */
 function mergeData(versions: Versions<unknown>): unknown {
   const { ours, base, theirs } = versions;
   if (isDeepStrictEqual(base, ours)) return theirs;
@@ -91,7 +94,10 @@ const keepsAssignments = (versions: Versions<string>, merged: string): boolean =
 export const hasCheckedFields = (versions: Versions<string>): boolean =>
   areOnlyAssignments(versions) || areAll(mapVersions(versions, settingsOf), isFields);
 
-/** Whether `merged` has both people's changes in their places, as far as its format tells. */
+/**
+ * Returns true if `merged` has both sides' changes in the right places, as far as its format allows
+ * checking that.
+ */
 export function keepsBothChanges(versions: Versions<string>, merged: string): boolean {
   const settings = mapVersions(versions, settingsOf);
   if (areAll(settings, isFields)) return isDeepStrictEqual(mergeData(settings), settingsOf(merged));

@@ -7,10 +7,13 @@ export interface Versions<Text> {
   readonly theirs: Text;
 }
 
-/** Lines that are merged, or two choices. */
+/** Either merged lines, or a conflict with the lines of both sides. */
 export type Region = string[] | Pick<Versions<string[]>, "ours" | "theirs">;
 
-/** The library's time grows with the pairs of equal lines, and it would hold up everybody's calls. */
+/**
+ * Limits the pairs of equal lines. The diff library's running time grows with them, and a long
+ * merge would block everybody's calls.
+ */
 const equalPairsMax = 4_000_000;
 const linesMax = 20_000;
 
@@ -54,7 +57,10 @@ export function cleanMergeOf(
   return regions?.every((region) => Array.isArray(region)) === true ? regions.flat() : undefined;
 }
 
-/** Merges nothing: every difference of the two sides is a choice. Undefined if there are too many lines. */
+/**
+ * Compares the two sides without merging, so that every difference is a conflict. Returns undefined
+ * if there are too many lines.
+ */
 export function compareLines({ ours, theirs }: Versions<string[]>): Region[] | undefined {
   if (isTooLong(ours, theirs)) return undefined;
   const parts = diffComm(ours, theirs) as Partial<
@@ -65,7 +71,10 @@ export function compareLines({ ours, theirs }: Versions<string[]>): Region[] | u
   );
 }
 
-/** diff3 calls changes of neighbouring lines a conflict. In settings, they are two separate settings. */
+/**
+ * Merges changes of adjacent lines, which diff3 treats as a conflict. In a settings file they are
+ * separate settings.
+ */
 function mergeNeighbours({ ours, base, theirs }: Versions<string[]>): string[] | undefined {
   if (ours.length !== base.length || theirs.length !== base.length) return undefined;
   if (base.some((line, at) => ours[at] !== line && theirs[at] !== line)) return undefined;

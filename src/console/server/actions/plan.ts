@@ -2,7 +2,7 @@ import type { DiffSize, Recipe } from "../../../operations/values/index.ts";
 import type { Edit } from "../reads/edit.ts";
 import type { TypeWarning } from "./type-warnings.ts";
 
-/** A part of a plan's list of keys: from the position `start` up to, but without, `end`. */
+/** A part of a plan's list of keys: from position `start` up to, but not including, `end`. */
 export interface EditPage {
   readonly start: number;
   readonly end: number;
@@ -63,7 +63,10 @@ export interface PlanOption {
 export interface Progress {
   /** How many keys are changed so far. */
   readonly doneCount?: number;
-  /** The work ended before it was complete: how far it got, why, and which keys remain. */
+  /**
+   * Set if the work stopped before it was complete. It says how far the work got, why it stopped,
+   * and which keys remain.
+   */
   readonly report?: { readonly summary: string; readonly notes: readonly string[] };
   /** A step that is done, with its result. */
   readonly stepResult?: string;

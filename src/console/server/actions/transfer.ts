@@ -41,7 +41,7 @@ export interface Import extends PlanArguments {
   readonly prefix: string;
   /** The open folder, with which the page has filled in `prefix`. */
   readonly folder?: string;
-  /** Puts the open folder even before keys that are complete. */
+  /** Adds the open folder as a prefix even if the file's keys are already complete. */
   readonly addsFolder?: boolean;
   /** One of `importFormats`. Anything else lets the file decide. */
   readonly format: string;
@@ -109,7 +109,8 @@ const moveAction =
     const at = args.at ?? (await currentRevision(context, ranges[0]!));
     const options = {
       ...planOptions(context, { at }),
-      // One rule must hold for a key and its new name, or a rename would do only one of its two writes.
+      // The same rule for leases must apply to a key and its new name, or a rename would make only
+      // one of its two writes.
       includeLeased: args.includeLeased === true || "key" in selection,
       // The original may only be deleted if its copy still exists.
       putsEqualValues: isRename,
@@ -138,7 +139,10 @@ const hasFullKeys = ({ format, keys }: Imported, folder: Uint8Array): boolean =>
   ["list", "etcdctl", "consul", "csv"].includes(format) ||
   keys.every(({ key }) => equalBytes(key.subarray(0, folder.length), folder));
 
-/** An export must restore its keys, so the open folder goes before them only on request. */
+/**
+ * Parses a file for the open folder. An export must restore its original keys, so the folder is
+ * added as a prefix to those only on request.
+ */
 function parseInFolder(
   args: Import,
   parse: (prefix?: Uint8Array) => Imported,

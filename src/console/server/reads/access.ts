@@ -26,7 +26,10 @@ function scopeOf(grant: Granted): Scope {
 
 export const mayReadEverything = (etcd: Etcd): Promise<boolean> => mayRead(etcd, allKeys);
 
-/** etcd asks for no user at `/metrics`, which tells of all keys. So a shared console decides who sees it. */
+/**
+ * etcd serves `/metrics` without authentication, although they describe all keys. So a shared
+ * console shows them only to users who may read every key.
+ */
 export const maySeeMetrics = async ({ etcd, login }: Context): Promise<boolean> =>
   login === undefined || mayReadEverything(etcd);
 
@@ -35,7 +38,7 @@ export async function checkMaySeeMetrics(context: Context): Promise<void> {
     throw new Error("You need permission to read all keys to see the members' metrics.");
 }
 
-/** What a user may change. The page offers no more than that; etcd decides in the end. */
+/** What a user may change. The page offers no more than that, but etcd has the final say. */
 export interface Rights {
   readonly isRoot: boolean;
   readonly writable: readonly Selection[];

@@ -43,9 +43,12 @@ const revisionsMax = 30;
 const editsMax = 5;
 const readsAtOnce = 64;
 const firstAnswerMs = 500;
-/** A page that has some changes begins no further window after this time. */
+/** Once a page has some changes, the search starts no further window after this time. */
 const lookBackMs = 3000;
-/** A page that has some versions of a key leaves a search through more revisions to the next page. */
+/**
+ * If a page already has some versions of a key, a search through more revisions than this is left
+ * to the next page.
+ */
 const searchedRevisionsMax = 100_000;
 const windowGrowth = 16;
 
@@ -128,7 +131,10 @@ async function readWindow(
   }
 }
 
-/** Whether a key of this deletion is still missing. Only a deletion that looks restored is read whole. */
+/**
+ * Returns true if a key of this deletion is still missing. All of its keys are read only if the
+ * first few exist.
+ */
 async function isStillDeleted(
   context: Context,
   filter: ReadableFilter,
@@ -203,8 +209,8 @@ function endsBefore(clock: Clock, endMs: number, work: Promise<unknown>): Promis
 }
 
 /**
- * Yields a page of changes up to revision `cursor`. An answer with `searchedTo` is complete only back to that
- * revision, and the next answer replaces it.
+ * Yields a page of changes up to revision `cursor`. A response with `searchedTo` is complete only
+ * back to that revision, and the next response replaces it.
  */
 export async function* changes(
   context: Context,
@@ -246,7 +252,10 @@ async function reachOf(context: Context, key: Uint8Array) {
   return revision > 1 ? (await withTimes(context, [{ revision }]))[0] : undefined;
 }
 
-/** The version of a key that outlived a compaction. History has no event for it. Null if there is none. */
+/**
+ * The version of a key that survived a compaction. History has no event for it. Null if there is
+ * none.
+ */
 export async function oldestVersion(
   context: Context,
   { key, compactedAt }: { key: string; compactedAt: number },
@@ -265,8 +274,8 @@ export async function oldestVersion(
 }
 
 /**
- * The changes after a revision, a few times a second. `isFull` says that older ones may be missing from
- * an answer: a busy cluster makes more than anybody can read.
+ * Yields the changes after a revision, a few times a second. `isFull` means that older changes may
+ * be missing from a response, because a busy cluster makes more than anybody can read.
  */
 export async function* watch(
   context: Context,

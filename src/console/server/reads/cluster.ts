@@ -38,7 +38,10 @@ const statusOf = ({ memberId: _member, leaderId: _leader, ...status }: MemberSta
   databaseBytesMax: status.databaseBytesMax > 0 ? status.databaseBytesMax : usualQuotaBytes,
 });
 
-/** Both report the same version, but only Quorate records the times of revisions. */
+/**
+ * Distinguishes Quorate from Go's etcd. Both report the same version, but only Quorate records the
+ * times of revisions.
+ */
 async function implementationOf(etcd: Etcd, { endpoint, status }: SeenMember): Promise<string> {
   if (status === undefined) return "unknown";
   const { revision } = status;
@@ -59,7 +62,7 @@ export async function cluster(context: Context) {
       error instanceof EtcdError &&
       (error.code === Code.Unavailable || error.code === Code.DeadlineExceeded);
     if (!isUnanswered || !readsMetrics) throw error;
-    // Members that wait for a quorum answer no call, but their metrics say why.
+    // Members that wait for a quorum respond to no call, but their metrics say why.
     const [wait] = (await checkAutopilot(etcd.endpoints, access)).findings;
     throw wait === undefined ? error : new Error(`${wait.what}: ${wait.advice}`);
   });

@@ -24,9 +24,12 @@ import { type Context, currentRevision, eventsBetween, type Selection } from "..
 import { liveAnswers } from "../live.ts";
 import { mayRead, permissionsOf, readableRanges } from "../permissions.ts";
 
-/** A renderer that has ended is remembered for this long, if the server records times. */
+/** A renderer that has exited is remembered for this long, if the server records times. */
 const recentMs = 24 * 60 * 60 * 1000;
-/** The server goes through the changes of all keys to find those of the reports. */
+/**
+ * Limits the history that is searched, because the server scans the changes of all keys to find
+ * those of the reports.
+ */
 const historyRevisionsMax = 100_000;
 const rowsMax = 200;
 const namedKeysMax = 5;
@@ -34,7 +37,10 @@ const namedKeysMax = 5;
 interface Request {
   readonly selection: Selection;
   readonly revision: number;
-  /** From an earlier answer. After a restore, the same revision can be a different change. */
+  /**
+   * The digest from an earlier response. After a restore, the same revision can be a different
+   * change.
+   */
   readonly digest?: string | undefined;
 }
 
@@ -94,7 +100,7 @@ const rowOf = (
   file: shown(report.file),
   prefixes: report.prefixes.map(shown),
   overriddenBy: overrides.of(report.prefixes).slice(0, namedKeysMax).map(escapeBytes),
-  /** A renderer that has ended may have delivered the change before. */
+  /** A renderer that has exited may have delivered the change before. */
   hasChange: report.revision >= revision,
   /** A renderer that has the change may fail to deliver a later one. */
   isFailing: report.stale !== null || report.reloadFailed,
@@ -124,7 +130,7 @@ function rowsOf(machines: readonly MachineDelivery[], change: Change, overrides:
 }
 
 async function summaryOf(change: Change, reports: ReportSet, overrides: Overrides) {
-  // Reports continue to arrive during the read, and those belong to the next answer.
+  // Reports continue to arrive during the read, and those belong to the next response.
   const { live, ended } = reports;
   await overrides.read(live.flatMap(({ report }) => (report ? [report.prefixes] : [])));
   const { machines, invalidKeys } = deliveryOf(
@@ -167,7 +173,7 @@ async function* follow(context: Context, change: Change, ranges: RangeSet) {
     digest: change.digest,
     keys: { count: change.keys.length, first: change.keys.slice(0, namedKeysMax).map(escapeBytes) },
     hidesReports: !covers(ranges, rangeOf({ prefix: reportsPrefix })),
-    /** Set if the history begins so late that a renderer which ended recently may be missing. */
+    /** Set if the history begins so late that a renderer which exited recently may be missing. */
     historyStart: first > Math.max(1, wanted) ? first : undefined,
   };
   let hasChanged = true;
@@ -189,7 +195,10 @@ async function* follow(context: Context, change: Change, ranges: RangeSet) {
 export type DeliverySummary =
   ReturnType<typeof follow> extends AsyncGenerator<infer Summary> ? Summary : never;
 
-/** Follows the reports. Each answer is the whole picture. An answer with `whyUnknown` is the last. */
+/**
+ * Follows the reports. Each response contains the complete state. A response with `whyUnknown` is
+ * the last.
+ */
 export async function* delivery(
   context: Context,
   request: Request,

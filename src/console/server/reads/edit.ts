@@ -61,9 +61,9 @@ export const editOfVersions = (
   note: leaseChange(before, after),
 });
 
-/** What the editor asks about a value that is not stored yet. */
+/** The calls that the editor makes for a value that is not stored yet. */
 export const draftCalls = {
-  /** The same bytes in another encoding, or without one in the encoding that suits them. */
+  /** Returns the same bytes in the given encoding, or in the most suitable one if none is given. */
   convertDraft: async (_context: Context, asked: { draft: Draft; encoding?: Draft["encoding"] }) =>
     draftOf(bytesOfDraft(asked.draft), asked.encoding),
   checkSyntax: async (

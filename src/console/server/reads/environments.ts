@@ -16,7 +16,7 @@ interface ComparedKey extends Edit {
 export interface Prefixes {
   readonly source: string;
   readonly target: string;
-  /** The revision of an earlier answer. */
+  /** The revision of an earlier response. */
   readonly at?: number | undefined;
 }
 

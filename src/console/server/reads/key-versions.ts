@@ -6,7 +6,7 @@ import type { Context } from "../context.ts";
 interface Versions {
   /** The puts that made them, oldest first. */
   readonly events: readonly WatchEvent[];
-  /** The newest revision whose change is not among them, if it has one. */
+  /** The newest revision that has not been searched. */
   readonly last: number;
 }
 

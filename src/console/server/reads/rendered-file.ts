@@ -40,8 +40,9 @@ function tryToRender(layers: Layers, options: RenderOptions): Outcome {
 }
 
 /**
- * Renders twice: with the real values, and with a placeholder for each secret. A note that both have cannot
- * contain anything of a secret. Of any other note, only the keys are shown.
+ * Renders twice: with the real values, and with a placeholder for each secret. A note that appears
+ * in both cannot contain any part of a secret. Any other note is replaced by one that names only
+ * the key.
  */
 function renderWithoutSecrets(layers: Layers, options: RenderOptions) {
   const real = tryToRender(layers, options);

@@ -22,7 +22,10 @@ function groupsOf(keys: readonly ServiceKey[]): ServiceKey[][] {
   return [...byName.keys()].toSorted().map((name) => byName.get(name)!);
 }
 
-/** A claim waits for every older key below its name, also for that of a nested name. `all` is oldest first. */
+/**
+ * Returns the key that blocks this claim, if any. A claim waits for every older key below its name,
+ * including those of nested names. `all` is sorted oldest first.
+ */
 function blockerOf(first: ServiceKey, all: readonly ServiceKey[]): string | undefined {
   if (!first.isClaim) return undefined;
   const prefix = `${first.group}/`;
@@ -57,7 +60,7 @@ async function overviewOf(context: Context, tracked: readonly ServiceKey[]) {
   };
 }
 
-/** Reads the prefix once, and then follows it. Each answer is the whole picture. */
+/** Reads the prefix once, and then follows it. Each response contains the complete state. */
 export async function* services(context: Context, { prefix }: { prefix: string }) {
   const { etcd, signal } = context;
   const ranges = await readableRanges(context, { prefix });

@@ -17,7 +17,10 @@ const loginMs = 12 * 3_600_000;
 const loginsMax = 500;
 const loginsPerUserMax = 16;
 
-/** etcd answers a user without a password in other words, which would tell that the user exists. */
+/**
+ * The errors that count as a wrong password. etcd has a different error for a user without a
+ * password, and passing that on would reveal that the user exists.
+ */
 const wrongPasswordTexts = [errors.authFailed(), errors.noPasswordUser(), errors.passwordTooLong()];
 
 export const isWrongPassword = (error: unknown): boolean =>
@@ -43,7 +46,10 @@ export class Logins {
     this.#clock = clock;
   }
 
-  /** For a password that etcd has accepted. A user with too many logins loses their own oldest one. */
+  /**
+   * Creates a login for a password that etcd has accepted. A user with too many logins loses their
+   * own oldest one.
+   */
   add(user: string, password: string): SharedLogin {
     const own = [...this.#byId.values()].filter((each) => each.user === user);
     if (own.length >= loginsPerUserMax) this.end(own[0]!);
@@ -69,7 +75,8 @@ export class Logins {
   /** @throws SignInNeeded if the login has ended, or its password is no longer the user's. */
   async verify(login: SharedLogin): Promise<void> {
     try {
-      // Whatever the answer is, etcd gives it only for a token that is still good.
+      // The result does not matter. The call succeeds only if the login's credentials are still
+      // valid.
       await mayReadEverything(login.etcd);
     } catch (error) {
       if (isWrongPassword(error)) this.end(login);

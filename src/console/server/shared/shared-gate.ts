@@ -42,7 +42,7 @@ export class SharedGate implements Gate {
   readonly #anonymous: Etcd;
   readonly #logins: Logins;
   readonly #delays: SignInDelays;
-  /** Browsers do not keep the cookies of two ports apart. */
+  /** The name includes the port, because browsers share cookies between the ports of a host. */
   readonly #cookieName: string;
 
   constructor(access: ClusterAccess, clock: Clock, { origin, trustedProxies }: Sharing) {
@@ -57,7 +57,7 @@ export class SharedGate implements Gate {
 
   refusalOf({ headers, method, socket }: IncomingMessage): string | undefined {
     const { origin, host, hostname, port } = this.#url;
-    // A proxy may send any Host, so there its address counts instead.
+    // A proxy may send any Host header, so behind a proxy its address is checked instead.
     if (this.#proxies === undefined) {
       const hosts = [host, `${hostname}:${port || 443}`];
       if (!hosts.includes(headers.host?.toLowerCase() ?? "")) return `The console is at ${origin}/`;
@@ -74,13 +74,14 @@ export class SharedGate implements Gate {
 
   async admitCall(call: CallRequest): Promise<Caller> {
     const held = this.#loginOf(call.request);
-    // Signing out must work while the cluster does not answer.
+    // Signing out must work while the cluster does not respond.
     if (call.name === "signOut" && held !== undefined) return this.#callerOf(held);
     await this.#checkAuthIsOn();
     if (call.name === "signIn") return this.#callerOf(await this.#signIn(call));
     if (held === undefined) throw new SignInNeeded();
     await this.#logins.verify(held);
-    // Another tab may have signed in as somebody else. This tab must not act in that name unawares.
+    // Another tab may have signed in as somebody else. This tab must not act as that user without
+    // knowing it.
     const { user = "" } = await call.body();
     if (user !== "" && user !== held.user) throw new SignInNeeded();
     return this.#callerOf(held);
@@ -113,8 +114,9 @@ export class SharedGate implements Gate {
   }
 
   /**
-   * Asks etcd without a user, and expects a refusal: for the missing name, or with a nameless certificate for
-   * the missing permission. Unlike AuthStatus, this needs no quorum and writes nothing to the log.
+   * Throws unless authentication is enabled. It sends a request without a user, which etcd must
+   * reject: for the missing name, or with a nameless certificate for the missing permission. Unlike
+   * AuthStatus, this needs no quorum and writes nothing to the log.
    */
   async #checkAuthIsOn(): Promise<void> {
     try {
@@ -157,7 +159,10 @@ export class SharedGate implements Gate {
     return this.#proxies?.check(address, isIP(address) === 6 ? "ipv6" : "ipv4") === true;
   }
 
-  /** Each proxy appends the address that it saw. Whatever stands before the first stranger is that one's claim. */
+  /**
+   * Returns the client's address. Each proxy appends the address that it saw, so this is the last
+   * hop that is not a trusted proxy. Anything before that hop could be forged.
+   */
   #addressOf({ headers, socket }: IncomingMessage): string {
     const forwarded = this.#proxies === undefined ? "" : String(headers["x-forwarded-for"] ?? "");
     const hops = [

@@ -1,8 +1,9 @@
-// Slows the guessing of passwords, without locking anybody out.
+// Slows down password guessing without locking anybody out.
 //
-// Attempts for one name from one address take turns. A wrong password holds its turn for a while, which doubles
-// with each failure of that address, up to four seconds. A right password never waits for anything but such a
-// turn. So guesses from elsewhere, or at a colleague's name, delay nobody.
+// Attempts for the same name from the same address run one at a time. A wrong password delays its
+// response, and thus the next attempt. The delay doubles with each failure from that address, up to
+// four seconds. A correct password waits only for such earlier attempts, so guesses from elsewhere,
+// or for a colleague's name, delay nobody.
 import type { Clock } from "../../../io/host/index.ts";
 import { isWrongPassword } from "./logins.ts";
 
