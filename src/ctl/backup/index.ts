@@ -8,18 +8,18 @@ import type * as workspace from "./workspace.ts";
 export type { StoredMoment };
 export { commands, store as storeFlagSpecs } from "./program.ts";
 
-/** Reports on the store that `storeFlagSpecs` and their variables name. */
+/** Reports on the backup storage that `storeFlagSpecs` and their variables name. */
 export const inspectNamedStore = async (
   call: Call,
   clusterId?: string,
 ): Promise<readonly TimelineReport[]> =>
   (await import("./named-store.ts")).inspectNamedStore(call, clusterId);
 
-/** The selected keys of the moment `--to`, from the same store and its `--timeline`. */
+/** Reads the selected keys as of `--to`, from the same backup storage and its `--timeline`. */
 export const readNamedStore = async (
   call: Call,
   isWanted: (key: Uint8Array) => boolean,
 ): Promise<StoredMoment> => (await import("./named-store.ts")).readNamedStore(call, isWanted);
 
-/** For commands that work with the store themselves. */
+/** For commands that work with the backup storage themselves. */
 export const loadWorkspace = (): Promise<typeof workspace> => import("./workspace.ts");

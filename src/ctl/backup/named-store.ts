@@ -1,4 +1,4 @@
-// Reads the store that a command's flags name, for `quorate doctor` and `quorate revert`.
+// Reads the backup storage that a command's flags name, for `quorate doctor` and `quorate revert`.
 import {
   inspectStore,
   planRestore,
@@ -16,8 +16,9 @@ import { ProgressLine } from "../printing/index.ts";
 import { clusterOf, momentOf, withWorkspace } from "./workspace.ts";
 
 /**
- * Reports on each timeline in the backup storage. With the ID of the cluster that the flags name, it tells
- * that cluster's timeline from those of its copies. A failed request is not retried.
+ * Reports on each timeline in the backup storage. With the ID of the cluster that the flags name,
+ * it distinguishes that cluster's timeline from those of its copies. A failed request is not
+ * retried.
  */
 export const inspectNamedStore = (
   call: Call,
@@ -52,10 +53,10 @@ export const readNamedStore = (
     const at = momentOf(call, "to");
     const timelines = await usableTimelines(workspace.archive, call.flags.string("timeline"), at);
     const plan = await planRestore(workspace, timelines, at).catch((error: unknown) => {
-      // The refusals name the flag of `quorate restore`.
+      // The error names the flag of `quorate restore`, so replace it with this command's.
       throw new Error(errorText(error).replace("with --at", "with --to"), { cause: error });
     });
-    // The cluster still has the writes that the backup lacks, and a revert would take them back too.
+    // The cluster still has the writes that the backup lacks, and a revert would undo them too.
     if (plan.warning !== undefined)
       throw new Error(`${plan.warning}. To go back that far, use --to ${plan.target.revision}`);
     const progress = new ProgressLine();

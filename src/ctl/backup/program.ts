@@ -1,4 +1,4 @@
-// The commands as data.
+// The flags and help texts of the backup commands.
 import {
   type BackupFlag,
   storeFlags,

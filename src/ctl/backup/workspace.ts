@@ -1,4 +1,5 @@
-// What every backup command works with: the store, a scratch folder, a log and the cluster.
+// What every backup command works with: the backup storage, a scratch folder, a log and the
+// cluster.
 import { createHash } from "node:crypto";
 import { homedir, hostname } from "node:os";
 import { join } from "node:path";
@@ -20,7 +21,10 @@ import type { ClusterAccess } from "../../operations/connection/index.ts";
 import { momentForms, parseMoment } from "../../operations/history/index.ts";
 import { loadTls, pause, readSettings } from "../etcdctl/cluster/index.ts";
 
-/** A command that ends by itself gives up after this many transient failures of one request. */
+/**
+ * A command that does not run continuously gives up after this many transient failures of one
+ * request.
+ */
 const attemptsMax = 7;
 
 export interface Workspace extends RestoreContext {
@@ -73,7 +77,9 @@ export async function withWorkspace<Result>(
   }
 }
 
-/** The flags that name one kind of store, each with the flag that names the other kind. */
+/**
+ * Maps each flag that selects one kind of backup storage to the flag that selects the other kind.
+ */
 const otherStore: Record<string, string> = {
   dir: "s3-bucket",
   s3: "dir",
@@ -81,7 +87,10 @@ const otherStore: Record<string, string> = {
   "s3-endpoint": "dir",
 };
 
-/** A flag on the command line overrides its variable, and a store there overrides that of the variables. */
+/**
+ * Returns a flag's value. The command line overrides the flag's variable, and backup storage that
+ * is selected there overrides any that the variables select.
+ */
 function flagText({ flags, environment }: Call, name: string): string {
   const [flag, other] = [flags.get(name)!, otherStore[name]];
   if (other !== undefined && flags.isChanged(other) && flags.string(other) !== "") return flag.text;
@@ -101,7 +110,7 @@ export async function clusterOf(
   const tls = await loadTls(settings);
   const connect = (): Wire =>
     new Wire({ ...login, endpoints, tls, keepalive, dialTimeoutMs: dialTimeoutMs || undefined });
-  // An empty list of endpoints is refused now.
+  // Fail now if the list of endpoints is empty.
   connect().close();
   return { connect, timeoutMs: commandTimeoutMs, access: settings };
 }

@@ -1,4 +1,4 @@
-// The tree of commands. Their work is loaded when one is called.
+// The tree of commands. A command's code is loaded only when it runs.
 import { completionCommand, exactly, flags, type Program } from "../../io/command-line/index.ts";
 import { lockTimeoutFlag, snapshotCommand } from "./snapshot/index.ts";
 

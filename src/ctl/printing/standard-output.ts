@@ -17,7 +17,7 @@ function onWriteError(stream: NodeJS.WriteStream, error: NodeJS.ErrnoException):
   exitBySigpipe();
 }
 
-/** A closed pipe ends a process by SIGPIPE, as is usual in Unix. */
+/** Exits by SIGPIPE, as Unix programs usually do when their output pipe is closed. */
 function exitBySigpipe(): void {
   // Node ignores that signal. Adding and removing a listener restores its default action.
   const nothing = (): void => {};
@@ -35,7 +35,10 @@ function treatOutputAsLog({ exitsOnClosedPipe } = { exitsOnClosedPipe: false }):
   logs = { stdout: new LogOutput("stdout"), stderr: new LogOutput("stderr"), exitsOnClosedPipe };
 }
 
-/** Opens a stream at its first use, because each costs a twentieth of the start time. */
+/**
+ * Writes to a stream, which is opened only at its first use, because opening one takes a twentieth
+ * of the startup time.
+ */
 function write(name: "stdout" | "stderr", data: string | Uint8Array): void {
   if (data.length === 0) return;
   if (logs !== undefined) {

@@ -34,7 +34,7 @@ const storageFlags = [
 
 const withoutUrlLogins = (text: string): string => text.replaceAll(/(?<=:\/\/)[^/]*@/g, "");
 
-/** Invalid endpoints are left out, because nobody can tell which part of one is a password. */
+/** Invalid endpoints are left out, because it is unknown which part of one is a password. */
 const withoutLogins = (name: string, text: string): string =>
   name === "endpoints"
     ? text

@@ -1,4 +1,4 @@
-// Lists the deletions that `undelete --prefix` does not take back, each with a command that does.
+// Lists the deletions that `undelete --prefix` does not undo, each with a command that does.
 import type { Etcd } from "../../client/index.ts";
 import { type Call } from "../../io/command-line/index.ts";
 import {
@@ -13,7 +13,7 @@ import { repeatedFlag, suggestedCommand } from "../printing/index.ts";
 import { exclusionsOf } from "./exclusions.ts";
 import { timeWords } from "./moments.ts";
 
-/** A job queue has a deletion for each job. `--full` lists them all. */
+/** The most deletions that are listed without `--full`. A job queue has a deletion for each job. */
 const listedMax = 20;
 
 /** Returns the text for standard error, which is empty if there are no deletions. */
@@ -24,7 +24,7 @@ export async function deletionList(
   until: number | undefined,
 ): Promise<string> {
   if (deletions.length === 0) return "";
-  // Without times the list is still of use.
+  // The list is still useful without times.
   const timeOf = await timesFrom(etcd, oldestOf(deletions)).catch(() => undefined);
   const sorted = deletions.toSorted(
     (a, b) => b.keys.length - a.keys.length || b.revision - a.revision,
@@ -52,12 +52,13 @@ export async function deletionList(
 const oldestOf = (deletions: readonly OpenDeletion[]): number =>
   deletions.reduce((oldest, { revision }) => Math.min(oldest, revision), Infinity);
 
-/** True if bringing its keys back takes back the whole transaction, and nothing else. */
+/** True if restoring its keys undoes the whole transaction, and nothing else. */
 const isWhole = ({ isMove, isUntouched }: OpenDeletion): boolean => isUntouched && !isMove;
 
 function commandForOne(call: Call, deletion: OpenDeletion): string {
   const revision = String(deletion.revision);
-  // An exclusion that names no key is refused as a typo.
+  // Repeat only the exclusions that match a key of this deletion. Any other would be rejected as a
+  // typo.
   const exclusions = exclusionsOf(call);
   const excludes = call.flags
     .strings("exclude")

@@ -25,7 +25,7 @@ const writeFlags = [
   json,
 ];
 
-/** The flags of the commands that take transactions back. */
+/** The flags of the commands that undo transactions. */
 const undoFlags = [
   ...writeFlags,
   bool("partial", "continue even if skipped keys mean that a transaction is only partly reversed"),
@@ -259,7 +259,7 @@ const doctor: CommandSpec = {
     { name: "skip", kind: "stringSlice", usage: "checks to leave out, such as data" },
     ...storeFlagSpecs,
   ],
-  // The exit codes 1 and 2 are verdicts.
+  // The exit codes 1 and 2 report the command's findings, so a usage error needs another.
   usageExitCode: 128,
   run: async (call) => (await import("./run/doctor.ts")).doctor(call),
 };
@@ -296,7 +296,7 @@ const trial: CommandSpec = {
     json,
   ],
   arguments: exactly(0),
-  // The exit codes 1 and 2 are verdicts.
+  // The exit codes 1 and 2 report the command's findings, so a usage error needs another.
   usageExitCode: 128,
   run: async (call) => (await import("./run/trial.ts")).trial(call),
 };
@@ -321,7 +321,7 @@ Exit status:
     string("wal-dir", "the directory of its write-ahead log, if that is elsewhere"),
     json,
   ],
-  // The exit codes 1 to 3 are verdicts.
+  // The exit codes 1 to 3 report the command's findings, so a usage error needs another.
   usageExitCode: 128,
   run: async (call) => (await import("./run/migrate-check.ts")).check(call),
 };

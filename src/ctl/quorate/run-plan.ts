@@ -51,7 +51,7 @@ interface RunOptions {
   readonly onConflict?: ApplyOptions["onConflict"];
   /** Lists the changes only in a dry run, and their values only with `--full`. */
   readonly isQuiet?: boolean;
-  /** A key that somebody else wrote meanwhile is no failure. */
+  /** A key that somebody else wrote meanwhile is not a failure. */
   readonly acceptsConflicts?: boolean;
   /** The last line. Default: "N keys changed". */
   readonly summary?: (report: Report) => string;
@@ -78,7 +78,7 @@ export async function runPlan(
     await checkLimits(etcd, plan);
     return 0;
   }
-  // Neither a closed pipe nor a signal may end the process before the report.
+  // Neither a closed pipe nor a signal may terminate the process before the report.
   using trap = call.trapSignals?.();
   printNotes(call, plan);
   const { isQuiet = false, summary = ({ done }) => `${keyCount(done.length)} changed` } = options;
@@ -168,7 +168,10 @@ export function linesOf(
   return changes.map(lineOf).join("");
 }
 
-/** etcd would refuse only the transaction with such a key, after the earlier ones have been written. */
+/**
+ * Refuses a plan with keys that the user may not write. etcd would reject only the transaction with
+ * such a key, after the earlier ones have been written.
+ */
 export function checkWritable(call: Call, plan: Plan, permissions: Permissions | undefined): void {
   const forbidden = unwritable(plan.changes, permissions);
   if (forbidden.length === 0) return;

@@ -111,7 +111,7 @@ const recoverFlags = [
   dryRun,
 ];
 
-/** A member's own settings name its store. These flags override them. */
+/** A member's own settings name its backup storage. These flags override them. */
 const otherStore = storeFlagSpecs.map((flag) => ({
   ...flag,
   ...(flag.name === "scratch-dir" && {

@@ -72,7 +72,10 @@ async function ask({ out, input }: Call): Promise<void> {
 const namesStore = ({ flags }: Call): boolean =>
   ["dir", "s3-bucket"].some((name) => flags.isChanged(name));
 
-/** The store is the member's own, and flags override its settings. Without one, the shell's variables count. */
+/**
+ * Returns the backup storage of the member's settings, which flags may override. If the member has
+ * none, the shell's variables are used.
+ */
 function storeOf(call: Call, member: LocalMember | undefined): WithStore {
   const own = member?.config.backup;
   const variables: Record<string, string | undefined> = {};
@@ -175,7 +178,8 @@ export function restoreCluster(call: Call): Promise<void> {
 
 export const rehearsal = (call: Call): Promise<void> =>
   reportingFailure(async () => {
-    // Only root may read a member's settings. A workstation has the store in its variables.
+    // Only root may read a member's settings. A workstation has the backup storage in its
+    // variables.
     const isMachine = process.getuid?.() === 0 && !hasStore(call, undefined);
     const member = isMachine ? await readLocalMember() : undefined;
     await rehearse(await restoreOptionsOf(call, member), {

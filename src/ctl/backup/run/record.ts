@@ -18,7 +18,7 @@ import { interruption } from "../../etcdctl/cluster/index.ts";
 import { clusterOf, withWorkspace } from "../workspace.ts";
 import { isJson, jsonLine } from "../../printing/index.ts";
 
-/** Kubernetes kills a process 30 seconds after SIGTERM. */
+/** How long a stop may take. Kubernetes kills a process 30 seconds after SIGTERM. */
 const stopGraceMs = 20_000;
 const metricsConnectionsMax = 64;
 
@@ -31,7 +31,7 @@ export const record = (call: Call): Promise<void> =>
       await clusterOf(call),
       new BackupStatus(),
     ];
-    // A wrong bucket or wrong credentials end the command. Later failures are retried.
+    // Fail at once for a wrong bucket or wrong credentials. Later failures are retried.
     await workspace.archive.store.call("folders");
     const metricsUrl = settings.text("listen-metrics-url");
     const metrics = metricsUrl === "" ? undefined : await serveMetrics(metricsUrl, status, log);

@@ -45,7 +45,8 @@ export const verify = (call: Call): Promise<void> =>
       readAge(settings, "max-age"),
       !flags.isChanged("at"),
     ];
-    // A running writer may be reading a change of users just now, which is no fault of the backup.
+    // A running writer may be reading a change of users just now, which does not mean that the
+    // backup is damaged.
     const users = usersChoiceOf(call) ?? (isNewest ? "before" : undefined);
     const stored = await archive.timelines();
     let timelines = await usableAmong(archive, stored, flags.string("timeline"), at);
@@ -155,7 +156,7 @@ async function currentTimeline(
   const last = candidates.at(-1)!;
   const isReplaced = ({ lostBy, lastRevision, lastWriteMs }: TimelineReport): boolean =>
     (lostBy !== undefined || lastRevision === 1) && lastWriteMs <= last.report.firstWriteMs;
-  // Another timeline that went on after this one began has a cluster of its own.
+  // A timeline that was still written after this one began belongs to another running cluster.
   const concurrent = candidates.filter(
     ({ timeline, report }) =>
       timeline !== last.timeline &&

@@ -1,5 +1,5 @@
-// A command's connection to the cluster. It applies the flags' limits, reports failures with etcdctl's
-// texts and prints answers in the chosen format.
+// A command's connection to the cluster. It applies the flags' limits, reports failures with
+// etcdctl's texts and prints responses in the chosen format.
 import { errorText, escapeForTerminal } from "../../../base/index.ts";
 import { Code, codeName, errorByMessage, errors } from "../../../core/errors/index.ts";
 import {
@@ -37,7 +37,7 @@ export class Client implements Disposable {
   style: Style;
   /** The logger's name. Go's client uses another in some commands. */
   logger = "etcd-client";
-  /** Aborts if the login reaches no member. The program then ends before any other call. */
+  /** Aborts if the login reaches no member. The program then exits before any other call. */
   readonly #loginFailed = new AbortController();
 
   constructor(call: Call, settings: Settings, wire: WireSettings) {

@@ -1,2 +1,2 @@
-// A file of its own, so that it is loaded only when an endpoint says https.
+// This is a separate file so that it is loaded only for an https endpoint.
 export { defaultTls } from "../../../io/http/index.ts";

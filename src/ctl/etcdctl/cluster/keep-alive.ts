@@ -3,10 +3,13 @@ import { LeaseKeeper } from "../../../client/primitives/index.ts";
 import type { LeaseKeepAliveResponse } from "../../../core/proto/index.ts";
 import type { Client } from "./client.ts";
 
-/** How long a lease is assumed alive before the server has answered once. */
+/** How long a lease is assumed alive before the server has first responded. */
 const firstAnswerMs = 5000;
 
-/** Renews a lease until the client is closed. The signal aborts when the lease has ended, or may have. */
+/**
+ * Renews a lease until the client is closed. The signal aborts when the lease has expired or was
+ * revoked, or may have expired.
+ */
 export function keepAlive(
   { wire }: Client,
   id: bigint,

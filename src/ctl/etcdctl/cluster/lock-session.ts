@@ -41,7 +41,8 @@ export async function waitForTurn(client: Client, request: TurnRequest): Promise
       },
       bytesOf(`${name}/`),
     );
-  // Once the key is in the queue, it waits and holds through any outage that its lease survives.
+  // Once the key is in the queue, requests have no timeout, so that waiting and holding survive any
+  // outage that the lease survives.
   const [queue, untimedQueue] = [queueOf({}), queueOf({ timeoutMs: undefined })];
   const key = bytesOf(`${name}/${id64Hex(lease)}`);
   const entry = await queue.enter({ key, value, lease }, signal);

@@ -15,7 +15,10 @@ export function untilAborted(...signals: readonly AbortSignal[]): Promise<void> 
   });
 }
 
-/** Returns an AbortSignal for the first of these signals. They then do not end the process. */
+/**
+ * Returns an AbortSignal for the first of these signals. Those signals then no longer terminate the
+ * process.
+ */
 export function interruption(
   signals: readonly NodeJS.Signals[] = ["SIGINT", "SIGTERM"],
 ): AbortSignal {

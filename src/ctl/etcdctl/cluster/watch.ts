@@ -12,7 +12,9 @@ export type WatchUpdate = Pick<
 export class CommandWatch {
   readonly #feed: Feed;
 
-  /** Starts the watch. Each has a stream of its own, so that one cannot hold up another's progress. */
+  /**
+   * Starts the watch. Each has a stream of its own, so that one cannot delay another's progress.
+   */
   constructor(client: Client, request: Partial<WatchCreateRequest>, signal?: AbortSignal) {
     this.#feed = new Feed(new ClientWatchHub(client.wire), request, {
       onInterruption: "resume",

@@ -1,4 +1,4 @@
-// Answers about users and roles.
+// Prints the responses about users and roles.
 import { enumName, equalBytes, isOpenEnd, quoteBytes, quoteText } from "../../../base/index.ts";
 import { prefixEnd } from "../../../client/wire/index.ts";
 import {
@@ -12,7 +12,7 @@ import {
 } from "../../../core/proto/index.ts";
 import { type Headed, headerFields, messageView, type OutputPage, type View } from "./view.ts";
 
-/** An answer that only confirms the request. */
+/** Prints a response that only confirms the request. */
 export const doneView = (said: string): View<Headed> =>
   // The responses to all changes of users and roles have a header and nothing else.
   messageView("etcdserverpb.AuthUserAddResponse", {

@@ -1,4 +1,4 @@
-// Answers about the cluster as a whole: alarms, its leader, its version.
+// Prints the responses about the cluster as a whole: its alarms, its leader and its version.
 import { enumName, id64Hex } from "../../../base/index.ts";
 import {
   type AlarmResponse,

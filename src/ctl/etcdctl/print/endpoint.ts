@@ -1,4 +1,4 @@
-// What several endpoints answered, one row each.
+// Prints the responses of several endpoints, one row each.
 import { humanSize, id64Hex, quoteText } from "../../../base/index.ts";
 import type { HashKVResponse, StatusResponse } from "../../../core/proto/index.ts";
 import { headerFields, messageJson, type Table, type View } from "./view.ts";
@@ -11,7 +11,7 @@ export interface Health {
   readonly error: string;
 }
 
-/** What one endpoint answered. */
+/** The response of one endpoint. */
 export interface EndpointAnswer<Answer> {
   readonly endpoint: string;
   readonly answer: Answer;

@@ -1,4 +1,4 @@
-// Answers about keys: get, put, del, txn and watch.
+// Prints the responses of get, put, del, txn and watch.
 import { hexOf, id64Hex, id64Signed, quoteBytes } from "../../../base/index.ts";
 import {
   decodeEvent,

@@ -1,5 +1,5 @@
-// Prints answers about leases. Go's client wraps them in its own structs, so JSON shows the header
-// flattened, and `protobuf` shows only the header.
+// Prints responses about leases. Go's client wraps them in its own structs, so JSON shows the
+// header flattened, and `protobuf` shows only the header.
 import { id64Hex, id64Signed, quoteBytes } from "../../../base/index.ts";
 import {
   encodeResponseHeader,

@@ -1,4 +1,4 @@
-// Answers about members.
+// Prints the responses about members.
 import { id64Hex, quoteText } from "../../../base/index.ts";
 import type {
   Member,
@@ -21,7 +21,7 @@ import {
   type View,
 } from "./view.ts";
 
-/** An answer that may include the member that the request changed. */
+/** A response, with the id of the member that the request changed. */
 interface MemberAnswer<Answer> {
   readonly id: bigint;
   readonly answer: Answer;

@@ -1,4 +1,4 @@
-// How an answer looks in each format that `--write-out` knows.
+// Prints a response in each format of `--write-out`.
 import { id64Hex, latin1FromBytes } from "../../../base/index.ts";
 import type { MessageName, MessageTypes, ResponseHeader } from "../../../core/proto/index.ts";
 import { ExitError } from "../../../io/command-line/index.ts";
@@ -21,7 +21,10 @@ export interface Table {
   readonly rows: readonly (readonly string[])[];
 }
 
-/** A format that is missing here is refused, as etcdctl refuses it for the same answer. */
+/**
+ * How one kind of response is printed. A format that is missing here is rejected, as etcdctl
+ * rejects it for the same response.
+ */
 export interface View<Answer> {
   readonly simple: (page: OutputPage, answer: Answer, style: Style) => void;
   readonly fields?: (page: OutputPage, answer: Answer, style: Style) => void;
@@ -40,7 +43,7 @@ export const messageView = <Name extends MessageName, Answer extends MessageType
   ...rest,
 });
 
-/** Throws an ExitError for a format that the answer does not have. */
+/** Throws an ExitError for a format that the response does not have. */
 export function render<Answer>(view: View<Answer>, answer: Answer, style: Style): Uint8Array {
   const page = new OutputPage();
   const { format } = style;
@@ -61,7 +64,7 @@ export function render<Answer>(view: View<Answer>, answer: Answer, style: Style)
 export class OutputPage {
   /** Holds one character for each byte. Joining strings is far cheaper than joining many small buffers. */
   #latin1 = "";
-  /** What came before `#latin1`. A string ends at 512 MiB. */
+  /** The output before `#latin1`, which is moved here because a string can hold at most 512 MiB. */
   readonly #earlier: Buffer[] = [];
 
   /** Appends text as UTF-8. */
@@ -101,7 +104,7 @@ export interface Headed {
 export const identity = (id: bigint, { isHex }: Style): string =>
   isHex ? id64Hex(id) : String(BigInt.asUintN(64, id));
 
-/** The revision is left out where an answer has none. */
+/** Prints the header's fields. The revision is left out if the response has none. */
 export function headerFields(page: OutputPage, { header }: Headed, style: Style): void {
   page.line(`"ClusterID" : ${identity(header?.clusterId ?? 0n, style)}`);
   page.line(`"MemberID" : ${identity(header?.memberId ?? 0n, style)}`);
@@ -123,7 +126,10 @@ export const hexHeaderJson = ({ header }: Headed): GoJson =>
       };
 
 type Tables = typeof messageTables;
-/** Only formats that need the descriptor tables load them, because they cost a tenth of a start. */
+/**
+ * Only formats that need the descriptor tables load them, because that takes a tenth of the startup
+ * time.
+ */
 let tables: Tables | undefined;
 
 /** To be awaited before anything is printed as JSON or protobuf. */

@@ -14,7 +14,7 @@ export async function list(call: Call): Promise<void> {
   client.show(alarmView, await alarmsOf(client));
 }
 
-/** Disarms the alarms one by one, as clientv3 does. The answer lists them, and has no header. */
+/** Disarms the alarms one by one, as clientv3 does. The response lists them, and has no header. */
 export async function disarm(call: Call): Promise<void> {
   noArguments(call, "alarm disarm command accepts no arguments");
   using client = await connect(call);

@@ -34,7 +34,7 @@ export const belowPrefix = (prefix: string): { key: Uint8Array; rangeEnd: Uint8A
   rangeEnd: prefixEnd(bytesOf(prefix)),
 });
 
-/** The prefix is deleted afterwards, so it must hold no user's keys. */
+/** Fails if the prefix has keys, because the check deletes everything under it afterwards. */
 export async function mustBeEmpty(client: Client, prefix: string, advice: string): Promise<void> {
   const { kvs } = await client.ask(methods.range, { ...belowPrefix(prefix), limit: 1 });
   if (kvs.length === 0) return;

@@ -45,7 +45,8 @@ export function runChild(
 }
 
 function startFailure(program: string, { code }: NodeJS.ErrnoException): string {
-  // Go's search skips what it may not read or run, for which execvp(3) reports EACCES.
+  // Go's search of $PATH skips what it may not read or run, whereas execvp(3) reports EACCES. So
+  // both cases are "not found" here.
   if (!program.includes("/")) return `exec: "${program}": executable file not found in $PATH`;
   return `fork/exec ${program}: ${code === "EACCES" ? "permission denied" : "no such file or directory"}`;
 }

@@ -1,4 +1,5 @@
-// endpoint health: a read that needs a quorum, and no alarm.
+// endpoint health: an endpoint is healthy if it serves a read that needs a quorum, and there is no
+// alarm.
 import {
   formatDuration,
   invalidEndpointText,
@@ -41,7 +42,7 @@ async function check({ endpoint, connect }: EndpointClient): Promise<Health> {
     client.ask(methods.range, { key: Buffer.from("health") }),
   );
   const took = formatDuration(performance.now() - startedMs);
-  // "Permission denied" also proves that a quorum answered.
+  // "Permission denied" also proves that a quorum responded.
   const isRead = readError === "" || readError === errors.permissionDenied().message;
   const error = isRead ? await alarmError(client) : readError;
   return { endpoint, health: error === "", took, error };

@@ -15,7 +15,7 @@ interface Question<Answer> {
   readonly what: string;
 }
 
-/** Prints the endpoints' answers, and returns the text of the last failure. */
+/** Prints the endpoints' responses, and returns the text of the last failure. */
 async function askAll<Answer>(
   call: Call,
   { ask, view, what }: Question<Answer>,

@@ -94,7 +94,7 @@ class Mirror {
     this.#opsMax = Math.max(1, flags.integer("max-txn-ops"));
   }
 
-  /** Ends only with an error. */
+  /** Runs until an error occurs. */
   async run(): Promise<never> {
     // With `--rev`, the destination is assumed to have all earlier changes.
     const given = this.#source.call.flags.integer("rev") - 1;

@@ -81,7 +81,7 @@ export async function list(call: Call): Promise<void> {
   client.show(memberListView, await client.ask(methods.memberList, { linearizable }));
 }
 
-/** Only the leader can hand over, so it is looked for among the endpoints. */
+/** Only the leader can transfer leadership, so this looks for it among the endpoints. */
 export async function moveLeader(call: Call): Promise<void> {
   const text = onlyArgument(call, "move-leader command needs 1 argument");
   const { value: to, error } = readInteger(text, { name: "ParseUint", base: 16 });

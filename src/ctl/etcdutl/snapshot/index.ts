@@ -1,4 +1,5 @@
-// `snapshot restore` and `snapshot status`, which etcdctl has too. Their work is loaded when one is called.
+// `snapshot restore` and `snapshot status`, which etcdctl has too. Their code is loaded only when
+// one of them runs.
 import { type CommandSpec, flags } from "../../../io/command-line/index.ts";
 
 const { bool, string } = flags;

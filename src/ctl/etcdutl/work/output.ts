@@ -1,4 +1,4 @@
-// What a command ends with: its result in the format of --write-out, or an exit code.
+// Prints a command's result in the format of --write-out, and turns its failure into an exit code.
 import { EtcdError } from "../../../core/errors/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { tableText } from "../../printing/index.ts";
@@ -54,5 +54,5 @@ export async function exitOnFailure<Result>(
   }
 }
 
-/** A bug of ours is thrown on with its stack. */
+/** Such errors are bugs, and are rethrown with their stack. */
 const isBug = (error: Error): boolean => error instanceof TypeError || error instanceof RangeError;

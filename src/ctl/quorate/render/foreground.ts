@@ -43,7 +43,8 @@ export async function runForeground(
 ): Promise<number> {
   let child: ChildProcess | undefined;
   const forward = (signal: NodeJS.Signals): void => {
-    // Many programs skip their cleanup at a second Ctrl-C.
+    // Do not forward a Ctrl-C that the program has already received. Many programs skip their
+    // cleanup at a second one.
     if (signal !== "SIGINT" || !isInForegroundOfTerminal()) child?.kill(signal);
   };
   for (const signal of forwardedSignals) process.on(signal, forward);

@@ -23,7 +23,7 @@ export class OutputFile {
   readonly name: string;
   readonly #call: Call;
   readonly #signal: AbortSignal;
-  /** Where --output led at the last update. */
+  /** The target of --output at the last update, after following symbolic links. */
   #path: string;
   #hasWarnedOfAcl = false;
   /** The file as the last successful update left it. */
@@ -38,7 +38,10 @@ export class OutputFile {
     this.name = escapeForTerminal(this.#path);
   }
 
-  /** Exists from before a replacement until its reload succeeds, so that a restart does not lose the reload. */
+  /**
+   * The path of a marker file that exists from before a replacement until its reload succeeds, so
+   * that a restart does not lose the reload.
+   */
   get #marker(): string {
     return siblingOf(this.#path, "reload-pending");
   }

@@ -156,7 +156,8 @@ async function watch(job: Job, reported: Renderer | undefined): Promise<void> {
       reporter?.notify();
     },
   };
-  // Node undoes nohup, so without a handler a logout would stop the updates.
+  // Node resets the SIGHUP disposition that nohup sets, so without a handler a logout would stop
+  // the updates.
   process.on("SIGHUP", () => requestRender());
   log(`watching for changes to render into ${file.name}`);
   const tasks = sources.map(follow);

@@ -43,7 +43,10 @@ export async function followLinks(path: string): Promise<string> {
   return followLinks(isAbsolute(link) ? link : directory + sep + link);
 }
 
-/** The name is hidden and has another extension, so that a pattern such as `*.conf` does not match it. */
+/**
+ * Returns the path of a helper file next to `path`. Its name is hidden and has another extension,
+ * so that a pattern such as `*.conf` does not match it.
+ */
 export const siblingOf = (path: string, extension: string): string =>
   join(dirname(path), `.${basename(path)}.${extension}`);
 
@@ -119,7 +122,10 @@ async function writeCandidate(
   }
 }
 
-/** Node cannot read ACLs, but GNU cp can. It gets a descriptor, because a path could be swapped for a link. */
+/**
+ * Copies a file's ACL with GNU cp, because Node cannot read ACLs. The target is passed as a
+ * descriptor, because a path could be swapped for a link.
+ */
 function copyAcl(source: string, descriptor: number): boolean {
   const args = ["--attributes-only", "--preserve=mode", source, "/proc/self/fd/3"];
   const { status } = spawnSync("cp", args, {

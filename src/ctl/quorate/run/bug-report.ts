@@ -13,7 +13,7 @@ import { profileSecondsMax, requestProfile } from "../../../server/debugging/ind
 import { gitSha, quorateVersion } from "../../../server/embed/index.ts";
 import { withEtcd } from "../cluster.ts";
 
-/** A file of the report, and what makes its contents. */
+/** A file of the report, and the function that gathers its contents. */
 type Part = readonly [name: string, gather: () => Promise<string | Uint8Array>];
 
 const json = (value: unknown): string => `${JSON.stringify(value, undefined, 2)}\n`;

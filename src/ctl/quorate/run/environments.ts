@@ -93,7 +93,10 @@ async function allChanges(call: Call, etcd: Etcd, environments: Environments, re
   return changes;
 }
 
-/** After a typo in the source prefix, every name would be one that only the target has. */
+/**
+ * Guards against a typo in the source prefix, after which every key would seem to exist only in the
+ * target.
+ */
 async function checkSource(
   call: Call,
   etcd: Etcd,

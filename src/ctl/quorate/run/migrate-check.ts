@@ -41,7 +41,8 @@ export async function check(call: Call): Promise<number | void> {
       finish(await checkMigration({ ...local, cluster: { etcd, access } })),
     );
   } catch (error) {
-    // A certificate that cannot be read, for example, must not pass for a verdict.
+    // Exit with 128, so that an error such as an unreadable certificate is not mistaken for a
+    // verdict.
     throw new ExitError(128, errorText(error));
   }
 }

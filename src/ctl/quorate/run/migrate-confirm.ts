@@ -1,4 +1,5 @@
-// migrate confirm: ends the hold of the cluster version, and with it the way back to the old etcd.
+// migrate confirm: releases the held cluster version, after which the old etcd can no longer open
+// the data.
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { nameOf, type SeenMember, seenMembers } from "../../../operations/members/index.ts";
 import { apiVersion, endOfHold } from "../../../release/index.ts";
@@ -12,7 +13,8 @@ export const confirm = (call: Call): Promise<number | void> =>
     if (obstacles.length > 0) {
       throw new ExitError(1, `${obstacles.join(", and ")}. The cluster version was not changed`);
     }
-    // Go's etcd and earlier releases answer with the unchanged version, so another member may be needed.
+    // Go's etcd and earlier releases respond with the unchanged version, so another member may be
+    // needed.
     for (const { member, endpoint } of members) {
       if (member.isLearner) continue;
       const clusterVersion = await etcd.maintenance.downgrade("cancel", endOfHold, { endpoint });

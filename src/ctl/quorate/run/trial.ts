@@ -33,11 +33,13 @@ export const trial = (call: Call): Promise<number | void> =>
     for (const warning of await versionWarnings(etcd, plan.members))
       call.err(`warning: ${withConnection(call, warning)}\n`);
     if (call.flags.bool("dry-run")) return checkTrial(etcd, plan, options);
-    // The learner must leave, also when the terminal closes or Ctrl-C ends the reader of a pipe.
+    // The learner must be removed even if the terminal closes, or Ctrl-C terminates the reader of a
+    // pipe.
     using _ = call.trapSignals?.();
     const signal = interruption(["SIGINT", "SIGTERM", "SIGHUP"]);
     const hooks = { signal, progress: (text: string) => call.err(`${text}\n`) };
-    // A learner that never became ready cannot be stopped. The timer is unreferenced, so it fires only then.
+    // Force the exit, because a learner that never became ready cannot be stopped. The timer is
+    // unreferenced, so it fires only in that case.
     const report = await runTrial(etcd, plan, options, hooks).finally(() =>
       nodeClock.after(2000, () => process.exit(process.exitCode ?? 1)),
     );
