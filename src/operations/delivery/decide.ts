@@ -5,7 +5,7 @@ import { keysBelow } from "./keys-below.ts";
 import { hashOfKey, type Report } from "./report.ts";
 import type { ReportEntry, ReportSet } from "./report-set.ts";
 
-/** From the state that needs attention most to the one that needs it least. */
+/** The states of a renderer, ordered from the most urgent to the least. */
 const states = [
   "gone",
   "reload-failed",
@@ -66,8 +66,11 @@ function groupBy<Item>(items: readonly Item[], idOf: (item: Item) => string[]): 
 }
 
 /**
- * Leaves out the renderers that were restarted. The entries are those of one file. A new renderer stands for
- * one that has ended and wrote nothing after the new one began, so one of two clones still shows as gone.
+ * Leaves out the old entries of renderers that were restarted. All entries are for the same file.
+ *
+ * A new renderer accounts for one that has exited, if that one wrote nothing after the new one
+ * started. It accounts for only one, so if two clones exit and one returns, the other still shows
+ * as gone.
  */
 function withoutRestarted(entries: readonly ValidEntry[]): ValidEntry[] {
   const starts = entries.map(({ createRevision }) => createRevision).toSorted((a, b) => a - b);

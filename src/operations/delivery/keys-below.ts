@@ -1,6 +1,9 @@
 import { compareBytes, equalBytes, firstIndex } from "../../base/index.ts";
 
-/** Yields the keys that start with the prefix. A change can have many keys, and is compared with many prefixes. */
+/**
+ * Yields the keys that start with the prefix. It uses binary search, because a change can have many
+ * keys and is compared with many prefixes.
+ */
 export function* keysBelow(
   sorted: readonly Uint8Array[],
   prefix: Uint8Array,

@@ -31,7 +31,10 @@ export class DeliveryProgress {
     return { ...this.#delivered, stale, reloadFailed: reload === "failed" };
   }
 
-  /** A key that is created and deleted between two reads shows only in a watch. */
+  /**
+   * Records a change that a watch has reported. Only a watch sees a key that is created and deleted
+   * between two reads.
+   */
   keysChanged(revision: number): void {
     this.#eventRevision = Math.max(this.#eventRevision, revision);
   }
@@ -52,7 +55,8 @@ export class DeliveryProgress {
       this.#eventRevision = 0;
     }
     this.#isFileConfirmed = true;
-    // Every report raises the cluster's revision. Following that would make the reports trigger each other.
+    // Keep the old revision if the keys are unchanged. Every report raises the cluster's revision,
+    // so following it would make the reports trigger each other.
     if (hasSameKeys) return;
     this.#file = { ...rendering, contentRevision: isSameContent ? last.contentRevision : revision };
   }

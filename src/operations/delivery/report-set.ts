@@ -1,10 +1,10 @@
-// The reports that exist now, and the last reports of the renderers that have ended recently.
+// The reports that exist now, and the last reports of the renderers that have exited recently.
 import { latin1FromBytes } from "../../base/index.ts";
 import type { Etcd, Pair } from "../../client/index.ts";
 import { listRanges, type RangeSet, storedEvents } from "../history/index.ts";
 import { decodeReport, type Report, type StoredReport } from "./report.ts";
 
-/** How many reports are kept in memory. Those of ended renderers are dropped first. */
+/** How many reports are kept in memory. Those of exited renderers are dropped first. */
 export const reportsMax = 20_000;
 
 export interface ReportEntry {

@@ -129,7 +129,8 @@ export function decodeReport(stored: StoredReport): Report | undefined {
   const isWellFormed = Object.entries(fieldRules).every(([name, isValid]) => isValid(fields[name]));
   if (fields["version"] !== formatVersion || !isWellFormed) return undefined;
   const report = fields as unknown as Report;
-  // Permissions apply to keys, so only the key can vouch for the name.
+  // The name must match the key, because permissions protect only the key and anybody could write
+  // any name.
   const folder = textOf(stored.keyBytes)?.replace(/\/[^/]+$/, "");
   if (folder !== reportsPrefix + report.name) return undefined;
   // Nobody can have delivered a revision before it existed.

@@ -69,7 +69,10 @@ export class Reporter {
     }
   }
 
-  /** Removes the report after `run` has returned. Only an orderly stop is recorded, so all else shows as gone. */
+  /**
+   * Removes the report after `run` has returned. Only an orderly stop is recorded, so that any
+   * other exit shows as gone.
+   */
   async close({ isOrderly }: { isOrderly: boolean }): Promise<void> {
     const lease = this.#lease;
     if (lease === undefined) return;
@@ -92,7 +95,10 @@ export class Reporter {
     return JSON.stringify(state) === JSON.stringify(this.#written?.state) ? undefined : state;
   }
 
-  /** The lease may have expired, somebody may have changed the key, or a restore may have taken it back. */
+  /**
+   * Checks that the stored report is still the one that was written. The lease may have expired,
+   * somebody may have changed the key, or a restore may have reverted it.
+   */
   async #verify(signal: AbortSignal): Promise<void> {
     if (this.#written === undefined) return;
     const stored = await this.#etcd.get(this.#key, { signal });

@@ -15,7 +15,7 @@ export interface KeyComparison {
   readonly name: Uint8Array;
   readonly source: Pair | undefined;
   readonly target: Pair | undefined;
-  /** A key with a lease on either side belongs to a running process, and is no setting. */
+  /** A key with a lease on either side belongs to a running process, and is not a setting. */
   readonly result: "same" | "different" | "leased";
 }
 

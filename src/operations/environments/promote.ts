@@ -1,4 +1,4 @@
-// Makes chosen keys of the target what they are in the source.
+// Makes chosen keys of the target equal to those of the source.
 import { concatBytes, latin1FromBytes } from "../../base/index.ts";
 import { type Etcd, op, when } from "../../client/index.ts";
 import { explainDenied, OperationError } from "../connection/index.ts";

@@ -1,5 +1,5 @@
-// operations/member-settings: reads how a member is started from the file that says so: an environment
-// file, a systemd unit, a configuration file or a static pod. It only reads, and never guesses a value.
+// operations/member-settings: reads a member's settings from an environment file, a systemd unit, a
+// configuration file or a static pod. It changes nothing, and never guesses a value.
 export {
   configFileProblem,
   configOf,

@@ -1,5 +1,5 @@
-// Tells the kinds of settings file apart by their content, because their names say little: etcd.conf
-// is an environment file on one system and YAML on the next.
+// Recognizes the kind of a settings file by its content, because its name says little: etcd.conf is
+// an environment file on one system and YAML on another.
 import { errorText } from "../../base/index.ts";
 import { flagTable, loadYamlParser } from "../../server/config/index.ts";
 import { type MemberSettings, settingsOfFlags } from "./settings.ts";

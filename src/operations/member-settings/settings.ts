@@ -1,4 +1,5 @@
-// What a member's process is given at its start, and the configuration that it makes of that.
+// The arguments and environment that a member's process starts with, and the configuration that
+// results.
 import { accessSync, constants } from "node:fs";
 import { posix } from "node:path";
 import { errorText } from "../../base/index.ts";

@@ -8,7 +8,7 @@ import type { UnitFile } from "./unit-file.ts";
 
 type Variables = Pick<MemberSettings, "environment" | "unknown">;
 
-/** @throws OperationError that names the line which is no assignment. */
+/** @throws OperationError naming the line that is not an assignment. */
 export const readEnvironmentFile = (path: string): Variables => variablesOf(readText(path), path);
 
 /** Matches a blank line, a comment, or an assignment. Only quotes that begin a value are special. */
@@ -123,7 +123,10 @@ function matchWildcards(path: string): string[] {
   return names.toSorted().map((name) => join(dirname(path), name));
 }
 
-/** Node compiles code as it runs, and protects it with memory keys. */
+/**
+ * Returns the unit's lines under which Node cannot run. Node compiles code at run time, and
+ * protects it with memory protection keys.
+ */
 function restrictionsOf(unit: UnitFile): string[] {
   const denies = unit.values("MemoryDenyWriteExecute").at(-1) ?? "";
   const filters = unit.values("SystemCallFilter");

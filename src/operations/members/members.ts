@@ -9,9 +9,9 @@ import {
 
 export interface SeenMember {
   readonly member: ClusterMember;
-  /** Where it answered, or was last asked. */
+  /** The endpoint at which it responded, or was last asked. */
   readonly endpoint: string | undefined;
-  /** Undefined when it does not answer. */
+  /** Undefined when it does not respond. */
   readonly status: MemberStatus | undefined;
   readonly isLeader: boolean;
 }
@@ -79,7 +79,7 @@ export async function surveyMembers(etcd: Etcd, timeoutMs = defaultTimeoutMs): P
   return { members: withLeader(seen), otherEndpoints: answers.filter((one) => !isMember(one)) };
 }
 
-/** Asks the members that have answered for a newer status. */
+/** Requests a newer status from the members that have responded. */
 export async function refreshMembers(
   etcd: Etcd,
   members: readonly SeenMember[],

@@ -56,14 +56,14 @@ export function pageOptions({ tls, commandTimeoutMs: timeoutMs }: Access): PageO
   return { tls: clientTls(info, silentLog)(), timeoutMs };
 }
 
-/** @throws when the endpoint does not answer in time, or serves no metrics. */
+/** @throws when the endpoint does not respond in time, or serves no metrics. */
 export async function fetchMetrics(endpoint: string, access: Access): Promise<MetricsPage> {
   const page = await fetchPage(urlOf(endpoint, access), "/metrics", pageOptions(access));
   if (page.status !== 200) throw new Error(`/metrics returned status ${page.status}`);
   return { metrics: new Metrics(page.text), clockMs: page.clockMs };
 }
 
-/** `url` has the scheme http, https, unix or unixs. Any HTTP status counts as an answer. */
+/** `url` has the scheme http, https, unix or unixs. Any HTTP status counts as a response. */
 export function fetchPage(
   url: string,
   path: string,

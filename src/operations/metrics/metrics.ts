@@ -54,7 +54,7 @@ export class Metrics {
     const total = buckets.at(-1)?.[1] ?? 0;
     if (!(total > 0)) return undefined;
     const [bound] = buckets.find(([, count]) => count >= total * share)!;
-    // The last bucket has no upper bound, so its lower one stands in.
+    // The last bucket has no upper bound, so use its lower bound.
     return bound === Infinity ? buckets.at(-2)?.[0] : bound;
   }
 }

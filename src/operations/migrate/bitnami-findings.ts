@@ -16,7 +16,7 @@ const variablesLike = (pattern: RegExp, { settings }: MigrationFacts): string[] 
     (name) => pattern.test(name) && settings?.environment[name],
   );
 
-/** Go's etcd ignores Bitnami's variable, and Quorate's first start obeys it. */
+/** Go's etcd ignores Bitnami's variable, and Quorate's first start acts on it. */
 function passwordFindings(facts: MigrationFacts): SwapFinding[] {
   const [name] = variablesLike(/^ETCD_ROOT_PASSWORD(?:_FILE)?$/, facts);
   const hasAuth = knownValue(facts.cluster)?.hasAuth;

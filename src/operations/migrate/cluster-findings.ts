@@ -98,7 +98,10 @@ function hasCommandLine({ kind, argv }: MemberSettings): boolean {
   return kind !== "environment file" || argv.length > 0;
 }
 
-/** The flag can still be set in the middle of a swap. After the last member it is too late. */
+/**
+ * Warns if no member holds the cluster version. The flag can still be set in the middle of a swap,
+ * but after the last member it is too late.
+ */
 function holdFindings(members: readonly MemberFacts[]): SwapFinding[] {
   const hasOldMembers = goVersionsOf(members).some((version) => minorOf(version) !== apiVersion);
   if (!hasOldMembers || !members.some(runsQuorate)) return [];

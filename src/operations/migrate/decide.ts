@@ -94,7 +94,10 @@ function missingDirectory(
   ];
 }
 
-/** What is held is the cluster version, so it must be the one that the members run. */
+/**
+ * Checks that the cluster version is the one that the members run, because that is the version that
+ * would be held.
+ */
 function clusterVersionFindings(
   cluster: ClusterFacts | undefined,
   stored: string | undefined,

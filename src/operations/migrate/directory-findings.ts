@@ -1,4 +1,4 @@
-// Judges what Quorate's first start would make of a member's data directory.
+// Predicts what Quorate's first start would do with a member's data directory.
 import type { DirectoryReport } from "../../offline/inspect/index.ts";
 import { acceptedOf, type MigrationFacts } from "./facts.ts";
 import type { SwapFinding } from "./severity.ts";

@@ -8,7 +8,10 @@ import type { FlagReport } from "../trial/index.ts";
 
 export interface MigrationFacts {
   readonly settings: MemberSettings | undefined;
-  /** What a start would make of the settings. It is unknown if their configuration file cannot be read. */
+  /**
+   * The result of parsing the settings as a start would. It is unknown if their configuration file
+   * cannot be read.
+   */
   readonly parsed: Observed<ParsedSettings>;
   readonly directory: Observed<DirectoryReport & { readonly path: string }>;
   readonly cluster: Observed<ClusterFacts>;

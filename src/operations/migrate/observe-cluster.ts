@@ -31,7 +31,8 @@ export async function observeCluster(
     // Only root may list the users, and only root may make the other requests of this check.
     if (hasAuth) await etcd.auth.users();
   } catch (error) {
-    // A member that only refuses this user would look like a member that does not serve.
+    // Drop the health findings if auth is on. A member that merely rejects this user would look
+    // like one that does not serve.
     return {
       cluster: { state: "unknown", reason: errorText(error) },
       health: hasAuth ? [] : health,

@@ -6,7 +6,10 @@ import type { SwapFinding, SwapSeverity } from "./severity.ts";
 import { stepsOf, type Swap } from "./steps.ts";
 
 export interface MigrationReport extends Pick<Verdict, "way" | "versions"> {
-  /** With the way "unknown": the swap against which nothing was found so far, if the version is known. */
+  /**
+   * Set if the way is "unknown" and the version is known: the swap that nothing observed so far
+   * rules out.
+   */
   readonly likelyWay?: Swap;
   /** The findings, worst first. */
   readonly concerns: readonly (Pick<SwapFinding, "what" | "advice"> & {

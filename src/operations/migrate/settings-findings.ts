@@ -75,7 +75,8 @@ function configFindings({ oldSettings, forceNewCluster }: Config): SwapFinding[]
         what,
         advice: "leave the setting unchanged until you no longer need to roll back",
       };
-    // Many set this and have no v2 client. The cluster and the directory show whether there is one.
+    // Many clusters set this without having a v2 client. The checks of the cluster and the
+    // directory show whether there is one.
     if (/enable.v2/i.test(setting)) return { severity: "note", what, advice: v2Advice };
     return {
       severity: "blocker",

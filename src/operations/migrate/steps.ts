@@ -1,4 +1,4 @@
-// The steps of each way, and of its way back.
+// The steps of each kind of swap, and of its rollback.
 import { apiVersion } from "../../release/index.ts";
 
 export type Swap = "rolling" | "stopped" | "single";

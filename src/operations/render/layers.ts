@@ -20,7 +20,10 @@ export interface StoredKey {
 /** The keys of one source. A later layer overrides an earlier one. */
 export type Layer = readonly StoredKey[];
 
-/** Tells two reads of the same sources apart: a put raises the revision, and a deletion lowers the count. */
+/**
+ * Distinguishes two reads of the same sources: a put raises the revision, and a deletion lowers the
+ * count.
+ */
 export interface KeysVersion {
   readonly keyCount: number;
   readonly modRevisionMax: number;
@@ -67,7 +70,10 @@ export async function readLayers(
   return { revision, layers, version: { keyCount: pairs.length, modRevisionMax } };
 }
 
-/** etcd does not say which part of a transaction it has refused. */
+/**
+ * Finds the source that the user may not read, because etcd does not say which part of a
+ * transaction it has rejected.
+ */
 async function checkReadable(
   etcd: Etcd,
   sources: readonly Source[],

@@ -55,8 +55,9 @@ const isSequence = (numbers: ReadonlySet<number>): boolean =>
   [...numbers].every((number) => number < numbers.size);
 
 /**
- * `a[1]` may be an item of a list or an entry of a map. Spring knows the type from the program, but here
- * only the numbers can tell. A list must have the item 0, so without it the later layer adds to a map.
+ * Decides whether the later layer replaces a list, or adds to a map. `a[1]` may be an item of a
+ * list or an entry of a map. Spring knows the type from the program, but here only the numbers can
+ * tell. A list must have the item 0, so without it the later layer adds to a map.
  */
 function replacesList(earlier: ReadonlySet<number>, later: ReadonlySet<number>): boolean {
   if (!later.has(0)) return false;

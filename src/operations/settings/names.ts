@@ -46,7 +46,10 @@ export interface Index {
   readonly number: number;
 }
 
-/** A name can have any length, and the work for it grows with the square of its number of indexes. */
+/**
+ * Limits the indexes that are considered in a name. A name can have any length, and the work grows
+ * with the square of their number.
+ */
 const indexesMax = 16;
 
 /** `a[1].b[2]` has the index 1 after `a`, and the index 2 after `a[1].b`. */

@@ -39,7 +39,10 @@ interface Resemblance {
   readonly spelling: string | undefined;
 }
 
-/** A list that is not valid JSON, such as `['a']` or `["a",]`. The quote tells it from `[::1]` or `[%d]`. */
+/**
+ * A list that is not valid JSON, such as `['a']` or `["a",]`. The quote distinguishes it from
+ * `[::1]` or `[%d]`.
+ */
 const malformedList = /^\[\s*(?:\{\s*)?["'‘“][^]*\]$/;
 const decimal = /^[-+]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?$/i;
 

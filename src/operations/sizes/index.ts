@@ -1,2 +1,3 @@
-// operations/sizes: what keys and their versions take in the database, by prefix.
+// operations/sizes: measures how much of the database the keys and their versions occupy, by
+// prefix.
 export { type StoredSize, storedSizes } from "./stored-sizes.ts";

@@ -1,4 +1,4 @@
-// What keys and their versions take in the database, by prefix.
+// Measures how much of the database the keys and their versions occupy, by prefix.
 import { latin1FromBytes } from "../../base/index.ts";
 import { type Etcd, isCompacted } from "../../client/index.ts";
 import { scan } from "../history/index.ts";
@@ -8,7 +8,7 @@ export interface StoredSize {
   /** The prefix, escaped for display. */
   readonly prefix: string;
   keys: number;
-  /** Live values and tombstones among them. */
+  /** The number of stored versions, including the live values and the tombstones. */
   versions: number;
   /** Size of all versions. */
   bytes: number;

@@ -1,4 +1,5 @@
-// The order of the steps: compaction, the followers, the leader after a hand-over, the alarms.
+// Orders the steps that recover space: compact, defragment the followers, transfer the leadership
+// and defragment the old leader, and disarm the alarms.
 import type { Etcd } from "../../client/index.ts";
 import { OperationError } from "../connection/index.ts";
 import { nameOf } from "../members/index.ts";
@@ -9,7 +10,7 @@ interface RecoveryOptions {
   readonly keep: number;
   /** A revision to keep, with all later ones. */
   readonly keepSince?: number | undefined;
-  /** How long a member may take to answer. */
+  /** How long a member may take to respond. */
   readonly timeoutMs?: number | undefined;
 }
 

@@ -10,7 +10,7 @@ type HealthyMember = SeenMember & { readonly status: MemberStatus };
 const quietPolls = 5;
 /** The limit of one compaction or defragmentation. */
 const workMs = 30 * 60_000;
-/** A member that is fuller would raise its alarm again at once. */
+/** A member must be below this share of its quota, or it would raise its alarm again at once. */
 const fullShare = 0.95;
 
 export const successorOf = (members: readonly SeenMember[]): SeenMember | undefined =>
@@ -35,8 +35,8 @@ export class Recovery {
   }
 
   /**
-   * The health gate: all voters answer, follow one leader and have caught up. Full members pass it.
-   * Learners are left out, because they refuse to be defragmented.
+   * Waits until all voters respond, follow one leader and have caught up. A full member counts as
+   * healthy. Learners are left out, because they refuse to be defragmented.
    */
   async healthyMembers(): Promise<HealthyMember[]> {
     let committed: number | undefined;
@@ -72,7 +72,10 @@ export class Recovery {
     await this.#awaitCompactions();
   }
 
-  /** A physical compaction waits for one member only, and no call asks the others how far they are. */
+  /**
+   * Waits until no member's data shrinks any more. A physical compaction waits for one member only,
+   * and no request reports the progress of the others.
+   */
   async #awaitCompactions(): Promise<void> {
     const least = new Map<bigint, number>();
     for (let quiet = 0; quiet < quietPolls; quiet++) {

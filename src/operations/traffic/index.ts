@@ -1,3 +1,3 @@
-// operations/traffic: asks each member who calls it, and puts the answers in words.
+// operations/traffic: asks each member about its clients, and formats the reports as text.
 export { type MemberTraffic, trafficDimensions, trafficOfMembers } from "./member-traffic.ts";
 export { culpritText, quotaTable, type Table, trafficTable } from "./tables.ts";

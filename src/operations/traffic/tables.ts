@@ -21,7 +21,10 @@ const labels: Readonly<Record<TrafficDimension, (row: TrafficRow) => string>> = 
   prefix: (row) => (row.prefix.length === 0 ? "" : escapeBytes(row.prefix)),
 };
 
-/** Rates a second. `waiting` is the number of calls that waited at a time, on average. */
+/**
+ * Returns the rates per second. `waiting` is the average number of calls that were waiting at a
+ * time.
+ */
 export function trafficTable(report: TrafficReport, groupBy: readonly TrafficDimension[]): Table {
   const seconds = report.windowMs / 1000;
   const figures = ["calls/s", "in/s", "out/s", "cpu", "waiting", "watchers", "unread", "refused/s"];

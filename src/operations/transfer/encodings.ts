@@ -72,9 +72,10 @@ function isValid(bytes: Uint8Array, encoding: string): boolean {
 }
 
 /**
- * Any bytes are valid ISO 8859-1, so only their pattern tells. Western languages have a few accented
- * letters among ASCII ones, as in "Größe". Cyrillic or Greek has whole words of other bytes, and
- * Chinese, Japanese or Korean has them in pairs: 中文 in GBK would be read as "ÖÐÎÄ".
+ * Returns true if the text is plausible as ISO 8859-1. Any bytes are valid in that encoding, so
+ * only their pattern can tell. Western languages have a few accented letters among ASCII ones, as
+ * in "Größe". Cyrillic or Greek has whole words of other bytes, and Chinese, Japanese or Korean has
+ * them in pairs: 中文 in GBK would be read as "ÖÐÎÄ".
  */
 function looksWestern(latin1: string): boolean {
   const hasControls = /[\x80-\x9f]/.test(latin1);

@@ -1,4 +1,5 @@
-// .env files, as dotenv and Docker Compose read them. Node's `parseEnv` skips a wrong line in silence.
+// Reads .env files as dotenv and Docker Compose do. Node's `parseEnv` is not used, because it
+// silently skips an invalid line.
 import { type ImportFile, lineFeedsIn, quoted } from "./import-file.ts";
 
 export const assignment = /^[ \t]*(?:export[ \t]+)?([^\s=#:,;"'[{]+)[ \t]*=/;

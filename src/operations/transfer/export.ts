@@ -33,7 +33,10 @@ function recordOf({ keyBytes, bytes, lease = 0n }: Exported) {
 /** Characters that a terminal acts on, and white space that an editor may change. JSON is YAML, too. */
 const needsQuotes = /(?!\n)[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\ufffe\uffff]|^\s| $| \n|\n\n$/u;
 
-/** A stored apostrophe must not pass for the one that `csvLine` puts before a formula. */
+/**
+ * Escapes a leading apostrophe, so that it is not mistaken for the one that `csvLine` puts before a
+ * formula.
+ */
 const cellOf = (bytes: Uint8Array): string => escapeBytes(bytes).replace(/^'/, String.raw`\x27`);
 
 const exporters: Readonly<Record<ExportFormat, Exporter>> = {

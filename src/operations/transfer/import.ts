@@ -53,7 +53,7 @@ export interface Imported {
   readonly profiles: readonly string[];
 }
 
-/** V8's longest string is a little longer. */
+/** The size limit for a file, which is just below V8's longest string. */
 const fileBytesMax = 500 * 1024 * 1024;
 
 /**
@@ -141,7 +141,10 @@ function parseFile(bytes: Uint8Array, options: ImportOptions): Imported {
   return { name, format, keys: file.keys, notes, profiles: [...file.profiles] };
 }
 
-/** CSV and the exports of earlier versions mark no leases. Only its name, `NAME/LEASE`, shows a lock. */
+/**
+ * Warns of keys that look like locks. CSV and the exports of earlier versions do not mark leases,
+ * so only the name, `NAME/LEASE`, reveals a lock.
+ */
 function lockNotes({ keys }: ImportFile): string[] {
   const locks = keys.filter(
     ({ key, lease }) =>
@@ -193,7 +196,10 @@ function read(
   return found;
 }
 
-/** Without a telling name, as on standard input, Java's properties look like a .env file. */
+/**
+ * Checks that the file is not Java properties. Without a file name to go by, as on standard input,
+ * those look like a .env file.
+ */
 function checkNotProperties(file: ImportFile): void {
   const lines = file.text.split("\n");
   const advice = "If this is a Java properties file, choose the format properties";

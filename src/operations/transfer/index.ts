@@ -1,5 +1,6 @@
-// operations/transfer: keys and values as files. An export brings every byte back. An import reads the
-// files of other tools too, and refuses what it would have to guess, with the line and the expected form.
+// operations/transfer: exports keys and values to files, and imports them. An export can be
+// imported again byte for byte. An import also reads the files of other tools. Where it would have
+// to guess, it fails and names the line and the expected form.
 export { combineFiles } from "./combine-files.ts";
 export { exporter, type ExportFormat, exportFormats } from "./export.ts";
 export {

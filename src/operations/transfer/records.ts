@@ -37,7 +37,7 @@ const fieldOf = (tree: Tree | undefined, wanted: string): Tree | undefined =>
 export const isRecord = (tree: Tree | undefined): boolean =>
   fieldOf(tree, "key") !== undefined && fieldOf(tree, "value") !== undefined;
 
-/** An answer to a Range request, as `etcdctl get -w json` and the JSON gateway print it. */
+/** A response to a Range request, as `etcdctl get -w json` and the JSON gateway print it. */
 const isRangeAnswer = (tree: Tree): boolean =>
   fieldOf(tree, "kvs")?.kind === "list" ||
   fieldOf(fieldOf(tree, "header"), "cluster_id") !== undefined;
@@ -155,7 +155,10 @@ const looksEncoded = (records: readonly KeyRecord[]): boolean =>
     );
   });
 
-/** A file for `consul kv import` needs no flags. Only its encoded values then tell it from a plain list. */
+/**
+ * A file for `consul kv import` needs no flags. Only its encoded values then distinguish it from a
+ * plain list.
+ */
 function checkNotConsul(file: ImportFile, records: readonly KeyRecord[]): void {
   const filled = records.filter((record) => record.has("value"));
   if (records.some((record) => record.has("base64")) || looksEncoded(filled)) return;

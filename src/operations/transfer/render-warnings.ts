@@ -1,4 +1,5 @@
-// etcd stores neither types nor the order of names. Only an import can see that a file relied on them.
+// Warns if a file relies on types or on the order of names. etcd stores neither, so only an import
+// can notice that.
 import { isList, isTypedValue, quotedKeys } from "../settings/index.ts";
 import type { ImportFile } from "./import-file.ts";
 import type { Setting } from "./profiles.ts";

@@ -17,7 +17,10 @@ export interface Comparison {
   readonly detail: string;
 }
 
-/** A compaction at the same time spoils an attempt. The first of `endpoints` that answers is asked. */
+/**
+ * Compares the learner with the first of `endpoints` that responds. It retries, because a
+ * concurrent compaction makes an attempt fail.
+ */
 export async function compare(
   etcd: Etcd,
   endpoints: readonly string[],
@@ -123,7 +126,7 @@ async function sampleKeys(learner: EtcdMember, revision: number): Promise<Uint8A
     const { key } = decodeKeyValue(last);
     keys.push(Uint8Array.from(key));
     from = Buffer.concat([key, all]);
-    // The learner must go on applying entries.
+    // Yield, so that the learner continues to apply entries.
     await new Promise<void>((resolve) => learner.clock.later(resolve));
   }
   return keys;

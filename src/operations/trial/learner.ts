@@ -43,14 +43,14 @@ export function learnerConfig(options: LearnerOptions, initialCluster: string): 
     "max-learners": "1000",
     // A repair would ask the cluster for an election.
     "quorate-heal": "false",
-    // Only the learner's copy loses them.
+    // The v2 data is discarded only from the learner's copy.
     "quorate-discard-v2-data": "true",
   };
   const words = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
   return { ...configFrom(parseFlags(words, {})), isObserver: true };
 }
 
-/** Resolves when the learner has caught up. `stopped` gets the reason if it ends by itself. */
+/** Resolves when the learner has caught up. `stopped` gets the reason if it stops by itself. */
 export async function startLearner(
   options: LearnerOptions,
   initialCluster: string,

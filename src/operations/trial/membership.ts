@@ -6,7 +6,9 @@ import { nextPoll } from "../members/index.ts";
 import { learnerName } from "./learner.ts";
 import type { TrialOptions, TrialPlan } from "./plan.ts";
 
-/** How long a change of the members is tried. etcd refuses one for 5 s after a member has connected. */
+/**
+ * How long a membership change is retried. etcd rejects one for 5 s after a member has connected.
+ */
 const changeMsMax = 30_000;
 
 /**

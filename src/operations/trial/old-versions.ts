@@ -4,7 +4,7 @@ import { escapeForTerminal } from "../../base/index.ts";
 import { clientChangesSince, mixedRiskOf } from "../../release/index.ts";
 import type { SeenMember } from "../members/index.ts";
 
-/** Before 3.7, only root may ask this, so a refusal is an answer too. */
+/** Before 3.7, only root may make this request, so a rejection shows that auth is enabled. */
 export async function isAuthEnabled(etcd: Etcd): Promise<boolean> {
   try {
     return await etcd.auth.isEnabled();
@@ -21,7 +21,7 @@ export async function versionWarnings(
 ): Promise<string[]> {
   const versions = [...new Set(members.flatMap(({ status }) => status?.version ?? []))];
   if (clientChangesSince(versions, { hasAuth: true }).length === 0) return [];
-  // A cluster that cannot say is refused as unhealthy afterwards.
+  // If this fails, the cluster is rejected as unhealthy afterwards anyway.
   const hasAuth = await isAuthEnabled(etcd).catch(() => true);
   const risks = versions.flatMap((version) => {
     const { safePatch } = mixedRiskOf(version, { hasAuth });

@@ -13,7 +13,10 @@ import { fetchPage } from "../metrics/index.ts";
 const serverAuthOid = "1.3.6.1.5.5.7.3.1";
 const isSecure = (url: string): boolean => url.startsWith("https:");
 
-/** @throws when the learner's TLS settings do not fit the cluster, or a voter's peer URL does not answer. */
+/**
+ * @throws when the learner's TLS settings do not fit the cluster, or a voter's peer URL does not
+ * respond.
+ */
 export async function checkPeers(
   config: Config,
   peerUrl: string,
@@ -44,7 +47,10 @@ export async function checkPeers(
   await Promise.all(voters.map(reach));
 }
 
-/** The leader would refuse such a certificate only when it sends the database, and try again for ever. */
+/**
+ * Checks the learner's certificate in advance. The leader would reject a bad one only when it sends
+ * the database, and would then retry forever.
+ */
 function checkCertificate({ peerTls: { certFile }, peerAutoTls }: Config, peerUrl: string): void {
   if (certFile === "") {
     if (peerAutoTls) return;

@@ -58,8 +58,9 @@ export async function planTrial(etcd: Etcd, options: TrialOptions): Promise<Tria
 }
 
 /**
- * Checks the cluster, and the way to it. It changes nothing.
- * @throws OperationError when the cluster is unhealthy or too old, or the learner could not talk to it.
+ * Checks the cluster, and the connection to it. It changes nothing.
+ * @throws OperationError when the cluster is unhealthy or too old, or the learner could not talk to
+ * it.
  */
 export async function checkTrial(
   etcd: Etcd,

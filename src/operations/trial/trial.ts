@@ -44,7 +44,8 @@ export async function runTrial(
   using _ = await Promise.resolve(options.dataDirectory).then(openWorkFolder).catch(cannotRunHere);
   if (plan.leftover !== undefined) await removeLearner(given, options);
   await checkTrial(given, plan, options);
-  // The learner must also leave when the member at the given endpoint has stopped.
+  // Connect to all voters, so that the learner can be removed even if the member at the given
+  // endpoint stops.
   await using etcd = connectWith({ ...options.access, endpoints: voterEndpoints(plan) });
   const flags = await checkFlags(plan.members, options.access);
   if (hooks.signal.aborted) throw new OperationError("the trial was interrupted before it began");
@@ -54,7 +55,8 @@ export async function runTrial(
     await addLearner(etcd, plan, options, hooks.signal);
     await run.follow().catch((error: unknown) => (problem = errorText(error)));
   } finally {
-    // An addition that timed out may have been made.
+    // Always try to remove the learner, because an addition that timed out may still have been
+    // applied.
     await removeLearner(etcd, options).finally(() => run.stop());
   }
   const { comparisons, usage } = run;
@@ -70,7 +72,10 @@ export async function runTrial(
   };
 }
 
-/** Where the voters have answered. A hash reads the whole database, so the leader comes last. */
+/**
+ * The endpoints at which the voters have responded. The leader comes last, because a hash reads the
+ * whole database.
+ */
 const voterEndpoints = ({ members }: TrialPlan): string[] =>
   members
     .filter(({ member, status }) => !member.isLearner && status !== undefined)
@@ -102,7 +107,7 @@ class TrialRun {
     const { members } = this.#plan;
     const { signal } = this.#ended;
     const { member } = await this.#join();
-    // Even if somebody promotes it.
+    // The learner never votes, even if somebody promotes it.
     member.raft.abstains = true;
     const endpoints = voterEndpoints(this.#plan);
     const limits = { signal, timeoutMs: access.commandTimeoutMs };
@@ -133,7 +138,8 @@ class TrialRun {
     const { peerUrl, joinTimeoutMs } = this.#options;
     const { signal } = this.#ended;
     signal.throwIfAborted();
-    // The learner ends if the member that it asks has not applied its addition yet.
+    // Make a linearizable request to each voter first. The learner would stop if the member that it
+    // asks had not applied its addition yet.
     const voters = this.#plan.members.filter(({ member }) => !member.isLearner);
     const lists = await Promise.all(
       voters.map(({ endpoint }) => this.#etcd.cluster.members({ endpoint })),

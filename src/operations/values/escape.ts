@@ -13,7 +13,7 @@ export function textOf(bytes: Uint8Array): string | undefined {
   }
 }
 
-/** Bytes that are no text are shown in hexadecimal, like etcdctl's `--hex`. */
+/** Bytes that are not text are shown in hexadecimal, like etcdctl's `--hex`. */
 export function escapeBytes(bytes: Uint8Array): string {
   const text = textOf(bytes);
   return text === undefined ? hexOf(bytes).replaceAll(/../g, "\\x$&") : escapeForTerminal(text);

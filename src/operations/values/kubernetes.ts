@@ -55,7 +55,7 @@ const startsWith = (bytes: Uint8Array, magic: string): boolean =>
 export const isEncryptedByKubernetes = (bytes: Uint8Array): boolean =>
   startsWith(bytes, "k8s:enc:") || decompress(bytes) === undefined;
 
-/** kube-apiserver compresses no larger object. */
+/** kube-apiserver does not compress objects larger than this. */
 const inflatedBytesMax = 1536 * 1024;
 
 /**
