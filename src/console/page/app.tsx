@@ -54,7 +54,10 @@ export const App = () => (
   </>
 );
 
-/** Follows a change of the user's roles. An outage keeps the last answer, so the view stays. */
+/**
+ * Polls for changes to the user's roles. During an outage it keeps the last response, so that the
+ * current view stays open.
+ */
 function useIdentity(isAnswering: boolean): Loaded<Answer<"identity">> {
   const loaded = useCall(
     "identity",

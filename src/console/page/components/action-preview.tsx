@@ -11,7 +11,7 @@ type Request = Arguments<"preview">;
 
 interface PlanProps {
   readonly plan: Answer<"preview">;
-  /** Gives the same plan again. */
+  /** The request that produces the same plan again. */
   readonly request: Request;
   /** False while the plan is that of an earlier input. */
   readonly isCurrent: boolean;
@@ -78,7 +78,8 @@ function ConflictView({ plan: { conflict }, isCurrent, onChange }: PlanProps) {
       <p class="notice warn row" role="alert">
         <span class="grow">{message}</span>
         {merge && (
-          // The merge of an earlier draft would drop what was typed since.
+          // Disabled while the plan is outdated, because merging an earlier draft would drop what
+          // the user has typed since.
           <button type="button" disabled={!isCurrent} onClick={() => onChange(merge)}>
             Merge both changes
           </button>
@@ -120,7 +121,8 @@ function TypeWarnings({ plan, values, isCurrent, onChange, respell }: PlanProps)
             )}
           </span>
           {spelling !== undefined && respell && (
-            // The spelling of an earlier draft would drop what was typed since.
+            // Disabled while the plan is outdated, because respelling an earlier draft would drop
+            // what the user has typed since.
             <button
               type="button"
               disabled={!isCurrent}

@@ -10,7 +10,10 @@ interface KeyChange {
 
 type Recorded = Answer<"changeAuthors">["authors"][number];
 
-/** A member that was down may know more, and after a restore a revision can be another change. */
+/**
+ * How often the authors are fetched again. A member that was down may know more of them, and after
+ * a restore the same revision can belong to a different change.
+ */
 const recheckMs = 10_000;
 
 const reasons = {
@@ -30,7 +33,8 @@ export function useAuthors(changes: readonly KeyChange[]) {
   const known = data?.unavailable === undefined ? data?.authors : undefined;
   return {
     whyNone: data?.unavailable === undefined ? failure : reasons[data.unavailable],
-    // While a newer list loads, the response is that of the older list, so a position would not do.
+    // Looks the author up by key and revision, not by position, because the response still belongs
+    // to the previous list while a new one is loading.
     authorOf: ({ key, revision }: KeyChange): Recorded | undefined =>
       known?.find((each) => each.key === key && each.revision === revision),
   };
@@ -52,7 +56,10 @@ export function RecordedAuthor({ author }: { author: Recorded | undefined }) {
   );
 }
 
-/** An audit log also has the address, and can tell an expired lease from a revoked one. */
+/**
+ * Shows the author from an audit log, which also records the client's address and distinguishes an
+ * expired lease from a revoked one.
+ */
 function AuditedAuthor({ author, showsUser }: { author: Author; showsUser: boolean }) {
   const { method, user, from, member } = author;
   if (method === "LeaseExpire") return <small class="author">lease expired</small>;
@@ -80,6 +87,6 @@ export function ChangeAuthor(props: {
     (recorded?.kind === "user" && recorded.text !== audited.user) ||
     (recorded?.kind === "lease" && !audited.method.startsWith("Lease"));
   if (isContradicted) return <RecordedAuthor author={recorded} />;
-  // The end of a lease is never shown as root's change.
+  // The deletion of a key by an expired or revoked lease must not be shown as a change by root.
   return <AuditedAuthor author={audited} showsUser={recorded?.kind !== "lease"} />;
 }

@@ -55,7 +55,7 @@ export const KeyLink = ({ name }: { name: string }) => (
   </a>
 );
 
-/** Shows "Loading" or the error while a call has no answer. */
+/** Shows "Loading" or the error while a call has no response. */
 export function Pending({ data, error }: Omit<Loaded<unknown>, "isLoading">) {
   if (error === undefined) return data === undefined ? <p class="empty">Loading…</p> : null;
   return (

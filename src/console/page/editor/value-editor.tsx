@@ -142,7 +142,7 @@ function EncodedEditor(props: EditorProps & { onSwitch: (draft: Draft) => void }
   const { syntax, choose, isBad = false, verdict } = useSyntaxCheck(editor, props);
   const [refusal, setRefusal] = useState<string>();
   useLayoutEffect(() => setRefusal(undefined), [draft.text]);
-  /** Applies the server's answer, unless the user has typed meanwhile. */
+  /** Applies the server's response, unless the user has typed meanwhile. */
   const whenAnswered = <Result,>(
     answer: Promise<Result>,
     apply: (result: Result) => void,

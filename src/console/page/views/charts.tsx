@@ -11,7 +11,7 @@ import { Chart } from "../components/chart.tsx";
 const readingsMax = 900;
 const readings = signal<readonly Answer<"metrics">[]>([]);
 
-/** `grown` tells how much a counter grew since the sample before. */
+/** `grown` returns how much a counter has grown since the previous sample. */
 type Measure = (grown: (counter: keyof Sample) => number, sample: Sample) => number;
 
 const plain = (value: number): string =>
@@ -39,7 +39,10 @@ const charts: readonly [string, (value: number) => string, Measure][] = [
   ["Number of keys", plain, (_grown, { keys }) => keys],
 ];
 
-/** Has gaps where the member did not answer, was idle, or restarted and reset its counters. */
+/**
+ * The series has gaps where the member did not respond, was idle, or restarted and reset its
+ * counters.
+ */
 function seriesOf(name: string, measure: Measure): (number | null)[] {
   const samples = readings.value.map(
     ({ members }) => members.find((member) => member.name === name)?.sample,

@@ -55,7 +55,10 @@ function summaryOf({ counts: { same, different, leased } }: Page): string {
   return `${counted(different, "key")} different, ${same} the same.${leftOut}`;
 }
 
-/** A tick stands for the difference that was shown. A newer comparison keeps it only if it shows the same. */
+/**
+ * A ticked checkbox approves the difference that the user saw. After a new comparison, it stays
+ * ticked only if that difference is still the same.
+ */
 function useChoice({ at, items }: Page): [readonly Item[], (chosen: readonly Item[]) => void] {
   const [choice, setChoice] = useState({ at, chosen: [] as readonly Item[] });
   const isShown = ({ key, versions }: Item): boolean =>

@@ -1,4 +1,4 @@
-// The key tree beside the selected key or folder.
+// The key tree next to the selected key or folder.
 import { refresh, useSettled } from "../loading.ts";
 import { Action } from "../components/action-dialog.tsx";
 import { Choice, Heading } from "../components/basics.tsx";

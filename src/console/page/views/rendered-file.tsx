@@ -33,7 +33,8 @@ export function RenderedFile({ prefix }: { prefix: string }) {
   const bases = setting("bases") === "" ? [] : setting("bases").split("\n");
   const format = formats.find((each) => each === setting("format")) ?? "yaml";
   const prefixes = useSettled([...bases.filter((base) => base !== ""), prefix]);
-  // Asking for the secrets of some prefixes does not ask for those of others.
+  // Remembers the prefixes for which the user revealed secrets, so that choosing other prefixes
+  // hides them again.
   const [revealed, setRevealed] = useState<string>();
   const showsSecrets = revealed === JSON.stringify(prefixes);
   const separator = setting("separator", "/");
