@@ -28,7 +28,7 @@ const verify = (
     passwords.verify(password, of, resolve);
   });
 
-test("a hash is Go's, and belongs to its password alone", async () => {
+test("a hash has Go's bcrypt format, is salted, and matches only its own password", async () => {
   await using passwords = opened();
   for (const password of ["secret", "", "\u{1f600} paß", "x".repeat(72), "a\0b"]) {
     const made = await hash(passwords, password);
@@ -39,7 +39,7 @@ test("a hash is Go's, and belongs to its password alone", async () => {
   }
 });
 
-test("hashes that Go made are known", async () => {
+test("hashes made by Go are verified", async () => {
   await using passwords = opened();
   // bcrypt.GenerateFromPassword([]byte("secret"), 4) of golang.org/x/crypto.
   const made = encodeUtf8("$2a$04$thBus5zxScuZXc19gHkZy.E7YmBoPQVcrdqHAl/clZ3YN43zRqMlu");
@@ -47,7 +47,7 @@ test("hashes that Go made are known", async () => {
   assert.equal(await verify(passwords, "wrong", made), false);
 });
 
-test("hashes that Go made of an empty and of the longest password are known", async () => {
+test("Go's hashes of the empty password and of the longest password are verified", async () => {
   await using passwords = opened();
   const made = new Map([
     ["", "$2a$04$5C5h19htovZGh9yGYugY2.4OpisHBjiivqQf1BjCzUgqG2T3s2i8e"],
@@ -80,7 +80,7 @@ test("an unknown user's dummy hash is complete and has the configured cost", () 
   }
 });
 
-test("passwords beyond the queue's limit are refused at once, and the rest are answered", async () => {
+test("passwords beyond the queue's limit are refused at once, and the rest are checked", async () => {
   await using passwords = opened();
   const asked = Array.from({ length: waitingPasswordsMax + 20 }, () =>
     verify(passwords, "wrong", undefined),
@@ -91,7 +91,7 @@ test("passwords beyond the queue's limit are refused at once, and the rest are a
   assert.equal(refused, 19, "one runs, 64 wait");
 });
 
-test("a crowd with one password costs one hash, and each wrong guess still costs its own", async (context) => {
+test("concurrent checks of the right password share one hash, but each wrong guess is hashed", async (context) => {
   await using passwords = opened();
   const made = await hash(passwords, "secret");
   const hashes = context.mock.method(Worker.prototype, "postMessage").mock;
@@ -103,7 +103,7 @@ test("a crowd with one password costs one hash, and each wrong guess still costs
   assert.equal(hashes.callCount(), 21);
 });
 
-test("a remembered password waits behind guesses, so a quick answer gives no guess away", async () => {
+test("a cached password waits behind earlier guesses, so that timing does not reveal a correct guess", async () => {
   await using passwords = opened();
   const made = await hash(passwords, "secret");
   await verify(passwords, "secret", made);
@@ -115,7 +115,7 @@ test("a remembered password waits behind guesses, so a quick answer gives no gue
   assert.deepEqual(answered, guesses);
 });
 
-test("a remembered password opens no other hash, and is forgotten after a minute", async (context) => {
+test("a cached password matches no other hash, and expires after a minute", async (context) => {
   context.mock.timers.enable({ apis: ["setTimeout"] });
   await using passwords = opened();
   const made = await hash(passwords, "secret");

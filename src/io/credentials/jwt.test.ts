@@ -48,7 +48,7 @@ const pairs: readonly (readonly [string, Pem])[] = [
   ["EdDSA", ed],
 ];
 
-test("every method of etcd signs what the public key alone verifies", () => {
+test("each of etcd's signing methods works, and the public key alone verifies an asymmetric one", () => {
   for (const [name, pair] of [...pairs, ["HS256", secret], ["HS384", secret]] as const) {
     const token = tokensOf(name, pair).assign("alice", 7)();
     const verifier = name.startsWith("HS") ? pair : { ...pair, privateKey: none };
@@ -117,7 +117,7 @@ test("a token with another method or key is refused", () => {
   assert.ok(tokens.infoOf(signed(embedded, claims)), "what it says of keys is not looked at");
 });
 
-test("claims are those etcd reads: who, the revision, and when", () => {
+test("a token has the claims that etcd reads: user name, revision and expiry", () => {
   const tokens = tokensOf("RS256", rsa);
   const infoOf = (body: unknown) => tokens.infoOf(signed(head, body));
   assert.deepEqual(infoOf({ ...claims, revision: 9.7 }), { username: "root", revision: 9 });

@@ -75,7 +75,7 @@ const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const ask = async (channel: GrpcChannel, path: string, text: string): Promise<string> =>
   new TextDecoder().decode(await callUnary(channel, { path }, bytes(text)));
 
-test("a call is answered, over TCP and over a unix socket, whatever its size", async (t) => {
+test("a call of any size succeeds over TCP and over a unix socket", async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-grpc-client-"));
   t.after(() => rmSync(folder, { recursive: true }));
   for (const where of [undefined, join(folder, "socket")]) {
@@ -100,7 +100,7 @@ test("the server's status is the caller's error", async (t) => {
   await assert.rejects(ask(channel, "absent", ""), { code: Code.Unimplemented });
 });
 
-test("a call that is not answered in its time ends with DeadlineExceeded", async (t) => {
+test("a call that gets no response before its deadline ends with DeadlineExceeded", async (t) => {
   const channel = channelTo(t, [(await serve(t)).endpoint]);
   const call = callUnary(channel, { path: "silent", timeoutMs: 20 }, bytes(""));
   await assert.rejects(call, { code: Code.DeadlineExceeded });
@@ -121,7 +121,7 @@ test("a server's reset after the deadline is DeadlineExceeded, and Canceled befo
   await assert.rejects(call(101_000), { code: Code.Canceled });
 });
 
-test("an answer above the limit is refused", async (t) => {
+test("a response above the size limit is rejected", async (t) => {
   const channel = channelTo(t, [(await serve(t)).endpoint], 10);
   await assert.rejects(ask(channel, "echo", "12345678901"), {
     code: Code.ResourceExhausted,
@@ -129,7 +129,7 @@ test("an answer above the limit is refused", async (t) => {
   });
 });
 
-test("a stream's messages come in order, and its end once", async (t) => {
+test("a stream delivers its messages in order, and reports its end once", async (t) => {
   const channel = channelTo(t, [(await serve(t)).endpoint]);
   const heard: string[] = [];
   const ended = Promise.withResolvers<CallStatus>();

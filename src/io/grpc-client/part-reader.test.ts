@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { PartReader } from "./part-reader.ts";
 
-test("messages keep their bytes and borders, however the body is cut", () => {
+test("messages keep their bytes and boundaries, however the body is split into chunks", () => {
   const messages = ["", "a", "a longer one", "", "the last"];
   const body = Buffer.concat(
     messages.map((text) => Buffer.from([0, 0, 0, 0, text.length, ...Buffer.from(text)])),

@@ -35,7 +35,7 @@ function toPeer(index: number, type: MessageType = MessageType.MsgVote): Message
 
 const textOf = (bytes: Uint8Array): string => decodeUtf8(bytes)!;
 
-test("four posts are under way and 64 wait; the next one is lost", () => {
+test("four posts are in flight and 64 are queued; the next message is dropped", () => {
   const fake = withPeer();
   fake.transport.send([toPeer(0)]);
   posts(fake)[0]!.answer(204);
@@ -93,7 +93,7 @@ test("each status of a post's response is reported to raft correctly", () => {
   }
 });
 
-test("a post without an answer is given up", () => {
+test("a post that gets no response times out", () => {
   const fake = withPeer();
   fake.transport.send([toPeer(1)]);
   fake.clock.advance(30_000);
@@ -101,7 +101,7 @@ test("a post without an answer is given up", () => {
   assert.deepEqual(fake.raft.notes, ["down 187", "unreachable 187"]);
 });
 
-test("a message that is posted is answered when raft has taken it", () => {
+test("a posted message gets its response once raft has accepted it", () => {
   const fake = withPeer();
   fake.raft.isBusy = true;
   const { request, response } = ask(fake, "POST", "/raft");
@@ -152,7 +152,7 @@ test("a removed member is told so, and an invalid version is refused", () => {
   assert.deepEqual([unreadable.status, textOf(unreadable.bytes)], [412, "incompatible version\n"]);
 });
 
-test("a bounded number of unknown members with valid URLs is answered by post", () => {
+test("messages are posted to unknown members that give valid URLs, up to a limit of such members", () => {
   const fake = fakeTransport({ limits: { remotesMax: 2 } });
   const introduce = (id: string, urls: string): void => {
     const headers = { ...peerHeaders, "X-Server-From": id, "X-PeerURLs": urls };
@@ -234,7 +234,7 @@ test("a healthy peer is probed on a new connection only twice a minute", () => {
   assert.equal(dialsInMinute(503), 14, "after a failure, every four seconds");
 });
 
-test("counters of names that anyone may claim are bounded", () => {
+test("the number of per-peer counters is bounded, because a sender can claim any name", () => {
   const counters = new TransportCounters();
   for (let at = 0; at < 5_000; at++) counters.of(`10.0.0.1:${at}`).receivedFailures++;
   assert.equal([...counters.entries()].length, 1_025);

@@ -47,7 +47,7 @@ function attach(fake: FakeTransport, type: "message" | "msgapp"): FakeResponse {
 
 const lastCall = (fake: FakeTransport, path: string): FakeCall => fake.dialer.to(path).at(-1)!;
 
-test("a stream is asked for with the headers by which etcd knows its members", () => {
+test("a stream request has the headers by which etcd identifies its members", () => {
   const fake = withPeer();
   const { request } = lastCall(fake, msgAppPath);
   assert.equal(request.url, "http://10.0.0.2:2380/raft/stream/msgapp/aa");
@@ -126,7 +126,7 @@ for (const scheme of ["http", "https"]) {
   });
 }
 
-test("the end of a stream does not count as the death of its peer, and an orderly end is no failure", () => {
+test("a stream that ends is not reported to raft, and a clean end leaves the peer active", () => {
   const fake = withPeer();
   lastCall(fake, messagePath).accept();
   lastCall(fake, messagePath).events.onEnd();
@@ -148,7 +148,7 @@ test("status 410 means that this member was removed", () => {
   assert.deepEqual(fake.raft.notes, ["removed"]);
 });
 
-test("servers without streams are left alone, older ones with streams and newer ones are not", () => {
+test("a stream is aborted if the server's version is invalid or older than 2.1, and accepted otherwise", () => {
   const fake = withPeer();
   for (const [version, isTaken] of [
     ["2.0.0", false],
@@ -205,7 +205,7 @@ test("link heartbeats go out on both streams every third of five seconds", () =>
   assert.equal(hexOf(msgApps.bytes), "000000");
 });
 
-test("what one send brings is written in one piece", () => {
+test("the messages of one send are written in a single write", () => {
   const fake = withPeer();
   const messages = attach(fake, "message");
   fake.transport.send([toPeer(8), toPeer(8), toPeer(8)]);
@@ -257,7 +257,7 @@ test("a full queue drops new messages and reports that to raft", () => {
   assert.equal(fake.transport.counters.of("bb").sentFailures, 1);
 });
 
-test("a newer connection replaces the older one and starts afresh", () => {
+test("a new connection replaces the old one and starts with fresh state", () => {
   const fake = withPeer();
   const first = attach(fake, "msgapp");
   const append = toPeer(MessageType.MsgApp, 4);
@@ -274,7 +274,7 @@ test("a newer connection replaces the older one and starts afresh", () => {
   assert.deepEqual(fake.raft.notes, ["unreachable 187"]);
 });
 
-test("a member that is busy is given 4096 messages and as many proposals of one peer", () => {
+test("a busy member accepts up to 4096 messages and 4096 proposals from one peer", () => {
   const fake = withPeer();
   fake.raft.isBusy = true;
   const call = lastCall(fake, messagePath);

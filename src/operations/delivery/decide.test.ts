@@ -77,7 +77,7 @@ test("one name is one machine on each host, and needs all its files", () => {
   assert.deepEqual(fleet.expire("web/1").machines, ["web: gone waiting", "web: delivered"]);
 });
 
-test("a death shows until the renderer of that file starts again", () => {
+test("a machine whose lease expired shows as gone until the renderer of that file starts again", () => {
   const fleet = new Fleet().put("web/1").expire("web/1");
   assert.deepEqual(fleet.machines, ["web: gone"]);
   assert.deepEqual(fleet.put("web/2").machines, ["web: delivered"]);

@@ -31,7 +31,7 @@ const ofFlags = (line: string, metrics = ""): string[] =>
     ],
   ).findings.flatMap(({ what, isUnchecked }) => (isUnchecked ? [] : what));
 
-test("a wrong clock is found, and a slow answer is not taken for one", () => {
+test("a wrong clock is detected, and a slow response is not mistaken for one", () => {
   assert.deepEqual(ofAnswer("", 100_000), []);
   assert.match(ofAnswer("").join(), /clock of m could not be checked/);
   assert.deepEqual(ofAnswer("", 115_000), [
@@ -63,14 +63,14 @@ test("slow syncs are found, by the median while there are few, and a missing met
   assert.deepEqual(ofAnswer(fast), [`m does not report the metric ${log}`]);
 });
 
-test("round trips are held against the member's own election timeout", () => {
+test("round-trip times are compared with the member's own election timeout", () => {
   const metrics = histogram("etcd_network_peer_round_trip_time_seconds", 0.2);
   assert.match(ofFlags("etcd", metrics).join(), /200 ms, which is too long for the default/);
   assert.match(ofFlags("etcd -election-timeout=1500", metrics).join(), /--election-timeout=1500/);
   assert.deepEqual(ofFlags("etcd --election-timeout 5000", metrics), []);
 });
 
-test("the slow first probes of a member are no warning", () => {
+test("the slow first probes of a member cause no warning", () => {
   const name = "etcd_network_peer_round_trip_time_seconds";
   const severities = (fast: number, slow: number): string[] => {
     const text = histogram(name, 0.4096, fast + slow).replace("} 0\n", `} ${fast}\n`);

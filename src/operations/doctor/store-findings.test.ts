@@ -85,7 +85,7 @@ test("one event gives one finding: a loss until it is acknowledged, and a gap fo
   assert.equal(found({ ...next, lastGapMs: minutesAgo(25 * 60) }), "");
 });
 
-test("without a cluster, the store's last moment is named", async () => {
+test("without a cluster, the findings name the latest point that the backups can restore", async () => {
   const findingsText = async (...timelines: TimelineReport[]): Promise<string> =>
     (await describeStore(() => Promise.resolve(timelines)))[0]!.what;
   assert.match(await findingsText(), /contains no backup/);

@@ -289,7 +289,7 @@ async function check(etcd: Etcd, root: string, asked: Scenario): Promise<void> {
   );
 }
 
-test("every way of taking back ends in the model's state, also after an interruption", async (t) => {
+test("every kind of undo ends in the model's state, even after an interruption", async (t) => {
   // With so few operations in a transaction, reads and writes have to be split.
   await using server = await startTestEtcd({ flags: { "max-txn-ops": 3 } });
   await using etcd = connect({ endpoints: server.endpoint });

@@ -24,7 +24,7 @@ test("a follower whose messages came late does not decide the revision, in any o
   await assert.rejects(revisionAt(clientOf([4, 4], [9, 11]), 0), /between 9 and 11/);
 });
 
-test("members with different gaps narrow each other's answers", async () => {
+test("the revision ranges of members with different gaps are intersected", async () => {
   assert.equal(await revisionAt(clientOf([2, 9], [5, 5]), 0), 5);
   assert.equal(await revisionAt(clientOf([2, 5], [5, 9]), 0), 5);
   await assert.rejects(revisionAt(clientOf([2, 6], [5, 9]), 0), /between 5 and 6/);

@@ -112,7 +112,7 @@ test("a member that the others have taken off their list keeps its data, unless 
   assert.equal(stepsOf(decide(peers, { rejoins: true })), refill);
 });
 
-test("a force is undone only with --accept-loss, and no advice starts its member unannounced", () => {
+test("a forced recovery is undone only with --accept-loss, and advice that would undo it warns first", () => {
   const lineage = { ...running("a").lineage!, forcedMs: 5000 };
   const facts = { data: dataOf({ lineage }) };
   const peers = [stopped, ...quorum];
@@ -142,7 +142,7 @@ test("a machine whose name has moved is told to disable etcd, and its replacemen
   );
 });
 
-test("a replacement that gives up its recovered data does not wait to join beside its namesake", () => {
+test("a replacement that discards its recovered data stays stopped while another member serves under its name", () => {
   const lineage = { ...running("a").lineage!, forcedMs: 5000 };
   const facts = { data: dataOf({ lineage }), others: [serving("a"), ...quorum] };
   const outcome = decide([{ ...stopped, url: "https://new:2380" }], facts, { acceptsLoss: true });

@@ -29,7 +29,7 @@ test("properties are read by Java's rules", () => {
   assert.throws(() => imported("a=1\nb=C:\\users", { name }), /properties:2: \\u needs four/);
 });
 
-test("properties under another name are not misread in silence", () => {
+test("importing a properties file under another file name gives a note or an error", () => {
   for (const text of ["a.b = #fff", "a.b='self'", "!a=1", "a.b=x\\:y"])
     assert.match(imported(text, { name: "-" }).notes, /format properties/);
   assert.equal(imported("A='1' # one\nb.c=2", { name: "-" }).notes, "");

@@ -11,7 +11,7 @@ const table = [
   [["MQ==", "db.example.com"], "plain"],
 ] as const;
 
-test("a Consul file without flags is not stored encoded in silence, and a plain list still imports", () => {
+test("a Consul export without flags gives a note or an error, and a plain list still imports", () => {
   const name = "kv.json";
   for (const [values, outcome] of table) {
     const records = values.map((value, at) => ({ key: `app/${at}`, value }));

@@ -12,13 +12,13 @@ function stepOf(answers: Answers, more: Partial<EmptyView> = {}): string {
 
 const [b, c] = [empty("b", "abc"), empty("c", "abc")];
 
-test("the first member by name founds a cluster when all are empty and hold its list", () => {
+test("the first member by name bootstraps the cluster when all members are empty and have the same list", () => {
   assert.equal(stepOf(answersOf([b, c])), "propose");
   assert.match(stepOf(answersOf([empty("a", "abc"), c]), { self: b }), /a will bootstrap/);
   assert.match(stepOf(answersOf([b, empty("c", "abcd")])), /the flags of a differ from those of c/);
 });
 
-test("whatever may have data prevents a founding", () => {
+test("no cluster is bootstrapped while any member may have data", () => {
   assert.match(stepOf(answersOf([b], "c")), /may have data: http:\/\/c:2380/);
   assert.match(stepOf(answersOf([b, c], "x")), /may have data: http:\/\/x:2380/);
   assert.match(stepOf(answersOf([b], "", "c")), /without the autopilot/);
@@ -29,19 +29,19 @@ test("whatever may have data prevents a founding", () => {
   assert.match(stepOf(answersOf([b, c]), existing), /state is existing/);
 });
 
-test("a founder first listens, and hears every member once more after the last has appeared", () => {
+test("a member listens before it bootstraps, and polls every member again after the last one has appeared", () => {
   const answers = answersOf([b, c]);
   assert.match(stepOf(answers, { listenedMs: 1999 }), /a will bootstrap/);
   answers.set(urlOf("c"), { kind: "report", report: c, sinceMs: 60_100, askedMs: 60_500 });
   assert.match(stepOf(answers), /a will bootstrap/);
 });
 
-test("two members of one name found nothing", () => {
+test("two members with the same name do not bootstrap a cluster", () => {
   const twin = empty("b", "abc", { peerUrls: [urlOf("x")] });
   assert.match(stepOf(answersOf([b, c, twin])), /2 members are using the name b/);
 });
 
-test("a report survives its encoding, and anything less is none", () => {
+test("a report survives a round trip, and a malformed one is rejected", () => {
   const report = running("a", "ab", "aB", { id: 2n ** 64n - 1n });
   const text = encodeReport(report);
   assert.deepEqual(parseReport(text), report);

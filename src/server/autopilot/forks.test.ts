@@ -20,7 +20,7 @@ const memberWith = ({ revision = 5, authRevision = 1, leases = [7n] }): EtcdMemb
     lessor: { ids: () => leases },
   }) as unknown as EtcdMember;
 
-test("where the log does not reach back to the fork, any change of the data is unique", () => {
+test("if the log does not reach back to the fork, any change of the data counts as made after the fork", () => {
   const fork = forkAt(10, memberWith({}), logAfter(10));
   assert.ok(holdsNothingAfter(fork, memberWith({}), logAfter(20)));
   for (const change of [{ revision: 6 }, { authRevision: 2 }, { leases: [] }])

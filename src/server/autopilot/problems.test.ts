@@ -27,7 +27,7 @@ test("a member with a mistyped address is not called absent", () => {
   );
 });
 
-test("a second address of a member is no fault", () => {
+test("a member's second address is not reported as a problem", () => {
   const answers = answersOf([b]);
   answers.set(urlOf("x"), answers.get(urlOf("b"))!);
   answers.set(urlOf("y"), { ...answers.get(urlOf("b"))!, report: a });
@@ -39,7 +39,7 @@ test("two members with one name are reported", () => {
   assert.match(waits, /two members are named a: http:\/\/a:2380, http:\/\/b:2380/);
 });
 
-test("a member that lists only itself is reported before and after it founds a second cluster", () => {
+test("a member that lists only itself is reported before and after it bootstraps a second cluster", () => {
   assert.match(waitsOf(a, answersOf([running("b", "b", "ab")])), /b lists only itself/);
   const caller = { ...b, cluster: { ...b.cluster!, clusterId: 2n } };
   assert.match(
@@ -48,7 +48,7 @@ test("a member that lists only itself is reported before and after it founds a s
   );
 });
 
-test("the chart's advice says that an annotation which has counted must go first", () => {
+test("the chart's advice says to remove an annotation that was already used before restarting", () => {
   const self = running("a", "abc", "abc", { isForceSpent: true });
   const { chartAdvice } = leaderlessWait(observeMembers(self.cluster!, self, answersOf([], "bc")));
   assert.match(chartAdvice!, /without its annotation.*then restart/);

@@ -55,7 +55,7 @@ test("a dropped name stays out unless it has --quorate-autopilot-rejoin", () => 
   assert.match(decided([...back, running("d", "abcd", "abcd", { rejoins: true })]), /differs/);
 });
 
-test("the surplus goes when all that remain hold the list, and the leader goes last", () => {
+test("surplus members are removed once all remaining members have the new list, and the leader is removed last", () => {
   const dropped = { dropped: ["a", "b"] };
   const early = [...all("abc", "abcd", "abcd"), running("d", "cd", "abcd", dropped)];
   assert.match(decided(early), /differs/);
@@ -69,7 +69,7 @@ test("the surplus goes when all that remain hold the list, and the leader goes l
   );
 });
 
-test("no removal costs the quorum, or comes before its replacement", () => {
+test("a member is not removed if that would lose the quorum, or before its replacement has joined", () => {
   const weak = decided(all("ade", "abc", "abcde"), { silent: "bc" });
   assert.match(weak, /e cannot be removed yet, because the cluster would lose its quorum/);
   assert.match(
@@ -78,7 +78,7 @@ test("no removal costs the quorum, or comes before its replacement", () => {
   );
 });
 
-test("a mistyped name costs no member, also while that member restarts", () => {
+test("a mistyped name does not get a member removed, even while that member restarts", () => {
   const mistyped = running("a", "abx", "abc", { dropped: ["c"] });
   const waiting = /^c will be removed when a listed member takes its place/;
   assert.match(decided([mistyped, running("b", "abc", "abc")], { silent: "cx" }), waiting);
@@ -110,7 +110,7 @@ test("newcomers wait for --max-learners, but not for a learner that is gone or u
   );
 });
 
-test("twins, strangers and other clusters are reported and left alone", () => {
+test("duplicate names, different cluster tokens and other clusters are reported and left alone", () => {
   const members = all("ab", "abc", "ab");
   const elsewhere = { peerUrls: [urlOf("x")] };
   assert.match(
@@ -126,7 +126,7 @@ test("twins, strangers and other clusters are reported and left alone", () => {
   assert.match(decided([...members, foreign]), /c and a belong to different clusters/);
 });
 
-test("an empty namesake at another address succeeds a lost member, but not one that restarts", () => {
+test("an empty member with the same name at another address replaces a lost member, but not a restarting one", () => {
   const changeWith = ({
     silentMs = 1000,
     waitedMs = 60_000,

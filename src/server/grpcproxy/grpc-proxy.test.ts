@@ -150,7 +150,7 @@ test("a client that cancels a stream cancels it on the member", async (t) => {
   await cancelled.promise;
 });
 
-test("a client that takes its time holds the member back, and gets everything", async (t) => {
+test("a slow client applies backpressure to the member, and receives everything", async (t) => {
   const [parts, partBytes] = [200, 64 * 1024];
   let waited = 0;
   const many: MethodHandler = {
@@ -208,7 +208,7 @@ const listing = (...urls: string[]): MethodHandler => ({
   },
 });
 
-test("who asks for the members is told the proxy; the proxy follows the cluster's own list", async (t) => {
+test("MemberList returns the proxy's address, while the proxy follows the cluster's own member list", async (t) => {
   const first = await proxied(t, { [memberList]: listing("http://h:1", "http://h:2") }, "proxy:1");
   const ask = callUnary(first.client, { path: memberList }, Buffer.from(""));
   const { members } = decodeMemberListResponse(await ask);
@@ -233,7 +233,7 @@ const get = (port: number, path: string): Promise<{ status: number; body: string
     request.end();
   });
 
-test("probes tell whether the cluster answers a read; a refusal is an answer", async (t) => {
+test("health probes report whether the cluster responds to a read, and a refusal counts as a response", async (t) => {
   let outcome = errors.permissionDenied();
   const handler: MethodHandler = { kind: "unary", handle: (call) => call.end(outcome) };
   const { port } = await proxied(t, { [range]: handler });
@@ -338,7 +338,7 @@ test("unread lists of several times the budget hold up no other call, and arrive
   assert.deepEqual([account.bytes, account.isShortOfWindow, account.evictedCalls], [0, false, 0]);
 });
 
-test("answers that a namespace must rewrite wait for memory", async (t) => {
+test("responses that a namespace must rewrite wait for memory", async (t) => {
   const { read, account } = await proxiedValues(t, "space/");
   let bytesMax = 0;
   using _sampler = setInterval(() => (bytesMax = Math.max(bytesMax, account.bytes)), 1);
@@ -348,7 +348,7 @@ test("answers that a namespace must rewrite wait for memory", async (t) => {
   assert.deepEqual([account.bytes, account.isShortOfWindow], [0, false]);
 });
 
-test("a long answer is cached as it passes, until a write or scarce memory", async (t) => {
+test("a large response is cached while it is forwarded, and dropped after a write or when memory is scarce", async (t) => {
   const { read, write, meters, account } = await proxiedValues(t);
   const hitsAfterRead = async (): Promise<number> => {
     assert.equal(await read(500_000, true).finish(), Code.OK);

@@ -98,7 +98,7 @@ test("times survive a restart and its replay; revisions that are made again get 
   await third.close();
 });
 
-test("a damaged file counts up to the damage, and another cluster's not at all", async () => {
+test("a damaged file is read up to the damage, and another cluster's file is ignored", async () => {
   const first = open("damaged");
   lead(first, 2, 6);
   await first.close();

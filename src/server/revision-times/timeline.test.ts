@@ -17,7 +17,7 @@ test("changes of one second share a span, and a whole second names one revision"
   }
 });
 
-test("the true revision of any second lies within the answer", () => {
+test("the true revision of any second lies within the returned range", () => {
   const change = fc.record({
     afterMs: fc.nat(3000),
     replayedAfterMs: fc.option(fc.nat(5000), { freq: 2 }),
@@ -40,7 +40,7 @@ test("the true revision of any second lies within the answer", () => {
   fc.assert(holds);
 });
 
-test("a change that is learnt late gets no time, and those around it keep theirs", () => {
+test("a change that is learned late gets no exact time, and the changes around it keep theirs", () => {
   for (const sightedMs of [0, startMs + 1250]) {
     const timeline = new RevisionTimeline();
     timeline.add(2, startMs + 1200, startMs + 1201);

@@ -27,7 +27,7 @@ async function ask(port: number, text: string): Promise<string> {
   return heard;
 }
 
-test("connections go to the endpoints in turn, and past those that cannot be reached", async () => {
+test("connections go to the endpoints in turn, skipping those that cannot be reached", async () => {
   const first = await namedServer("first");
   const second = await namedServer("second");
   const gone = { port: (await freePorts(1))[0]! };
@@ -45,7 +45,7 @@ test("connections go to the endpoints in turn, and past those that cannot be rea
   second.server.close();
 });
 
-test("SRV weights share the connections, and a higher priority waits until the lower are gone", async () => {
+test("connections are distributed by SRV weight, and a higher priority number is used only as a fallback", async () => {
   const servers = [
     await namedServer("heavy"),
     await namedServer("light"),

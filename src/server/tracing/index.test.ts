@@ -15,7 +15,7 @@ const metadata = (fields: Readonly<Record<string, string[]>>): Metadata => ({
   getBinary: () => undefined,
 });
 
-test("a client's trace is known by its header fields, and what is malformed is none", () => {
+test("a client's trace is read from its headers, and a malformed traceparent is ignored", () => {
   const found = traceParent(
     metadata({ traceparent: [`00-${trace}-${parent}-01`], tracestate: ["a=1", "b=2"] }),
   );
@@ -38,7 +38,7 @@ test("a client's trace is known by its header fields, and what is malformed is n
   }
 });
 
-test("a span is sent as OTLP has it: times in nanoseconds, numbers of all kinds, a failure as such", () => {
+test("a span is encoded as OTLP, with times in nanoseconds, every kind of number, and a failure status", () => {
   const { root } = protobuf.parse(`
     syntax = "proto3";
     message Export { repeated ResourceSpans resource_spans = 1; }

@@ -58,7 +58,7 @@ test("an edit does not move to another element of a list that the other person r
   }
 });
 
-test("a name that both people add in different places is a conflict, and two names are none", () => {
+test("adding the same name in two places is a conflict, but adding different names is not", () => {
   const formats = [
     (...names: string[]) => `{${names.map((name) => `"${name[0]}":"${name}"`).join()}}`,
     (...names: string[]) => names.map((name) => `${name[0]}: ${name}\n`).join(""),

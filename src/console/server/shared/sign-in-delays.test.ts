@@ -10,7 +10,7 @@ const right = async (): Promise<void> => {};
 const wrong = () =>
   Promise.reject(new EtcdError(Code.InvalidArgument, errors.authFailed().message));
 
-test("wrong passwords take turns and ever longer, up to four seconds, until they are forgotten", async () => {
+test("wrong passwords are checked one at a time, with a delay that doubles up to 4 seconds and resets later", async () => {
   const clock = new ManualClock();
   const delays = new SignInDelays(clock);
   const answeredMs: number[] = [];

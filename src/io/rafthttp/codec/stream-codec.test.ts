@@ -186,7 +186,7 @@ test("streams with damage are read, refused or cut short, and nothing else", () 
   }
 });
 
-test("eight-byte numbers hold all that a number counts exactly", () => {
+test("eight-byte integers survive a round trip up to Number.MAX_SAFE_INTEGER", () => {
   const bytes = new Uint8Array(8);
   for (const value of [0, 1, 255, 2 ** 32 - 1, 2 ** 32, 2 ** 40 + 7, Number.MAX_SAFE_INTEGER]) {
     writeUint64BE(value, bytes, 0);

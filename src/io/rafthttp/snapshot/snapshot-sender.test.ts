@@ -199,7 +199,7 @@ test("a database is received as fast as the disk writes it, and raft is notified
   assert.equal(response.status, 204);
 });
 
-test("a transfer that moves every 29 seconds is given up by neither side", () => {
+test("neither side aborts a transfer that makes progress every 29 seconds", () => {
   const { fake, call } = sending();
   call.isWritable = false;
   const receiver = receiving();
@@ -256,7 +256,7 @@ test("a broken body, a full disk, a failing disk and a silent sender leave nothi
   }
 });
 
-test("a message without a snapshot, of which Go's handler would die, is refused", () => {
+test("a message without a snapshot, which would crash Go's handler, is rejected", () => {
   const message = snapshotMessage(localId, peerId);
   message.snapshot = undefined;
   const { response } = receiving({ message });

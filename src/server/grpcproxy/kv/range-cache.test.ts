@@ -45,7 +45,7 @@ function cacheOn(upstream: Upstream, revisionMin = (): number => 0) {
   };
 }
 
-test("a cached answer expires, and is not served below the ordering's revision", async () => {
+test("a cached response expires, and is not served below the ordering's revision", async () => {
   let [revision, revisionMin] = [0, 0];
   const { cache, clock } = cacheOn(
     member(() => ++revision),
@@ -96,7 +96,7 @@ test("the cache drops its least recently used entries", async () => {
   assert.equal(await get(cache, "0"), 3002);
 });
 
-test("bytes that are no request end only their call", async () => {
+test("a malformed request ends only its own call", async () => {
   const { cache } = cacheOn(member(() => 1));
   await assert.rejects(
     callUnary(cache, { path: kvPaths.txn }, Uint8Array.of(0x12, 9)),
