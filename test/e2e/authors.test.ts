@@ -60,10 +60,17 @@ test("authors survive a compaction, defragmentations, a kill and a forced start"
   await root.compact((await root.put("other", "")).revision, { physical: true });
   await root.maintenance.defragment();
   await root.put("large", new Uint8Array(1_000_000));
+  // A value that is compacted before its first commit never reaches the file, and leaves nothing to free.
+  await untilTrue(
+    "the large value is in the file",
+    () => statSync(databaseOf(server.dataDirectory)).size > 1_000_000,
+  );
   await root.compact((await root.put("large", "")).revision, { physical: true });
   await server.end("SIGTERM");
   const { size } = statSync(databaseOf(server.dataDirectory));
-  await run(join(projectRoot, "bin/etcdutl"), ["defrag", `--data-dir=${server.dataDirectory}`]);
+  const defrag = ["defrag", `--data-dir=${server.dataDirectory}`];
+  const { code, stderr } = await run(join(projectRoot, "bin/etcdutl"), defrag);
+  assert.equal(code, 0, stderr);
   assert.ok(statSync(databaseOf(server.dataDirectory)).size < size);
   await server.restart();
   await server.kill();
