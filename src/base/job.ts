@@ -3,8 +3,9 @@
 // (server/load) for a client's request, and `runToEnd` for a tool that has nothing else to do.
 
 /**
- * A bare `yield` ends a step. A job that yields a `Suspension` also waits for that. A job is canceled with
- * `return`, so its `finally` blocks release what it holds.
+ * Each `yield` ends a step. If the job yields a `Suspension`, the next step does not begin until
+ * the suspension has called `resume`. A job is canceled with `return`, so its `finally` blocks
+ * release what it holds.
  */
 export type Job<Result = void> = Generator<Suspension | void, Result, void>;
 
@@ -38,7 +39,10 @@ export function runToEnd<Result>(job: Generator<unknown, Result, void>): Result 
   }
 }
 
-/** Runs `job`, but asks `mayStep` before each of its steps. Until that returns true, the steps are empty. */
+/**
+ * Runs `job`, but polls `mayStep` before each of its steps. While that returns false, this yields
+ * without advancing the job.
+ */
 export function* stepWhen<Wait, Result>(
   mayStep: () => boolean,
   job: Generator<Wait, Result, void>,

@@ -1,5 +1,5 @@
-// Splits a body into gRPC messages: a flag, four bytes of length, then the message. Only a message
-// that spans frames is copied.
+// Splits a body into gRPC messages. Each has a compression flag of one byte, a length of four
+// bytes, and then its content. Only a message that spans frames is copied.
 import { assert } from "./assert.ts";
 import { readUint32BE } from "./big-endian.ts";
 import { releaseBuffer, takeBuffer } from "./buffer-pool.ts";
@@ -9,9 +9,15 @@ export const prefixBytes = 5;
 const firstBufferBytes = 4096;
 
 export interface MessageSink {
-  /** Whether a message of this length is allowed. It may be called more than once for one message. */
+  /**
+   * Whether a message of this length is allowed. It may be called more than once for one message.
+   * After false, the reader discards the input at hand, so the sink must also end the stream.
+   */
   admits(length: number): boolean;
-  /** One message, bytes[start, end), borrowed. */
+  /**
+   * Delivers the message bytes[start, end) with its compression flag. The bytes are valid only
+   * during the call.
+   */
   onMessage(flag: number, bytes: Uint8Array, start: number, end: number): void;
   /** While this is false, messages are buffered. */
   readonly wantsMessages: boolean;
@@ -93,7 +99,12 @@ export class MessageReader {
     this.#length = length;
   }
 
-  /** Triples the buffer up to the message's size, so an announced length alone allocates little. */
+  /**
+   * Enlarges the buffer to at least `needed` bytes. It allocates up to three times that much, so
+   * that a large message is copied only a few times, but never more than the message's announced
+   * size. It does not allocate the announced size at once, because a peer could claim a huge length
+   * and send nothing.
+   */
   #grow(needed: number, bytes: Uint8Array, start: number): void {
     const known = this.#length >= prefixBytes;
     const whole = known

@@ -18,9 +18,9 @@ export interface NewCluster {
   /** `name=url,name=url` */
   readonly initialCluster: string;
   /**
-   * The cluster token. By default it is derived from the restored state and the bump, so members
-   * that were restored to different states reject each other, and also the members of the old
-   * cluster.
+   * The cluster token, which determines the cluster ID. The default is derived from the restored
+   * state and `revisionBump`. Members then accept each other only if they were restored to the same
+   * state, and they reject the members of the old cluster.
    */
   readonly token?: string | undefined;
   /** The members whose directories are made here. */
@@ -30,8 +30,8 @@ export interface NewCluster {
 }
 
 /**
- * Restores the members' data directories. Each ends up either complete and durable, or without a
- * member.
+ * Restores the members' data directories. After a failure or a crash, each of them is either
+ * complete and durable, or has no `member` subdirectory.
  */
 export async function restoreCluster(
   context: RestoreContext,
@@ -39,6 +39,7 @@ export async function restoreCluster(
   cluster: NewCluster,
 ): Promise<Rebuilt> {
   const { disk } = context.host;
+  // Check the targets before the long download. The token is not known yet, and does not matter here.
   for (const member of cluster.members)
     await checkRestore({ disk, ...cluster, ...member, initialClusterToken: "" });
   return await inScratch(context, async (folder, checked) => {
@@ -70,6 +71,10 @@ export async function inScratch<Result>(
   scratch.clear();
   const freeBytes = disk.freeBytes(folder);
   let lack: Error | undefined;
+  // The rebuild calls this with the bounds of the database's size. The size is not known exactly,
+  // because it depends on how much a compaction frees. So fail early only if even the lower bound
+  // does not fit, and keep the error in case the disk fills up later. The error names the upper
+  // bound, which is sure to be enough.
   const expect = (bytesMin: number, bytesMax: number): void => {
     lack = lackOfRoom(folder, freeBytes, bytesMax);
     if (freeBytes < bytesMin) throw lack;
@@ -77,8 +82,7 @@ export async function inScratch<Result>(
   try {
     return await work(folder, { ...context, expect });
   } catch (error) {
-    // The early check is only a lower bound, because how much a compaction frees is not known in
-    // advance.
+    // If the scratch disk has filled up, report how much space is needed instead.
     const isFull = /no space left on device|disk quota exceeded/.test(errorText(error));
     throw isFull && errorText(error).includes(folder) ? (lack ?? error) : error;
   } finally {
@@ -105,12 +109,17 @@ export async function writeMembers(
   for (const member of cluster.members) {
     checkRoom(host.disk, member, host.disk.stat(snapshotPath)!.size);
     progress?.(`writing ${member.dataDirectory}`);
+    // The file is a database that was built here, and not a saved snapshot, so it does not end with
+    // a hash. The backup's objects were checked as they were read.
     const source = { snapshotPath, skipHashCheck: true, initialClusterToken: cluster.token };
     await restoreSnapshot({ ...host, ...cluster, ...member, ...source, log: silentLog });
   }
 }
 
-/** Completes the cluster's compaction, and defragments the file to release the freed pages. */
+/**
+ * Applies a compaction that the backed-up cluster made after the snapshot, and which the rebuild
+ * may have applied only in part. It then defragments the file to release the freed pages.
+ */
 async function compactFile(disk: Disk, path: string, revision: number): Promise<void> {
   const backend = await openBackend({ disk, path, noSync: true });
   await compact(backend, revision).finally(() => backend.close());

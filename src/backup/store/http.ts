@@ -16,7 +16,9 @@ export interface HttpRequest {
   readonly answerBytesMax: number;
   /** Called only for HTTPS. */
   readonly tls: () => Pick<ConnectionOptions, "secureContext" | "rejectUnauthorized">;
-  /** Default: a connection of its own. */
+  /**
+   * The connection pool. Without one, the request opens a new connection and closes it afterwards.
+   */
   readonly agent?: http.Agent;
 }
 
@@ -70,8 +72,9 @@ function writeBody(request: http.ClientRequest, body: readonly Uint8Array[]): vo
 }
 
 /**
- * Returns the error for a request that got no response. Certificate errors are permanent, so they
- * are not retried.
+ * Returns the error for a request that got no response. A bad certificate or a TLS protocol error
+ * (EPROTO, as from an https URL for a plain HTTP port) needs a change of configuration, so it is
+ * not retried. Every other failure is transient.
  */
 export function requestFailure(what: string, error: NodeJS.ErrnoException): Error {
   const Failure = /CERT|UNABLE_TO_VERIFY|EPROTO/.test(error.code ?? "") ? Error : TransientError;

@@ -18,7 +18,7 @@ import { View, type ViewOptions } from "../view.ts";
 import { abortable, type CallError, onAbort } from "../wire/index.ts";
 import { InstanceKey, type RegistryDeps } from "./instance-key.ts";
 
-/** The first text is etcd's, and the second that of gRPC. */
+/** Matches both etcd's error for an oversized request and gRPC's. */
 const isTooLarge = (error: unknown): boolean =>
   error instanceof Error && /request is too large|message larger than max/.test(error.message);
 
@@ -31,7 +31,10 @@ export interface RegisterOptions extends CallOptions {
   readonly ttlSeconds?: number | undefined;
 }
 
-/** A program in JavaScript may pass a number, such as its process id. */
+/**
+ * Accepts more than the type says, because JavaScript callers may pass a number such as a process
+ * ID. It is converted when the key is built.
+ */
 const anId = rule("a string", (value) => value !== undefined && value !== null);
 const ttlSecondsDefault = 10;
 
@@ -76,8 +79,8 @@ export class Registration implements AsyncDisposable {
     const attempt = (): Promise<void> =>
       registration.#register({ ...callOptionsOf(options), timeoutMs: Math.max(1, leftMs()) });
     const retries = registration.#retries;
-    // At the timeout, report the last real failure, which says more than the attempt that ran out
-    // of time.
+    // `isHandled` stops the retries at the timeout. Then report the last real failure, which says
+    // more than the error of the attempt that ran out of time.
     await retries
       .run(attempt, { signal, isHandled: () => leftMs() <= 0 })
       .catch((error: unknown) => {
@@ -92,6 +95,8 @@ export class Registration implements AsyncDisposable {
    * undefined.
    */
   get error(): CallError | undefined {
+    // With a live lease, `error` is the last failed attempt, and a success clears it. Without one,
+    // the instance is not listed, so `reason` gives an error even if no attempt has failed yet.
     return this.#lease?.isAlive === true ? this.#retries.error : this.#retries.reason;
   }
 
@@ -110,23 +115,29 @@ export class Registration implements AsyncDisposable {
     const { signal } = limit;
     const wasAborted = signal.aborted;
     for (;;) {
+      // The lease can be lost and replaced during the write. The value then has to be written again
+      // with the new one.
       const lease = this.#lease!;
       try {
         await this.#stored.write(lease, { ...rest, signal, timeoutMs, idempotent });
         if (lease === this.#lease && lease.isAlive) return;
       } catch (error) {
+        // Later registrations reuse the value. Go back to the previous one if this value can never
+        // be written, or if the call was canceled before it began.
         if (wasAborted || isTooLarge(error)) takeBack();
         if (!isLeaseNotFound(error) || this.#closed.signal.aborted) throw error;
+        // The cluster no longer has the lease. Mark it as lost, which starts a new registration.
         lease.release();
       }
       if (this.#closed.signal.aborted) return;
+      // Wait for the new lease, unless it is there already.
       if (lease === this.#lease) await abortable(this.#registeredAgain, signal);
     }
   }
 
   /**
-   * Removes the instance. It never throws: if the cluster does not respond, the instance is removed
-   * when its lease expires.
+   * Removes the instance. It does not fail if the cluster does not respond: the instance is then
+   * removed when its lease expires.
    */
   async close(): Promise<void> {
     checkNoOptions("close", arguments[0], "it always times out after five seconds");
@@ -151,11 +162,16 @@ export class Registration implements AsyncDisposable {
       throw error;
     }
     this.#lease = lease;
+    // The registration has worked once, so from now on even errors such as a denied permission are
+    // retried.
     this.#retries.hasStarted = true;
     this.#hasWarned = false;
     const { signal } = this.#closed;
+    // Two background tasks keep the instance listed. The first registers again when the lease is
+    // lost.
     const registerAgain = (): Promise<void> => this.#register({ signal, ...unlimited });
     onAbort(lease.lost, () => (this.#registeredAgain = this.#keepTrying(signal, registerAgain)));
+    // The second runs as long as the lease lives, and writes the key again if it is deleted.
     let attempts = 0;
     const onListed = (): void => void (this.#hasWarned = false);
     void this.#keepTrying(lease.lost, () =>

@@ -12,10 +12,12 @@ import type { Machine } from "./machine.ts";
 
 export function applyAlarm(machine: Machine, request: AlarmRequest): Answer {
   const alarms = changed(machine, request);
-  // As in etcd, the header stays empty here. The RPC layer fills it.
+  // Only the revision is known here. The RPC layer builds the header from it, and then calls the
+  // encoder.
   return answer(machine.store.currentRevision, (header) => encodeAlarmResponse({ header, alarms }));
 }
 
+/** Executes the request, and returns the alarms to list in its response. */
 function changed(machine: Machine, request: AlarmRequest): AlarmMember[] {
   const { alarms, records, effects } = machine;
   const { action, alarm, memberID } = request;

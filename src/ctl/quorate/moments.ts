@@ -21,6 +21,7 @@ export async function revisionOf(
   return (await resolve(call, etcd, flag))?.revision;
 }
 
+/** Like `revisionOf`, for a flag that is required. */
 export async function neededRevisionOf(call: Call, etcd: Etcd, flag: string): Promise<number> {
   const revision = await revisionOf(call, etcd, flag);
   if (revision === undefined)

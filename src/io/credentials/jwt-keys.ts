@@ -35,6 +35,8 @@ export function jwtKeys(method: JwtMethod, files: JwtKeyFiles): JwtKeys {
   }
   const hasPrivateKey = files.privateKey.length > 0;
   const hasPublicKey = files.publicKey.length > 0;
+  // Go accepts a key with the wrong PEM label and OpenSSL does not, so the label is corrected
+  // first.
   const signingKey = hasPrivateKey ? createPrivateKey(withKeyLabels(files.privateKey)) : undefined;
   const publicKey = hasPublicKey ? publicKeyOf(files.publicKey) : undefined;
   const derived = signingKey === undefined ? publicKey : createPublicKey(signingKey);

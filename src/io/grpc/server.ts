@@ -24,10 +24,13 @@ export interface GrpcServerOptions {
   readonly methods: ReadonlyMap<string, MethodHandler>;
   /** Counters by path. Only listed methods are counted. */
   readonly methodCounts?: ReadonlyMap<string, MethodCounts>;
-  /** The largest request message; etcd: --max-request-bytes and 512 KiB more. */
+  /** The size limit of a request message. etcd uses --max-request-bytes plus 512 KiB. */
   readonly maxReceiveBytes: number;
   readonly clock: Clock;
-  /** The most concurrent streams of one client. `concurrentStreamsMax` is its cap, and what 0 means. */
+  /**
+   * The limit on concurrent streams per connection. If it is 0, missing or too high, the built-in
+   * maximum (`concurrentStreamsMax`) applies.
+   */
   readonly maxConcurrentStreams?: number;
   /** Timeouts, keepalive and protocol limits, where they differ from the defaults. */
   readonly connection?: Partial<ConnectionOptions>;
@@ -47,8 +50,9 @@ export interface GrpcServerOptions {
   /** Bounds the memory of all calls. By default the server has one of its own. */
   readonly account?: ByteAccount;
   /**
-   * Whether a method's calls finish on their own, as opposed to waiting indefinitely. Only the
-   * requests of such calls are charged to the account and kept for the log.
+   * Whether a method's calls finish on their own. Only the requests of such calls are charged to
+   * `account`, and copied for the log of slow calls. Other calls, such as Lock, may wait for days,
+   * and would tie up that memory for as long.
    */
   readonly isShortLived?: (path: string) => boolean;
 }
@@ -75,7 +79,8 @@ export class GrpcServer {
     this.#http2 = new Http2Server(
       (from, id, head, isEnd) => {
         const { openOther } = from.owner as ConnectionState;
-        // A head with a memo is known to be a gRPC call.
+        // Requests with identical headers share one `head` object, and `GrpcCall` caches its parse
+        // in `memo`. A head that has one is therefore gRPC, and need not be checked again.
         if (openOther !== undefined && head.memo === undefined && !isCall(head)) {
           return openOther(from, id, head, isEnd);
         }
@@ -98,7 +103,10 @@ export class GrpcServer {
     if (openOther !== undefined) connection.disablePingPolicy();
   }
 
-  /** Stops accepting new calls on `count` more connections. */
+  /**
+   * Sends GOAWAY on the `count` oldest connections that are not draining yet. A shutdown calls this
+   * repeatedly, so that its clients do not all reconnect at the same moment.
+   */
   drainSome(count: number): void {
     this.#http2.drainSome(count);
   }
@@ -122,7 +130,8 @@ export class GrpcServer {
   }
 
   /**
-   * Whether any large request or response is in transfer and making progress. It must be polled.
+   * Whether a large request or response has made progress recently, which a shutdown waits for.
+   * Progress is detected by comparing byte counts with earlier samples, so call this repeatedly.
    */
   isTransferring(): boolean {
     return this.#http2.isTransferring();

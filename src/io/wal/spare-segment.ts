@@ -1,7 +1,11 @@
 // The file that becomes the next segment, made ahead of time (server/storage/wal/file_pipeline.go).
 import { type Disk, unlinkIfThere } from "../host/index.ts";
 
-/** Keeps one empty file of full length under the name `0.tmp` or `1.tmp`. */
+/**
+ * Keeps one empty, preallocated file ready, so that starting a segment does not have to allocate
+ * one. Its name alternates between `0.tmp` and `1.tmp`, because the next file is created before the
+ * log has renamed the previous one.
+ */
 export class SpareSegment {
   readonly #disk: Disk;
   readonly #directory: string;

@@ -13,7 +13,10 @@ import {
 } from "./der.ts";
 import { type CertificateNames, namesOf } from "./host-names.ts";
 
-/** The extensions that may be critical, by the hex of their identifiers (RFC 5280 §4.2.1). */
+/**
+ * The extensions that verification knows, with their object identifiers in hex (RFC 5280 §4.2.1). A
+ * certificate with any other critical extension is rejected.
+ */
 export const extensionIds = {
   keyUsage: "551d0f",
   alternativeNames: "551d11",
@@ -51,6 +54,9 @@ export class Certificate {
   constructor(x509: X509Certificate) {
     this.x509 = x509;
     this.names = namesOf(x509);
+    // A certificate's first part is the TBSCertificate, with these fields: an optional version (tag
+    // [0]), serial number, signature algorithm, issuer, validity, subject, public key, and optional
+    // ones that end with the extensions (tag [3]).
     const fields = partsOf(partsOf(firstIn(x509.raw))[0]);
     const [version] = fields[0]?.tag === tags.context ? partsOf(fields.shift()) : [];
     const [serial, algorithm, issuer, validity, subject, , ...optional] = fields;
@@ -103,6 +109,7 @@ export class Certificate {
 /** RFC 5280 §4.1.2.5. Returns NaN for any other form. */
 function timeOf({ tag, bytes }: DerValue): number {
   const text = Buffer.from(bytes).toString("latin1");
+  // A UTCTime begins with a two-digit year: 00 to 49 mean 20xx, and 50 to 99 mean 19xx.
   const century = tag !== tags.utcTime ? "" : text < "50" ? "20" : "19";
   const [, year, month, day, hour, minute, second = "00", zone] =
     /^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)?(Z|[+-]\d{4})$/.exec(century + text) ?? [];
@@ -127,13 +134,19 @@ export function peerCertificates(socket: TLSSocket): X509Certificate[] {
   return sent;
 }
 
-/** The content of a SubjectPublicKeyInfo for X25519 (RFC 8410 §4), which verifies no signature. */
+/**
+ * The content of a SubjectPublicKeyInfo (RFC 8410 §4): the algorithm X25519, and a bit string of 32
+ * bytes with its base point, 9. X25519 is only for key exchange, so no signature matches this key.
+ */
 const unusableKey = `300506032b656e032100${"09".padEnd(64, "0")}`;
 
 /**
- * Returns a CA's certificate without its key. node:tls announces a CA's name to clients only if OpenSSL
- * also verifies with that CA. OpenSSL would try the wrong one of two CAs with one name, and the error that
- * this leaves in its queue can end the handshake.
+ * Returns a CA's certificate with its key replaced by one that cannot have signed anything.
+ *
+ * We verify client certificates ourselves, and need OpenSSL only to announce the CAs' names to
+ * clients. But node:tls announces a CA only if OpenSSL also verifies with it. Given two CAs with
+ * the same name, OpenSSL may try the wrong one, and the error that this leaves in its queue can end
+ * the handshake. With a key of the wrong type, it never gets as far as checking a signature.
  */
 export function nameOnlyPem({ x509 }: Certificate): string {
   const sequence = (parts: readonly DerValue[]): DerValue => ({
@@ -142,6 +155,7 @@ export function nameOnlyPem({ x509 }: Certificate): string {
   });
   const [body, ...signature] = partsOf(firstIn(x509.raw));
   const fields = partsOf(body);
+  // The public key is the sixth field, or the seventh if there is a version.
   fields[fields[0]!.tag === tags.context ? 6 : 5] = {
     tag: tags.sequence,
     bytes: Buffer.from(unusableKey, "hex"),

@@ -1,4 +1,15 @@
-// What a recovery is decided from: the operator's request, and what was observed. All of it is plain data.
+// The input of a recovery's decision: the operator's request, and what was observed on this
+// machine, at its peers and in the backup. It is plain data, so that the decision can be a pure
+// function.
+//
+// There are three kinds of recovery:
+// - disk: this member has lost its data, and joins the others again.
+// - quorum: most members are lost. A survivor is "forced", which means restarted with
+//   --force-new-cluster, and the others then join it.
+// - restore: all data is lost, and comes back from the backup.
+//
+// Several steps differ with the autopilot (server/autopilot), which lets an empty member join by
+// itself. The glossary in docs/ARCHITECTURE.md defines timeline, lineage and revision bump.
 import type { Moment, TimelineReport } from "../../backup/index.ts";
 import type { Observed } from "../../base/index.ts";
 import type { Member } from "../../core/membership/index.ts";
@@ -10,6 +21,7 @@ interface CommonRequest {
   readonly nowMs: number;
   /** --again: do the work even if it appears to be done. */
   readonly isAgain: boolean;
+  /** --accept-loss: continue even if that may discard newer data. */
   readonly acceptsLoss: boolean;
 }
 
@@ -17,20 +29,28 @@ export interface DiskRequest extends CommonRequest {
   readonly kind: "disk";
 }
 
+/** `lost` has the names that were given in --lost: the members that are permanently gone. */
 export interface QuorumRequest extends CommonRequest {
   readonly kind: "quorum";
   readonly lost: readonly string[];
 }
 
+/** `lost` is the same as in `QuorumRequest`. */
 export interface RestoreRequest extends CommonRequest {
   readonly kind: "restore";
   readonly lost: readonly string[];
   /** The command with the flags that choose what to restore, as they were typed. */
   readonly command: string;
   readonly at: Moment;
-  /** Empty if the operator named none. */
+  /**
+   * --timeline: which of the histories in the backup to restore. Empty if the flag was not given.
+   */
   readonly timeline: string;
-  /** Without the autopilot, the bump that the first member has chosen. */
+  /**
+   * --bump-revision. Without the autopilot, every member is restored separately. The first restore
+   * chooses how far to raise the revision, and prints a command that passes that amount to the
+   * others. It is undefined for the first restore, and must be undefined with the autopilot.
+   */
   readonly bump: number | undefined;
   /** The flags that the other members must repeat: --users, and those of the backup storage. */
   readonly sharedFlags: readonly string[];
@@ -46,22 +66,36 @@ export interface RestoreChoice {
   readonly at: Moment;
   readonly revision: number;
   readonly bump: number;
-  /** The state of the backup and of the member's data at that time. The choice expires when they change. */
+  /**
+   * A fingerprint of the backup when the choice was made. With the next two fields, it shows
+   * whether the cluster has served since, in which case the choice no longer applies
+   * (`hasExpired`).
+   */
   readonly backupState: string;
+  /** The clusters that the restore replaces, in hex. */
   readonly clusterIds: readonly string[];
+  /** The member's revision when the choice was made, or 0 if it was unknown. */
   readonly ownRevision: number;
 }
 
-/** A force that has begun. */
+/** Stored before a member is forced, so that a later run can tell how far the force got. */
 export interface ForceRecord {
   readonly begunMs: number;
+  /**
+   * The other members before the force, in hex. The force is done when none of them is a member.
+   */
   readonly otherIds: readonly string[];
-  /** The forced process has not been stopped yet. Only the autopilot reports that it runs with the flag. */
+  /**
+   * True while the process that was started with --force-new-cluster has not been stopped. It has
+   * to be recorded, because a member without the autopilot does not report that it runs with that
+   * flag.
+   */
   readonly isRestartDue?: boolean;
   /**
-   * What the member reported before it was stopped, with ids in hex. Without the autopilot, it may
-   * not report that again until it has a quorum. This no longer applies once the force is done, or
-   * the database has a later revision.
+   * What the member reported before it was stopped, with IDs in hex. A run that continues an
+   * interrupted one needs this, because a member without the autopilot may be unable to report it
+   * again until it has a quorum. The field is removed when the force is done, and is ignored if the
+   * database has a later revision.
    */
   readonly before?: {
     readonly revision: number;
@@ -71,6 +105,7 @@ export interface ForceRecord {
 }
 
 export interface OwnData {
+  /** The cluster that the data belongs to, and the restore and forced starts that led to it. */
   readonly lineage: Lineage;
   /** The revision of the database. The log may have later ones. */
   readonly revision: Observed<number>;
@@ -82,8 +117,9 @@ export interface OwnData {
 export interface Backup {
   readonly timelines: readonly TimelineReport[];
   /**
-   * True if these members' timeline is still growing while some of them are silent, which proves
-   * that they serve. An idle cluster gives no such proof.
+   * True if some of this member's peers do not respond, but new revisions still arrive in their
+   * backup. That proves that they are serving behind a network partition. False proves nothing,
+   * because an idle cluster writes no revisions.
    */
   readonly isWrittenElsewhere: boolean;
   /** Only read for a restore. */
@@ -94,6 +130,7 @@ export interface Backup {
 export interface Target {
   readonly timeline: TimelineReport;
   readonly revision: number;
+  /** A description for the operator, such as "revision 42 (2026-03-01T14:30:00Z) of timeline …". */
   readonly text: string;
   readonly warning: string | undefined;
   /** Raises the revision above every revision that a client may have seen. */
@@ -104,24 +141,37 @@ export interface Target {
 
 export interface Facts extends Peers {
   readonly hasAutopilot: boolean;
-  /** --quorate-autopilot-rejoin: the member is admitted even if the others have dropped its name. */
+  /**
+   * --quorate-autopilot-rejoin. With it, the member may join again even if the other members'
+   * settings no longer list its name.
+   */
   readonly rejoins?: boolean;
   /** This member's advertised peer URLs, and those of all members of its --initial-cluster. */
   readonly ownUrls: readonly string[];
   readonly listedUrls: readonly string[];
-  /** A peer URL that the member must listen on, although this machine does not have its address. */
+  /**
+   * One of the member's --listen-peer-urls whose address this machine does not have, for example
+   * because the machine is a clone. The member cannot start here if there is one.
+   */
   readonly foreignUrl?: string | undefined;
   readonly paths: DataPaths;
   /** The operator has put --force-new-cluster into the settings. */
   readonly hasForceFlag: boolean;
-  /** An interrupted run had left flags in the settings when this run began. */
+  /**
+   * A recovery adds flags such as --force-new-cluster to the member's configuration file for one
+   * start (one-start.ts). True if an interrupted run had left them there when this run began.
+   */
   readonly hadAddedFlags: boolean;
   /** The member has a directory, which need not hold a database. */
   readonly hasFiles: boolean;
   readonly data: Observed<OwnData>;
   /** The choice of a restore that did not get as far as replacing the data. */
   readonly pendingRestore: RestoreChoice | undefined;
-  /** Undefined until a decision asks for it, and absent if the member has no backup. */
+  /**
+   * Reading the backup is slow, so this is undefined at first. A decision that needs it returns
+   * "read-backup", and is made again with this field set. Its state is "absent" if the member has
+   * no backup configured.
+   */
   readonly backup?: Observed<Backup> | undefined;
 }
 

@@ -7,6 +7,7 @@ import { Card, type Props } from "./parts.tsx";
 const eventsShown = 20;
 
 export function WatchPanel({ player }: Props) {
+  // The recording has every state that the watch has been in. Show the one at the playback time.
   const watch = useComputed(() => player.moment.value.recording.watch.at(player.atMs.value)).value;
   return (
     <Card
@@ -25,6 +26,7 @@ export function WatchPanel({ player }: Props) {
 }
 
 function Watch({ player, watch }: Props & { watch: WatchView }) {
+  // `ended` is the reason why the watch is disconnected, or undefined while it is connected.
   const { key, ended, events, nextRevision: revision } = watch;
   const member = player.selected.value;
   const action = ended

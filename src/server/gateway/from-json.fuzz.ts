@@ -33,6 +33,10 @@ export function fuzzGatewayJson(type: string, bytes: Uint8Array, cut: number): s
   return whole.startsWith("values") ? "values" : "refused";
 }
 
+/**
+ * Returns a transcript of the parse, for comparing two runs: every message, or else the error. With
+ * an error, the length of the transcript so far shows whether both runs got equally far.
+ */
 function read(type: string, pieces: readonly Uint8Array[]): string {
   const values = new JsonValues();
   let outcome = "values";
@@ -51,7 +55,10 @@ function read(type: string, pieces: readonly Uint8Array[]): string {
   }
 }
 
-/** The message, which must come out of its own JSON unchanged. */
+/**
+ * Parses one value, and asserts that the message survives a round trip through JSON. Returns the
+ * message in base64, for the transcript.
+ */
 function again(type: string, value: Uint8Array): string {
   const message = fromJson(type, value);
   const back = fromJson(type, new TextEncoder().encode(toJson(type, message)));
@@ -59,6 +66,11 @@ function again(type: string, value: Uint8Array): string {
   return ` ${Buffer.from(message).toString("base64")}`;
 }
 
+/**
+ * Makes up to four random changes. The five kinds, in order: overwrite a byte with a character of
+ * JSON's syntax, overwrite it with any byte, truncate the text, copy a span over another, and
+ * repeat a span.
+ */
 function mutatedJson(random: RandomSource, seed: string): Uint8Array {
   let bytes = Uint8Array.from(Buffer.from(seed));
   const marks = Buffer.from('{}[]",:\\0123456789-+.eEtfnu \n');

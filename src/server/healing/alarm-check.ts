@@ -75,7 +75,10 @@ export class AlarmCheck {
     this.#deps = deps;
   }
 
-  /** Its peers contradict this member, or the alarm names it and no comparison has ended yet. */
+  /**
+   * True if the peers agree on different data than this member's, or if the alarm names this member
+   * and the first comparison has not finished.
+   */
   get isDoubtful(): boolean {
     const { alarms, memberId } = this.#deps.member;
     if (!alarms.isRaised(AlarmType.CORRUPT)) return false;
@@ -102,7 +105,10 @@ export class AlarmCheck {
     });
   }
 
-  /** The alarm stops all writes, so the newest revisions of healthy members are the same. */
+  /**
+   * Compares the hashes at each member's newest revision. The alarm stops all writes, so that
+   * revision is the same on all healthy members.
+   */
   #compare(done: () => void): void {
     const { member, ask } = this.#deps;
     member.loop.readIndex((error) => {

@@ -8,6 +8,7 @@ import type { Member } from "../../core/membership/index.ts";
 import type { AskMembers } from "./ports.ts";
 import { otherVoters, quorumOf, type Roster } from "./records.ts";
 
+/** Whether the peers have this member's history ("same"), or have bootstrapped again ("anew"). */
 export type Founding = "same" | "anew" | "unknown";
 
 /** The peers hold another history under this cluster's id. No file of this member was replaced. */

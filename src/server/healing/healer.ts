@@ -1,4 +1,20 @@
-// Drives healing through one start of a member: before its files are opened, at boot, and while it runs.
+// Repairs a member whose files are damaged, by replacing them with its peers' data.
+//
+// Simply starting with empty files would be unsafe: the member would forget the votes that it has
+// cast and the entries that it has acknowledged. A repair therefore has these stages, which are
+// recorded in a file so that it continues after a crash:
+//
+// 1. found: the member learns from its peers the last term in which it can have voted or
+//    acknowledged anything, the "forgotten term". It then has them elect a leader in a later term
+//    (inquiry.ts).
+// 2. clearing: the files are moved aside, and an empty log is created (set-aside.ts).
+// 3. refilling: the member runs as a follower, but neither votes nor serves clients until it has
+//    applied an entry from after the forgotten term.
+// 4. disarming: if the repair was for a CORRUPT alarm, the member clears it once all hashes agree.
+//
+// A repair needs the member's ID and its peers' addresses when nothing else is readable, so a
+// healthy member keeps them in a separate file, the "roster". Each start of the member has its own
+// Healer.
 import { assert } from "../../base/index.ts";
 import { AlarmType } from "../../core/proto/index.ts";
 import { LostEntriesError } from "../../core/raft/index.ts";
@@ -105,7 +121,10 @@ export class Healer {
     return this.#isEnabled && this.#roster !== undefined && canBeRepaired(this.#roster);
   }
 
-  /** Takes a repair as far as the refill. The member's files may be opened after `done`. */
+  /**
+   * Runs the stages before the refill, if a repair needs them. The member's files may be opened
+   * after `done`.
+   */
   prepare(linkOf: (roster: Roster) => RepairLink, done: Synced): void {
     const repair = this.#repair;
     if (repair?.stage !== "found" && repair?.stage !== "clearing") return done(undefined);
@@ -121,7 +140,10 @@ export class Healer {
     throw new DamageError("log", `the log in ${walDirectory} is missing`);
   }
 
-  /** Throws when the cluster knows the joining member as one that has run, and can repair it. */
+  /**
+   * Call this for a joining member that the cluster knows to have run before. Throws a DamageError,
+   * which starts a repair, if the peers can repair it.
+   */
   checkNewcomer({ local: { id }, clusterId, remotes: members }: JoinedCluster): void {
     const roster = { id, clusterId, members };
     if (!this.#isEnabled || !canBeRepaired(roster)) return;
@@ -158,7 +180,11 @@ export class Healer {
     return { ...booted, members, remotes: members };
   }
 
-  /** Throws if the peers can replace a lost database, because an old etcd's log may give other data. */
+  /**
+   * Call this if the database is empty and the log has entries from an older etcd. Replaying them
+   * by our rules may give other data than the peers have, so this throws a DamageError if the peers
+   * can repair the member, and otherwise warns.
+   */
   checkRebuildFromOldLog(): void {
     if (this.#isRefilling) return;
     const damage = "the database is empty, and the log has entries written by an older etcd";
@@ -200,8 +226,9 @@ export class Healer {
     member.start(() => {
       const cancel = repeat(member, hooks, () => {
         if ((booted.storage.term(member.loop.appliedIndex) ?? 0) <= forgottenTerm) return;
-        // After this commit a restart finds the present members, and not those of an old entry.
-        // Another snapshot may replace the database first, so each heartbeat asks again.
+        // The member has caught up. Commit first, so that a restart finds the current members and
+        // not those of an old entry. Another snapshot may replace the database before the commit
+        // ends, so this is tried again at each heartbeat.
         member.backend.durable.commit((error) => {
           if (error !== undefined || member.loop.isStopped || !this.#isRefilling) return;
           cancel();
@@ -244,7 +271,10 @@ export class Healer {
     };
   }
 
-  /** An operator has put another member's log here. A repair must not speak in the earlier member's name. */
+  /**
+   * Removes the roster and the repair record if the log belongs to a different member, because an
+   * operator has replaced the files. A repair must not use the previous member's ID.
+   */
   #dropForeignFiles(): void {
     const { disk, walDirectory: directory } = this.#options;
     const repair = this.#repairFile.read();

@@ -1,5 +1,10 @@
-// The first step of a repair. The damaged member acknowledges nothing and grants no vote. It learns the last
-// term in which it may have promised something, and has its peers elect a leader in a later term.
+// The first stage of a repair. The damaged member finds the last term in which it can have voted or
+// acknowledged an entry, and has its peers elect a leader in a later term. Whatever it has
+// forgotten then no longer matters to any leader.
+//
+// The member runs no Raft node for this. It sends a ReadIndex request through each voter, and takes
+// the highest term in the responses. It then asks the leader to transfer the leadership, and is
+// done when it sees a heartbeat from a later term. It never grants a vote or acknowledges an entry.
 import {
   assert,
   bytesFromLatin1,
@@ -135,8 +140,8 @@ export class Inquiry implements RaftPort {
   }
 
   /**
-   * Records a confirmed read. Only a follower or a leader forwards a read, so this voter is not a
-   * candidate that holds a vote which this member has forgotten.
+   * Records a confirmed read. A candidate does not forward reads, so this also proves that the
+   * voter is not a candidate which could still win with a vote that this member has forgotten.
    */
   #readConfirmed({ entries: [entry], term }: Message): void {
     const context = entry && latin1FromBytes(entry.data);

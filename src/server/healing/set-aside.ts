@@ -1,5 +1,6 @@
-// The second step of a repair: the member's files get the suffix `.damaged`, and an empty log takes their
-// place. Each rename stays within its folder, so it is atomic. The step may be repeated after a crash.
+// The second stage of a repair: the member's files get the suffix `.damaged`, and an empty log
+// takes their place. Each rename stays within its folder, so it is atomic. The stage may be
+// repeated after a crash.
 import { zeroId } from "../../base/index.ts";
 import { encodeMetadata } from "../../core/proto/index.ts";
 import { existsOn, parentDirectory, type Synced } from "../../io/host/index.ts";
@@ -46,8 +47,10 @@ export function hasSpaceToKeep({ disk, directory }: HealingOptions, path: string
 }
 
 /**
- * Keeps damaged files only where the disk has space for them and for their replacement. Files whose
- * content merely differs from the peers' are always kept, because nothing proves them wrong.
+ * Moves the files aside. If an unfinished repair has already set a file aside, that one is kept and
+ * the current one is deleted. Damaged files are also deleted if the disk has no room for both them
+ * and their replacement. Files whose content merely differs from the peers' are never deleted for
+ * lack of room, because nothing proves that they are wrong.
  */
 export function setAside(options: HealingOptions, part: Repair["part"]): void {
   const { disk, directory } = options;

@@ -22,7 +22,10 @@ export interface MemberState {
   /** Installing a snapshot replaces the store and the backend, so read them at each use. */
   readonly store: Store;
   readonly backend: BackendHost;
-  /** A read that takes several steps gets its store here. */
+  /**
+   * For a read that pauses, during which a snapshot may replace `store`. `longReads.hold` gives the
+   * read the current store, and keeps that store's file open for it.
+   */
   readonly longReads: LongReads;
   readonly lessor: Lessor;
   readonly cluster: Cluster;
@@ -31,7 +34,10 @@ export interface MemberState {
   readonly loop: RaftLoop;
   /** Only the raft loop steps it. Others read its status or ask for a leadership transfer. */
   readonly raft: RawNode;
-  /** The other members; undefined without a transport. */
+  /**
+   * The connections to the other members. Undefined only in tests and simulations that give the
+   * member no transport. A real member has one even if it is alone.
+   */
   readonly peers: Peers | undefined;
   /** Whether a write of this size must be refused, because of the quota or a full disk. */
   isOverQuota(bytes: number): boolean;

@@ -56,14 +56,17 @@ class PeerSeconds {
   }
 }
 
-/** Made before the transport, which it observes; a member alone never has one. */
+/**
+ * Collects the transport's measurements for the metrics. The transport reports durations to the
+ * three methods of `TransportObserver`. This object is created first, so the transport's counters
+ * are added later, with `attach`.
+ */
 export class NetworkMeters implements TransportObserver {
   readonly #roundTrips = new PeerSeconds(roundTripBounds);
   readonly #sent = new PeerSeconds(snapshotBounds);
   readonly #received = new PeerSeconds(snapshotBounds);
   #counters: TransportCounters | undefined;
 
-  /** io/rafthttp's observer. */
   roundTrip(id: Id64, seconds: number): void {
     this.#roundTrips.observe(id, seconds);
   }
@@ -81,8 +84,9 @@ export class NetworkMeters implements TransportObserver {
   }
 
   /**
-   * `isMember` takes a hex id. Members' samples exist from the start, and other labels appear on first
-   * use.
+   * Registers the functions that produce the samples at each scrape. `isMember` takes an ID in hex.
+   * A current member's counter is listed even while it is zero, and any other peer's only when it
+   * is not.
    */
   feed(registry: MetricsRegistry, localId: Id64, isMember: (hex: string) => boolean): void {
     const local = id64Hex(localId);
@@ -94,6 +98,7 @@ export class NetworkMeters implements TransportObserver {
         }),
       );
     }
+    // These metrics have two labels: the local member and the remote one.
     const ofBoth = (name: string, field: "active" | "disconnected"): void =>
       registry.feed(name, () =>
         this.#read((hex, counters) => {

@@ -1,5 +1,15 @@
-// A B+tree of key entries in key order. For each child, an inner node stores the number of live keys and
-// the newest revision below it. Leaves are packed typed arrays.
+// A B+tree of key entries in key order. Leaves are packed into typed arrays; leaf-pool.ts shows
+// their layout, in which `words[base]` is the count and `words[base + 1]` the prefix length.
+//
+// Counting. For each child, an inner node stores the number of live keys below it, so that a range
+// is counted without visiting its keys. It also stores `newest`, an upper bound on the revisions
+// below that child. A count at an earlier revision can use the stored number for every subtree that
+// has not changed since (live-count.ts).
+//
+// Searching. Keys often share long prefixes, and reading a key from the arena is likely to miss the
+// CPU cache. Each node therefore stores the length of the prefix that all its keys share, and each
+// key's "head": the next four bytes, packed into an integer. A binary search compares heads, and
+// reads a key only if they are equal.
 import { assert } from "../../../base/index.ts";
 import type { Ref } from "./arena.ts";
 import { innerCapacity, InnerNode } from "./inner-node.ts";
@@ -21,7 +31,11 @@ import {
 } from "./leaf-pool.ts";
 import { Separators } from "./separators.ts";
 
-/** A node with fewer entries is merged with a sibling, if the result has at most `mergedMax`. */
+/**
+ * A node that is less than a quarter full is merged with a sibling, if the result has at most
+ * `mergedMax` entries. That is below the capacity of 64, so the next few inserts do not split it
+ * again.
+ */
 const mergeBelow = 16;
 const mergedMax = 56;
 
@@ -37,7 +51,11 @@ export class BTree {
   height = 0;
   /** The newest main revision while the root is a leaf. */
   #rootNewest = 0;
-  /** The lengths of the prefixes that the searched key shares with the search's bounds. */
+  /**
+   * During `find`, the searched key lies between two separators. These fields count the leading
+   * bytes that it is known to share with the lower and the upper one. Every key between the
+   * separators shares the smaller number of bytes with it too, so comparisons skip those bytes.
+   */
   #sharedLow = 0;
   #sharedHigh = 0;
 
@@ -48,7 +66,10 @@ export class BTree {
     this.root = this.leaves.allocate();
   }
 
-  /** Replaces this empty tree by one that was built in its pools. */
+  /**
+   * Sets the root after a bulk load, which has built the nodes directly in `leaves` and `inners`.
+   * The tree must have been empty.
+   */
   adopt(root: number, height: number, newest: number): void {
     assert(this.height === 0, "a tree is built once");
     this.leaves.free(this.root);
@@ -103,7 +124,7 @@ export class BTree {
     }
   }
 
-  /** Marks the entry at `path` as live or dead. This must change its state. */
+  /** Marks a dead entry as live, or a live one as dead, and updates the counts above it. */
   turn(path: TreePath, live: boolean): void {
     setLive(this.leaves.words(path.leaf), this.leaves.base(path.leaf), path.position, live);
     this.#count(path, live ? 1 : -1);
@@ -119,9 +140,11 @@ export class BTree {
     const base = this.leaves.base(path.leaf);
     const { position } = path;
     const count = words[base]!;
+    // The new key may not share all of the leaf's prefix, which then has to be shortened.
     this.#leafKeys.narrow(path.leaf, key);
     const at = base + leafRefs + position;
-    // For so few words a loop is quicker than copyWithin.
+    // Shift the later refs, and their heads `leafCapacity` words further on. For so few words, a
+    // loop is faster than copyWithin.
     for (let index = base + leafRefs + count; index > at; index--) {
       words[index] = words[index - 1]!;
       words[index + leafCapacity] = words[index + leafCapacity - 1]!;
@@ -162,6 +185,7 @@ export class BTree {
     if (count < 2) return 0;
     const from = this.#sharedLow < this.#sharedHigh ? this.#sharedLow : this.#sharedHigh;
     if (from < prefixLength) {
+      // A key without the node's common prefix sorts before or after all of its separators.
       const shared = this.separators.shared(key, from, separators[1]!);
       if (shared < prefixLength) {
         const order = this.separators.compare(key, shared, separators[1]!);
@@ -240,6 +264,7 @@ export class BTree {
     this.#leafKeys.split(left, right, cut);
     const rightLive = this.#leafLive(right);
     const level = this.height - 1;
+    // Both halves inherit `newest`. It may be too high for one of them, which only costs time.
     const newest = level < 0 ? this.#rootNewest : path.inners[level]!.newest[path.taken[level]!]!;
     if (level >= 0) path.inners[level]!.live[path.taken[level]!] = this.#leafLive(left);
     this.#insertChild(path, level, { child: right, separator, live: rightLive, newest });
@@ -282,6 +307,9 @@ export class BTree {
     }
     const rightId = this.#newInner();
     const right = this.inners[rightId]!;
+    // As for leaves, ascending inserts leave the left node almost full. It cannot stay completely
+    // full, because the separator that moves up to the parent comes from the first child that moves
+    // right.
     const cut = index === innerCapacity ? innerCapacity - 2 : innerCapacity / 2;
     inner.moveTo(right, cut);
     const separator = right.separators[0]!;

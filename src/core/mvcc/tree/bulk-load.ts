@@ -18,7 +18,10 @@ interface Child {
   readonly newest: number;
 }
 
-/** Garbage found during the load, not yet sorted. */
+/**
+ * Revisions that a later compaction will remove. They are found in key order, and must be sorted by
+ * revision before they are queued.
+ */
 interface Garbage {
   readonly mains: number[];
   readonly subs: number[];

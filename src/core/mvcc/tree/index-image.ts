@@ -78,7 +78,7 @@ export class IndexImageWriter {
     this.#words[(this.#unit << 1) + 7] = keyLength;
     this.#words[1]!++;
     for (;;) {
-      // The chain is not kept whole below the compacted revision.
+      // Compaction has freed the nodes behind a revision at or below the compacted one.
       const older = keys.main(ref) > this.#compacted ? this.#keptOlder(keys, ref) : 0;
       if (!this.#copyNode(keys.arena, ref)) return false;
       const slot = (this.#unit << 1) + 5;
@@ -96,7 +96,7 @@ export class IndexImageWriter {
     }
   }
 
-  /** A tombstone below the compacted revision has no record any more. */
+  /** Returns the next older node, unless it is a tombstone whose record compaction has deleted. */
   #keptOlder(keys: KeyIndex, ref: Ref): Ref {
     const older = keys.older(ref);
     return older !== 0 && keys.isDead(older) && keys.main(older) < this.#compacted ? 0 : older;

@@ -153,7 +153,10 @@ export class KeyIndex {
     into.version = version === versionElsewhere ? this.#longVersions.get(ref)! : version;
   }
 
-  /** Copies an entry's newest revision into a node of its chain; returns the node. */
+  /**
+   * Copies an entry's newest revision into a new node at the front of its chain, and returns the
+   * node.
+   */
   pushDown(ref: Ref, scratch: KeyState): Ref {
     this.get(ref, scratch);
     const node = this.arena.allocate(nodeBytes);

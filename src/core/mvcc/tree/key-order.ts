@@ -33,7 +33,10 @@ export function compareFrom(
   return at < key.length && at < length ? key[at]! - bytes[start + at]! : key.length - length;
 }
 
-/** The four bytes from `at` on as one unsigned number; a missing byte counts as zero. */
+/**
+ * Returns a key's head: its four bytes from `at` on, as one unsigned number, padded with zeros.
+ * Different heads sort in the same order as their keys.
+ */
 export function headOf(bytes: Uint8Array, start: number, length: number, at: number): number {
   if (at + 4 <= length) {
     const slot = start + at;
@@ -52,7 +55,10 @@ export function headOf(bytes: Uint8Array, start: number, length: number, at: num
   return head >>> 0;
 }
 
-/** A lower bound of the bytes that two heads share. A zero may be padding. */
+/**
+ * Returns how many leading bytes two keys are sure to share, given their heads. It stops at a zero
+ * byte, which may be padding after the end of a key.
+ */
 export function sharedHead(head: number, other: number): number {
   const same = Math.clz32(head ^ other) >>> 3;
   for (let index = 0; index < same; index++) {

@@ -1,4 +1,12 @@
-// All keys in order with all revisions that are kept: etcd's treeIndex (storage/mvcc/index.go).
+// All keys in order, each with its uncompacted revisions: etcd's treeIndex (storage/mvcc/index.go).
+//
+// The index is kept outside the JavaScript heap, so that the garbage collector does not have to
+// trace millions of keys. `KeyIndex` stores each key with its revisions as an "entry" in the
+// `Arena`, and `BTree` orders the entries. A deleted key is "dead", but stays in the tree until its
+// tombstone is compacted.
+//
+// Each write also queues the revision that it replaces. A compaction takes its work from these
+// queues, and never has to scan the keys.
 import { assert, compareBytes } from "../../../base/index.ts";
 import { Arena, type Ref } from "./arena.ts";
 import { BTree, TreePath } from "./b-tree.ts";
@@ -19,7 +27,11 @@ export interface Change {
 export class TreeIndex {
   readonly keys = new KeyIndex(new Arena());
   readonly tree = new BTree(this.keys);
-  /** Superseded revisions: removable once the compacted revision reaches `main`. `sub` is the key's entry. */
+  /**
+   * Revisions that a later write has replaced. Each item has the main revision of that write, and
+   * can be removed once a compaction reaches it. Its `sub` field holds the key's entry, and its
+   * `ref` the node.
+   */
   readonly superseded = new GarbageQueue();
   /** Tombstones: removable once the compacted revision is above `main`. */
   readonly tombstones = new GarbageQueue();

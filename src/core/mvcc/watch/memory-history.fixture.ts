@@ -15,25 +15,36 @@ interface Generation {
   version: number;
 }
 
-/** Keeps every change; compaction drops what etcd's would. Begins at revision 1, as etcd does. */
+/**
+ * Records changes in an array, and compacts them by the same rules as etcd. Like etcd, it begins at
+ * revision 1. `WatchSource` documents the methods that read it.
+ */
 export class MemoryHistory implements WatchSource {
   currentRevision = 1;
   compactedRevision = -1;
+  /** The last compaction whose records were deleted. It lags behind while `#isKept` is true. */
   #deletedBelow = -1;
+  /** True while `keepHistory` defers deletions. */
   #isKept = false;
   #events: StoreEvent[] = [];
   readonly #alive = new Map<string, Generation>();
   /** Per key its records, oldest first. */
   readonly #records = new Map<string, StoreEvent[]>();
-  /** How many records were visited: what reading history cost. */
+  /**
+   * The number of records that `eventsBetween` has scanned. Tests check the cost of reads with it.
+   */
   visited = 0;
+  /** The number of calls to `readRecord`. */
   lookedUp = 0;
 
   get historyFrom(): number {
     return this.#isKept ? this.#deletedBelow : this.compactedRevision;
   }
 
-  /** One at a time. */
+  /**
+   * Defers the deletions of compactions until the returned function is called. Calls must not
+   * overlap.
+   */
   keepHistory(): () => void {
     assert(!this.#isKept, "history is kept for one compaction");
     this.#isKept = true;
@@ -91,7 +102,11 @@ export class MemoryHistory implements WatchSource {
     return event;
   }
 
-  /** Keeps for each key the newest record at or below `revision`, and all above. */
+  /**
+   * Keeps every record above `revision`, and each key's newest record at or below it. If that
+   * record is a tombstone, it is kept only at exactly `revision`, because a watch may still start
+   * there and must see the deletion.
+   */
   compact(revision: number): void {
     assert(revision > this.compactedRevision, "compaction goes forward");
     this.compactedRevision = revision;
@@ -115,6 +130,7 @@ export class MemoryHistory implements WatchSource {
     this.#events = this.#events.filter((event) => kept.has(event));
   }
 
+  /** Returns the revision to resume from. The budget is checked only between revisions. */
   eventsBetween(
     from: number,
     to: number,
@@ -150,7 +166,7 @@ export class MemoryHistory implements WatchSource {
     return undefined;
   }
 
-  /** Where the first record at or above (main, sub) stands. */
+  /** Returns the index of the first record at or above (main, sub). */
   #firstFrom(main: number, sub: number): number {
     return firstIndex(
       this.#events,

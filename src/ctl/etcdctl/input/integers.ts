@@ -18,7 +18,10 @@ export function readInteger(
   return { value: sign === "-" ? -size : size };
 }
 
-/** Larger values are clamped to the largest exact number. No revision or TTL comes near it. */
+/**
+ * Converts a revision, version or TTL to a number. A value beyond the safe integers is clamped,
+ * which is harmless because no real one comes near that limit.
+ */
 export function counterOf(value: bigint): number {
   const most = BigInt(Number.MAX_SAFE_INTEGER);
   return Number(value > most ? most : value < -most ? -most : value);

@@ -26,6 +26,7 @@ const durationMs = 60_000;
 const catchUpMs = 100;
 const slowestSecondsMax = 0.5;
 const deviationSecondsMax = 0.1;
+/** The throughput must exceed this fraction of the target rate. */
 const leastPart = 0.9;
 
 export async function checkPerf(call: Call): Promise<number> {
@@ -50,7 +51,10 @@ export async function checkPerf(call: Call): Promise<number> {
   }
 }
 
-/** Paces the writes for a minute. */
+/**
+ * Returns a function to call before each write. It waits until that write is due, and resolves to
+ * false when the minute is over or the signal has aborted.
+ */
 function pacedWrites(perSecond: number, signal: AbortSignal): () => Promise<boolean> {
   const startMs = performance.now();
   const progress = new ProgressLine();
@@ -81,6 +85,10 @@ async function cleanUp(client: Client, prefix: string): Promise<void> {
   }
 }
 
+/**
+ * Prints the result exactly as etcdctl does, which includes adding 1 to the rate and leaving
+ * "FAIL:" off the last two failures. Returns the exit code.
+ */
 function verdict({ out }: Call, result: LoadResult, expected: number): number {
   let isGood = true;
   const judge = (passes: boolean, good: string, bad: string): void => {

@@ -1,4 +1,6 @@
-// One request of a transaction: a line of get, put or del with the flags they have as commands.
+// Parses the lines that `etcdctl txn` reads: comparisons, and requests. A request is a get, put or
+// del with the same flags as the standalone command. An invalid line exits with 3, which is
+// etcdctl's code for invalid input.
 import { quoteText } from "../../../base/index.ts";
 import {
   type Compare,
@@ -27,9 +29,13 @@ import { deleteRequest, putRequest, rangeRequest } from "./key-value-requests.ts
 export async function readRequest(call: Call, line: string): Promise<RequestOp> {
   const invalid = (text: string): ExitError => new ExitError(3, text, curlyQuoteHint(line));
   const words = wordsOf(line);
+  // etcdctl says "compare" in this message too, although the line is a request.
   if (words.length < 2) throw invalid(`invalid txn compare request: ${line}`);
   if (words.some(opensWithCurlyQuote)) throw invalid(`invalid txn request: ${line}`);
   let request: RequestOp["request"];
+  // The line goes through the normal command parser, with each command's action replaced by one
+  // that only captures the request. The help group is dropped, because this program defines no
+  // groups.
   const withReader = (
     spec: CommandSpec,
     read: (call: Call) => Promise<typeof request>,
@@ -52,6 +58,8 @@ export async function readRequest(call: Call, line: string): Promise<RequestOp> 
   ];
   const program = { use: "", short: "", commands, isSilentAboutErrors: true };
   const status = await runProgram(program, words, call);
+  // Status 1 is a usage error, which is reported below. With a higher one, the command has rejected
+  // its arguments and has already printed the reason.
   if (status > 1) throw new ExitError(status, "");
   if (request === undefined) throw invalid(`invalid txn request: ${line}`);
   return { request };

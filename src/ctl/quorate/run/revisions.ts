@@ -9,7 +9,11 @@ import { bytesJson, versionJson } from "../json.ts";
 import { neededRevisionOf, pagesAt, revisionOf } from "../moments.ts";
 import { isJson, jsonLine } from "../../printing/index.ts";
 
-/** Exits with 1 where something differs, like diff(1). */
+/**
+ * Compares one prefix at two revisions. Like diff(1), it exits with 1 if something differs. The
+ * form with two prefixes, which takes --at, is `diffPrefixes` in environments.ts. Exit code 128
+ * means invalid arguments, as in etcdctl.
+ */
 export const diff = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd) => {
     const [prefix = ""] = call.arguments;

@@ -1,5 +1,11 @@
 // Finds the pages that a scan or some lookups will read, so that they can be loaded in the
-// background.
+// background, and the reads then do not block the thread.
+//
+// A page's children are known only once the page is loaded. These generators therefore descend the
+// tree one level at a time: they yield the IDs that they need on a level, the caller loads those
+// pages, and the generator reads them to find the next level.
+//
+// A page's "span" is its length in pages: one, plus its overflow pages.
 import { ownBytes } from "../../../base/index.ts";
 import type { Bucket } from "../format/bucket.ts";
 import { childFor } from "../format/inode.ts";
@@ -8,7 +14,10 @@ import type { PageRequest } from "../pages/page-loader.ts";
 import type { Pager } from "../pages/pager.ts";
 import { heightMax, pathTo } from "./walk.ts";
 
-/** The pages loaded ahead of a scan at once. One step of a scan reads about half as many. */
+/**
+ * The most leaf pages that are loaded ahead of a scan at once. That is enough for about two steps
+ * of a scan. The value affects only speed.
+ */
 const aheadPages = 1024;
 /** Branch pages to load ahead of a scan. */
 const aheadBranches = 32;
@@ -21,9 +30,9 @@ interface Child {
 }
 
 /**
- * Yields the pages that hold the elements from `from` on, in lists. Each list must be loaded before
- * the next is requested. Returns the first key that is not covered, or undefined at the bucket's
- * end.
+ * Yields the pages that a scan starting at `from` will read next, one tree level at a time. The
+ * caller must load each level before it resumes the generator. Returns the first key beyond the
+ * loaded leaves, or undefined if they reach the end of the bucket.
  */
 export function* pagesAhead(
   pager: Pager,
@@ -39,8 +48,12 @@ export function* pagesAhead(
     row = childrenFrom(pager, ids, from, countMax + 1);
     if (row.length > countMax) end = row.pop();
     ids = row.map(({ id }) => id);
+    // Height 1 means that the children are leaves. Branches rarely overflow, so only their first
+    // page is loaded.
     yield height === 1 ? { ids, pagesMax: aheadPages } : { ids, spanMax: 1 };
   }
+  // Overflow pages count toward `pagesMax`, so the loader may have stopped before the last leaf.
+  // Repeat its count to find out where.
   let pages = 0;
   for (const [at, child] of row.entries()) {
     if (pages >= aheadPages) {
@@ -53,7 +66,10 @@ export function* pagesAhead(
   return end && ownBytes(pager.page(end.parent).key(end.position));
 }
 
-/** Like `pagesAhead`, for the leaves of these keys. The last keys are left out after `pagesMax` pages. */
+/**
+ * Like `pagesAhead`, but for the leaves that contain these keys. The loader stops after about
+ * `pagesMax` leaf pages, so the leaves of the last keys may not be loaded.
+ */
 export function* pagesOfKeys(
   pager: Pager,
   bucket: Bucket,
@@ -80,8 +96,12 @@ export interface LeafSize {
 }
 
 /**
- * Finds a key's leaf. The size includes its right neighbour, which a leaf absorbs when it becomes small. Only the
- * header of a large leaf is read, so the bucket's keys must be short enough that no branch overflows.
+ * Finds a key's leaf and its size, from which a compaction estimates how much space it needs to
+ * rewrite the leaf. The size includes the right neighbour, which a leaf absorbs when it becomes
+ * small.
+ *
+ * To avoid reading large leaves, any page with overflow is assumed to be a leaf. Use this only for
+ * a bucket whose keys are too short to make a branch overflow, such as the revisions in "key".
  */
 export function leafSize(pager: Pager, bucket: Bucket, key: Uint8Array): LeafSize {
   if (bucket.inline !== undefined) return { id: 0, bytes: 0, end: undefined };

@@ -1,5 +1,7 @@
 // Writes X.509 certificates (RFC 5280 §4.1), which node:crypto can only read.
-// It uses asn1js, because pkijs needs the types of a browser, and @peculiar/x509 changes `Reflect` for everybody.
+//
+// It uses the low-level asn1js, because pkijs needs TypeScript's DOM types, and @peculiar/x509
+// installs a global polyfill on `Reflect`.
 import type { KeyObject } from "node:crypto";
 import { isIP } from "node:net";
 import type * as Asn1 from "asn1js";
@@ -12,7 +14,11 @@ export interface CertificateName {
 
 export interface CertificateTemplate {
   readonly serialNumber: bigint;
-  /** Bytes are the DER of a name, as another certificate spells it. */
+  /**
+   * Either the parts of a name, or its DER encoding copied from another certificate. Verifiers such
+   * as Go's compare the issuer with the CA's subject byte for byte, so use the copy for an existing
+   * CA.
+   */
   readonly issuer: CertificateName | Uint8Array;
   readonly subject: CertificateName | Uint8Array;
   readonly notBefore: Date;
@@ -22,7 +28,11 @@ export interface CertificateTemplate {
   readonly usages: readonly ("serverAuth" | "clientAuth")[];
   /** Names and addresses it is valid for. */
   readonly hosts: readonly string[];
-  /** Strict verifiers, such as Python's, want both (RFC 5280 §4.2.1.1 and §4.2.1.2). */
+  /**
+   * The subject key identifier and the authority key identifier (RFC 5280 §4.2.1.2 and §4.2.1.1).
+   * Strict verifiers, such as Python's, require both. Each extension is left out if its identifier
+   * is undefined.
+   */
   readonly keyIds?: { readonly subject: Uint8Array; readonly issuer: Uint8Array | undefined };
 }
 
@@ -51,18 +61,16 @@ export async function writeCertificate(
 
 const purposes = { serverAuth: "1.3.6.1.5.5.7.3.1", clientAuth: "1.3.6.1.5.5.7.3.2" };
 
-/**
- * Builds the extensions: key usage, extended key usage, basic constraints and alternative names (RFC
- * 5280 §4.2.1).
- */
+/** Builds the certificate's extensions (RFC 5280 §4.2.1). */
 function extensionsOf(template: CertificateTemplate, asn1: typeof Asn1): Asn1.Sequence[] {
   const { isAuthority, usages, hosts, keyIds } = template;
   const { seq, oid } = writers(asn1);
   const yes = (): Asn1.AsnType => new asn1.Boolean({ value: true });
   const extension = (id: string, isCritical: boolean, value: Asn1.AsnType): Asn1.Sequence =>
     seq(oid(id), ...(isCritical ? [yes()] : []), new asn1.OctetString({ valueHex: value.toBER() }));
-  // Bits from the left: digitalSignature, keyEncipherment, and of a CA keyCertSign and cRLSign.
-  // Only an RSA key can encipher keys (RFC 8813 §3).
+  // The key usage is a bit string in which bit 0 is the highest. Every key gets digitalSignature
+  // (0x80). Only an RSA key gets keyEncipherment (0x20, RFC 8813 §3). A CA also gets keyCertSign
+  // (0x04) and cRLSign (0x02).
   const isRsa = template.publicKey.asymmetricKeyType === "rsa";
   const bits = 0x80 | (isRsa ? 0x20 : 0) | (isAuthority ? 0x06 : 0);
   const usage = new asn1.BitString({
@@ -71,20 +79,26 @@ function extensionsOf(template: CertificateTemplate, asn1: typeof Asn1): Asn1.Se
     unusedBits: Math.log2(bits & -bits),
   });
   const made = [
+    // keyUsage
     extension("2.5.29.15", true, usage),
+    // basicConstraints
     extension("2.5.29.19", true, seq(...(isAuthority ? [yes()] : []))),
   ];
   if (usages.length > 0) {
+    // extKeyUsage
     made.push(extension("2.5.29.37", false, seq(...usages.map((name) => oid(purposes[name])))));
   }
   if (hosts.length > 0) {
+    // subjectAltName
     made.push(extension("2.5.29.17", false, seq(...hosts.map((host) => generalName(host, asn1)))));
   }
   if (keyIds !== undefined)
     made.push(
+      // subjectKeyIdentifier
       extension("2.5.29.14", false, new asn1.OctetString({ valueHex: own(keyIds.subject) })),
     );
   if (keyIds?.issuer !== undefined) {
+    // authorityKeyIdentifier, with only its field [0]. Tag class 3 is asn1js's "context-specific".
     const idBlock = { tagClass: 3, tagNumber: 0 };
     const id = new asn1.Primitive({ idBlock, valueHex: own(keyIds.issuer) });
     made.push(extension("2.5.29.35", false, seq(id)));
@@ -92,6 +106,7 @@ function extensionsOf(template: CertificateTemplate, asn1: typeof Asn1): Asn1.Se
   return made;
 }
 
+/** Encodes a host as a GeneralName: a dNSName, with the context tag [2], or an iPAddress, [7]. */
 function generalName(host: string, asn1: typeof Asn1): Asn1.AsnType {
   const isName = isIP(host) === 0;
   return new asn1.Primitive({
@@ -103,6 +118,8 @@ function generalName(host: string, asn1: typeof Asn1): Asn1.AsnType {
 /** The 4 or 16 bytes of an address. */
 function addressBytes(address: string): Uint8Array {
   if (isIP(address) === 4) return Uint8Array.from(address.split("."), Number);
+  // The URL parser normalizes the address to groups of hex digits, even if it ends in an IPv4
+  // address.
   const text = new URL(`http://[${address}]`).hostname.slice(1, -1);
   const [head = "", tail] = text.split("::");
   const words = (part: string): number[] =>

@@ -3,6 +3,9 @@
 import { type KeyObject, sign } from "node:crypto";
 import type * as Asn1 from "asn1js";
 
+/**
+ * Copies bytes into an ArrayBuffer of exactly their length, which is the form that asn1js takes.
+ */
 export const own = (bytes: Uint8Array): ArrayBuffer => new Uint8Array(bytes).buffer;
 
 interface Algorithm {

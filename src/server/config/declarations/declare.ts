@@ -3,12 +3,16 @@
 //   /** How long a compaction pauses between its batches. 0 means 10 ms. */
 //   compactionSleepMs: field("compaction-sleep-interval", "duration", "0s", "Pause…", (ms) => ms || 10),
 //
-// The arguments give the parsers of the command line, the variables and the file their rules, and
-// `--help` its line. The key becomes `config.compactionSleepMs`, with its type. The doc comment is the
-// flag's text in the reference, in Markdown; the programs are built without comments.
+// The arguments determine how the flag is parsed from the command line, the environment and the
+// configuration file, and what `--help` prints for it. The key becomes `config.compactionSleepMs`,
+// with its type. The doc comment, in Markdown, becomes the flag's text in the reference. The build
+// strips comments, so a long one does not make the programs larger.
 import { parseDuration } from "../../../base/index.ts";
 
-/** What each kind of flag is read as. A duration is in milliseconds, and a list stays one text. */
+/**
+ * The type that each kind of flag is read as. A duration is in milliseconds. A list stays a
+ * comma-separated string.
+ */
 interface ValueOfKind {
   readonly string: string;
   readonly bool: boolean;
@@ -29,9 +33,9 @@ export interface FlagSpec {
   readonly usage: string;
   /** The only values it takes, where etcd names them. */
   readonly choices?: readonly string[];
-  /** True if etcd 3.7 accepts the flag and ignores it. */
+  /** True if etcd 3.7 itself accepts the flag and ignores it. */
   readonly ignored?: true;
-  /** True if the flag is checked as in etcd, but changes nothing in Quorate. */
+  /** True if the flag has an effect in etcd, but not in Quorate, which only validates it. */
   readonly hasNoEffect?: true;
 }
 

@@ -20,7 +20,10 @@ export interface JoinOptions {
   readonly memberId: Id64;
   /** `name=url`, comma separated. */
   readonly ownUrls: string;
-  /** The pause before a retry, counted from 1. etcd's doubles from 2 to 256 seconds. */
+  /**
+   * Returns the pause before a retry. The first retry is number 1. By default the pause doubles
+   * from 2 to 256 seconds, as in etcd.
+   */
   readonly pauseMs?: (retry: number) => number;
 }
 
@@ -59,6 +62,7 @@ class Discovery {
 
   async join(): Promise<string> {
     const { registry, ownUrls, log } = this.#options;
+    // Fail before registering if the token is invalid or the cluster is full.
     await this.#readRegistry();
     await this.#withRetries("register member itself", async () => {
       await registry.put(this.#ownKey, ownUrls);

@@ -19,7 +19,10 @@ import { isInitialized, type LinkDeps } from "./cluster.ts";
 import type { MemberRun } from "./member-run.ts";
 import { linkOfRun, servingProbes } from "./repair.ts";
 
-/** Undefined without the flag. */
+/**
+ * Returns the bootstrap guard: a function that gives a reason not to bootstrap, if the backup shows
+ * one. Returns undefined without --quorate-backup-guard-bootstrap.
+ */
 export function guardOf(
   { config }: ListenContext,
   backup: MemberBackup | undefined,

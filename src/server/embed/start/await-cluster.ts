@@ -1,4 +1,8 @@
-// The part of a start before the member opens its files: a repair, and the autopilot's wait for a cluster.
+// The part of startup before the member opens its log and database. Three things can make it wait:
+// - A damaged member waits for a healthy quorum, and then sets its files aside (server/healing).
+// - With --quorate-backup-guard-bootstrap, a member does not bootstrap an empty cluster while the
+//   backup shows that an earlier cluster has lost its data.
+// - With the autopilot, a member without data waits until it has been admitted to a cluster.
 import type { IncomingHttpHeaders } from "node:http";
 import { join } from "node:path";
 import { id64Hex, peerUrls } from "../../../base/index.ts";
@@ -26,14 +30,18 @@ import { lockDataDirectory } from "./open-backend.ts";
 import { linkOfRun, prepareRepair, probesDuringRefill, servingProbes } from "./repair.ts";
 import { checkRestoredLog } from "./restored-log.ts";
 
-/** The optional fields are the autopilot's. */
+/** The result of `awaitCluster`. The optional fields are set only with the autopilot. */
 export interface Admitted {
   readonly peers: PeerListeners;
   /** Serves probes until the member is ready. */
   readonly earlyProbes: Interceptor;
   readonly autopilot?: Autopilot;
+  /** The cluster to join or bootstrap. Undefined if the member's log already names its cluster. */
   readonly admission?: Admission | undefined;
-  /** Takes the place of the program's own reaction to a removal. */
+  /**
+   * Called when Raft reports that this member was removed. It replaces `StartOptions.removed`, so
+   * the process does not exit, and the autopilot decides what happens next.
+   */
   readonly removed?: () => void;
   readonly stop?: () => void;
 }
@@ -52,7 +60,9 @@ export async function awaitCluster(
   { member, drain, backup }: Running & { readonly backup: MemberBackup | undefined },
 ): Promise<Admitted> {
   const { config, log } = listening;
+  // The refill is the last stage of a repair, in which the member gets its data from the leader.
   const duringRefill = probesDuringRefill(run.healer, log);
+  // The bootstrap guard: a function that returns a reason not to bootstrap, if there is one.
   const objection = guardOf(listening, backup);
   if (config.autopilot === undefined) {
     if (objection && !run.healer.isRepairing)
@@ -64,8 +74,12 @@ export async function awaitCluster(
   const link = linkOfRun(run, listening, dialer);
   const autopilot = makeAutopilot(run, listening, link, objection);
   makeDirectories(config.dataDirectory, run.host.disk, log);
+  // The autopilot reads and may move the member's files, so it needs the lock. If this function
+  // throws, the lock is released with everything else that the run has opened through its host.
   const lock = await lockDataDirectory(config.dataDirectory, run.host.disk, log);
   checkRestoredLog(config, run.host.disk);
+  // False means that this member had left its cluster, and that its files have just been set aside.
+  // What this run has read from them is stale, so start again.
   if (!autopilot.open()) {
     run.restart();
     throw new Error("the member is restarting with an empty data directory");
@@ -83,8 +97,10 @@ export async function awaitCluster(
   const admission = await servingProbes<Admission | undefined>(run, listening, probes, (done) =>
     autopilot.awaitAdmission(done),
   );
+  // `openFiles` takes the lock again, and holds it for as long as the member runs.
   lock.release();
-  // A member that is not ready may lack a quorum, and a restart would not help it.
+  // Until the member is ready, /livez passes and the other probes fail. It may only be waiting for
+  // a quorum, so being restarted by a liveness probe would not help it.
   const earlyProbes: Interceptor = (request, response) => {
     if (!isProbeUrl(request.url)) return false;
     if (!duringRefill(request, response)) probes(request, response);
@@ -119,7 +135,11 @@ function makeAutopilot(
   return new Autopilot(options, { ask: link.ask, restart: run.restart, fail: run.fail, objection });
 }
 
-/** A request that does not name its sender passes, because it is not one of Raft's. */
+/**
+ * Returns false if the sender may be a copy of a member, such as a cloned machine with the same
+ * member ID (server/autopilot/copies.ts). A request that does not name its sender is not one of
+ * Raft's, and always passes.
+ */
 function isAdmitted(autopilot: Autopilot, headers: IncomingHttpHeaders): boolean {
   const header = (name: string): string => String(headers[name.toLowerCase()] ?? "");
   const id = memberIdOf(header("X-Server-From"));
@@ -128,6 +148,12 @@ function isAdmitted(autopilot: Autopilot, headers: IncomingHttpHeaders): boolean
   return autopilot.admits({ id, peerUrls: urls, runId: memberIdOf(header(runHeader)) });
 }
 
+/**
+ * Sees each peer request before the transport does, and returns true if it has responded. It
+ * refuses possible copies of members, and serves the autopilot's two routes: a request to drain
+ * this member's clients before its removal, and a request for its report. Even a possible copy gets
+ * the report, because that is how it finds out whether it is one.
+ */
 const autopilotRoutes =
   (autopilot: Autopilot, running: Running): Interceptor =>
   ({ url, method, headers }, response) => {

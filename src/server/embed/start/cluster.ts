@@ -52,7 +52,9 @@ import { hostResolver } from "./resolve-host.ts";
 
 export const sha1 = (bytes: Uint8Array): Uint8Array => createHash("sha1").update(bytes).digest();
 
-/** How this member calls others. */
+/**
+ * The connections to the peers: `dialer` for Raft's transport, and `ask` for all other requests.
+ */
 export interface PeerLink {
   readonly dialer: PeerDialer;
   readonly ask: AskPeer;
@@ -61,6 +63,7 @@ export interface PeerLink {
 export interface LinkDeps {
   readonly clock: Clock;
   readonly log: Log;
+  /** Wraps the real dialer. The test server uses this to cut the links between members. */
   readonly dialer?: ((dialer: PeerDialer) => PeerDialer) | undefined;
   readonly onTlsError?: (host: string, error: Error) => void;
 }
@@ -74,14 +77,15 @@ export function peerLink(
   // etcd waits one second plus the election timeout.
   const dialTimeoutMs = 1000 + config.electionMs;
   const options = { dialTimeoutMs, tls, onTlsError, ...(localAddress && { localAddress }) };
-  // Separate connection pools keep raft's messages from waiting behind lease renewals.
+  // There are two connection pools, so that Raft's messages never wait behind other peer requests,
+  // such as forwarded lease renewals.
   const client = (settings: PeerClientOptions): PeerDialer => {
     const made = new PeerClient(settings);
     return between?.(made) ?? made;
   };
-  // etcd's read timeout also ends a TLS handshake that gets no response. Until then, a stream or a
-  // snapshot that was started while a link was down cannot be retried, although the link may be up
-  // again.
+  // Limit Raft's TLS handshakes by the read timeout, as etcd does. A handshake that began while the
+  // network was down may never get a response, and its stream or snapshot cannot be retried until
+  // it has failed.
   const raft = client({ ...options, handshakeTimeoutMs: config.raftReadTimeoutMs });
   const questions = client(options);
   const close = (): void => {
@@ -105,7 +109,10 @@ export interface BootDeps {
   readonly log: Log;
   readonly backend: OpenedBackend;
   readonly snapshotter: Snapshotter;
-  /** The members of a directory whose database cannot be trusted with them. */
+  /**
+   * The true members, if the directory comes from etcd 3.5, whose database can list the wrong ones.
+   * `checkOldDirectory` finds them, and they replace the database's list.
+   */
   readonly correction: StoredMembership | undefined;
   readonly failpoint: Failpoint | undefined;
   readonly walMeter: WalMeter;
@@ -116,7 +123,10 @@ export interface BootDeps {
   readonly forceNewCluster: boolean;
 }
 
-/** Bootstraps a cluster, joins one, or restarts from the data directory. */
+/**
+ * Bootstraps a cluster, joins one, or restarts from the data directory. The healer's checks throw a
+ * DamageError if files are missing or incomplete. The member then starts again, and is repaired.
+ */
 export async function bootMember(deps: BootDeps, ask: AskPeer): Promise<Booted> {
   try {
     const { healer, backend } = deps;
@@ -126,6 +136,8 @@ export async function bootMember(deps: BootDeps, ask: AskPeer): Promise<Booted> 
     if (deps.correction !== undefined) correctMembers(records, deps.correction, deps.log);
     const checked = healer.checkBooted(booted, records.consistentIndex());
     const snapDirectory = `${deps.config.dataDirectory}/member/snap`;
+    // Entries that etcd 3.5 or 3.6 has applied must not be replayed by our rules (see old-log.ts).
+    // Those that the database already contains are dropped from the in-memory log.
     if (!hasOldEntries(checked, records, { disk: deps.host.disk, snapDirectory })) return checked;
     if (records.consistentIndex() === 0) healer.checkRebuildFromOldLog();
     return dropAppliedEntries(checked, records);
@@ -149,8 +161,10 @@ async function begin(deps: BootDeps, ask: AskPeer): Promise<Booted> {
       "discovery token is ignored since cluster already initialized; valid logs are found";
     log.warn(warning, { "wal-dir": walDirectory });
   }
-  // Keep the mark if the database is empty. Such a database was lost and not restored from a copy,
-  // so the mark is still needed to show whether the log is complete.
+  // The synced mark records how far the log was durable (io/wal/synced-mark.ts). If the database is
+  // older than the mark, the files were restored from a copy, and the mark must be dropped. An
+  // empty database was lost rather than restored, so the mark is kept to show whether the log is
+  // complete.
   if (!isNew && new ClusterRecords(backend.host.backend).consistentIndex() > 0) {
     dropForeignMark({ disk: host.disk, directory: walDirectory, log }, backend.stampedTxid);
   }
@@ -176,8 +190,9 @@ async function begin(deps: BootDeps, ask: AskPeer): Promise<Booted> {
 }
 
 /**
- * Whether the joining member has published itself before, and no other process responds in its
- * name.
+ * Returns true if the cluster has client URLs for the joining member, which means that it has run
+ * before.
+ * @throws if another process is still serving at the member's peer URLs
  */
 async function hasLostItsData({ local, remotes }: JoinedCluster, ask: AskPeer): Promise<boolean> {
   if (!remotes.some(({ id, clientUrls }) => id === local.id && clientUrls.length > 0)) return false;
@@ -206,6 +221,10 @@ async function foundersOf(config: Config, log: Log): Promise<Config> {
   return { ...config, initialCluster: await discover(config.discovery, id, own, log) };
 }
 
+/**
+ * With --initial-cluster-state=existing, gets the cluster from the peers. Otherwise it checks that
+ * this member may bootstrap a new cluster, and returns undefined.
+ */
 async function joinIfExisting(
   config: Config,
   log: Log,
@@ -227,6 +246,7 @@ async function joinIfExisting(
   const { local } = namedMembers(options, sha1);
   const peerUrls = config.advertisePeerUrls.map(({ text }) => text);
   await checkAdvertised({ name: config.name, peerUrls }, local.peerUrls, options.resolve);
+  // This is the member's ID if the peers know that it has run before.
   const known = await isAlreadyBootstrapped(options);
   if (known === undefined) return undefined;
   const advice = "if its disk was lost, start it with --initial-cluster-state=existing";
@@ -234,7 +254,11 @@ async function joinIfExisting(
   throw new Error(`member ${id64Hex(known)} has already been bootstrapped`);
 }
 
-/** Installs a received database if a crash came after the snapshot's record in the log. */
+/**
+ * Finishes installing a snapshot after a crash. A received snapshot is recorded in the log before
+ * its database replaces ours, so the log may begin at an index (`logBegins`) that our database has
+ * not reached. Returns the database's consistent index afterwards.
+ */
 function recoverDatabase(
   log: Log,
   backend: OpenedBackend,
@@ -263,7 +287,10 @@ function recoverDatabase(
   return standsAt();
 }
 
-/** Refuses data of a newer etcd, which this version would lose (storage/schema, Validate). */
+/**
+ * Refuses a database with a newer storage version, because we would lose the fields that we do not
+ * know (storage/schema, Validate).
+ */
 function requireKnownStorage(backend: OpenedBackend, log: Log): void {
   const version = new ClusterRecords(backend.host.backend).storageVersion();
   if (version === undefined || !isLessMinor(etcdVersion, version)) return;

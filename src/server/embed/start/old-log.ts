@@ -10,7 +10,10 @@ import { readSnapFile, readV2Store } from "../../../io/snap/index.ts";
 import { isEntryOfOldCluster, isOldClusterVersion } from "../../../offline/inspect/index.ts";
 import type { Booted } from "../../member/index.ts";
 
-/** The snapshot and the log still show an old cluster version after the database's version has risen. */
+/**
+ * Whether the log may contain entries from a cluster of etcd 3.5 or 3.6. The database's version
+ * alone does not show that, because the log keeps such entries for a while after an upgrade.
+ */
 export function hasOldEntries(
   { storage, snapshotIndex: index }: Booted,
   records: ClusterRecords,
@@ -29,7 +32,10 @@ export function hasOldEntries(
   return storage.entries(index + 1, storage.lastIndex() + 1, Infinity)!.some(isEntryOfOldCluster);
 }
 
-/** Writes nothing. If the member crashes before it has saved the snapshot, the next start does the same. */
+/**
+ * Drops the entries that the database already contains from the in-memory log, and requests a
+ * snapshot. It writes nothing, so after a crash before that snapshot, the next start does the same.
+ */
 export function dropAppliedEntries(booted: Booted, records: ClusterRecords): Booted {
   const { storage } = booted;
   const { hardState } = storage.initialState();

@@ -43,7 +43,10 @@ function repairProbes(healer: Healer, log: Log): RequestListener {
   return repairingHttp(metricsListener(registry, { ok: 0, failed: 0 }, log));
 }
 
-/** Serves probes during a refill. Other requests wait for the member. */
+/**
+ * Responds to probes while a repaired member is still getting its data from the leader. Returns
+ * false for other requests, which wait until the member is ready.
+ */
 export const probesDuringRefill =
   (healer: Healer, log: Log) =>
   (...[request, response]: Parameters<RequestListener>): boolean => {
@@ -106,7 +109,10 @@ export async function servingProbes<Result>(
   });
 }
 
-/** Operators still get the status, the alarms, the hashes and the members. */
+/**
+ * The methods that expose no keys, and that an operator needs to investigate: members, status,
+ * alarms and hashes.
+ */
 const showsNoData = /^\/etcdserverpb\.(Cluster\/|Auth\/Authenticate|Maintenance\/(?!Snapshot))/;
 
 /** Rejects the calls that would expose data which the member's peers contradict. */

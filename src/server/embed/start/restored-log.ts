@@ -1,14 +1,17 @@
 // Refuses to start a restored database on a log that is not its own, before anything is written.
 //
-// A restore writes a database and a log. If its --wal-dir differs from the member's, the member finds the old
-// cluster's log, or none. It would replay the old writes into the restored data, or the autopilot would set the
-// database aside. A database names no log, so only these cases are proved:
+// A restore writes a database and a log. If its --wal-dir differs from the member's, the member
+// finds the old cluster's log, or none. It would replay the old writes into the restored data, or
+// the autopilot would set the database aside. A database does not record which log belongs to it,
+// so a mismatch can be proved only in these cases:
 //
 // - It has not run since its restore, and does not list the log's member.
-// - It has not run since its restore, and the log has gone on without the snapshot that every restore writes.
+// - It has not run since its restore, and the log has gone on without the snapshot that every
+//   restore writes.
 // - It lists the member of an unused log in member/wal, and not that of the log in --wal-dir.
 //
-// In general, a database need not list its member: one that joins replays the entries from before its addition.
+// In general, a database need not list its member: one that joins replays the entries from before
+// its addition.
 import { join } from "node:path";
 import { emptyBytes, type Id64, id64Hex } from "../../../base/index.ts";
 import { ClusterRecords } from "../../../core/apply/index.ts";

@@ -1,10 +1,12 @@
-// Decides with which password, if any, a start enables auth.
+// Decides whether a member enables auth when it starts, and with which root password.
 //
-// --quorate-root-password-file does so at every start. ETCD_ROOT_PASSWORD and
-// ETCD_ROOT_PASSWORD_FILE, which are those of Bitnami's image, count only at Quorate's first start
-// on a data directory. A store that Quorate has served therefore keeps its auth as it is. The first
-// start may end before auth is enabled, for example without a quorum. So it leaves the file
-// member/enable-auth, and later starts continue the job.
+// With --quorate-root-password-file, auth is enabled at every start. The environment variables of
+// Bitnami's image, ETCD_ROOT_PASSWORD and ETCD_ROOT_PASSWORD_FILE, apply only the first time that
+// Quorate starts on a data directory. Otherwise a restart could enable auth on a store that has
+// been serving without it, and lock out its clients.
+//
+// The first start may end before auth is enabled, for example for lack of a quorum. It therefore
+// creates the marker file member/enable-auth, and later starts keep trying while that file exists.
 import { join } from "node:path";
 import { type Disk, type Log, unlinkIfThere } from "../../../io/host/index.ts";
 import type { Config } from "../../config/index.ts";
@@ -13,7 +15,10 @@ import { checkedPassword, enableAuth, readRootPassword } from "../features/root-
 import { isInitialized } from "./cluster.ts";
 
 export interface RootLogin {
-  /** Call this once the data directory is locked and accepted. */
+  /**
+   * Creates the marker file if this is the first start. Call it after the data directory has been
+   * locked and has passed the startup checks, so that a refused directory is left unchanged.
+   */
   remember(): void;
   /** Calls `ready` when clients may be served. */
   enable(member: EtcdMember, ready: () => void): void;
@@ -29,7 +34,8 @@ export function readRootLogin(config: Config, disk: Disk, log: Log): RootLogin {
   const mark = join(folder, "enable-auth");
   // A member that joins a cluster does not decide on its auth.
   const joins = config.initialClusterState === "existing" && !isInitialized(config, disk);
-  // Every release of Quorate writes db.sum.
+  // Every release of Quorate writes db.sum, the database's page checksums, and etcd does not. If
+  // the file is missing, Quorate has not run on this directory.
   const isFirstStart = !joins && disk.stat(join(folder, "db.sum")) === undefined;
   const isDue = isFirstStart || disk.stat(mark) !== undefined;
   const read = name.endsWith("_FILE") ? readRootPassword : checkedPassword;

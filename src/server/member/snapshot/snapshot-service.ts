@@ -18,12 +18,16 @@ import { Snapshots } from "./snapshots.ts";
 type Owner = Pick<MemberState, "backend" | "cluster" | "loop" | "peers">;
 
 /**
- * Checks a received database by its member list. An error stops this member before any file is
- * replaced.
+ * Checks the member list of a snapshot from the leader. Returning an error stops this member before
+ * any file is replaced. `members` is undefined if the received database could not be read.
  */
 export type ReceivedCheck = (members: readonly Member[] | undefined) => Error | undefined;
 
 export class SnapshotService {
+  /**
+   * Healing sets this, to reject a snapshot from peers that have bootstrapped the cluster again
+   * without this member's data (server/healing/founding.ts).
+   */
   checkReceived: ReceivedCheck = () => undefined;
   readonly #owner: Owner;
   readonly #deps: MemberDeps;
@@ -31,8 +35,9 @@ export class SnapshotService {
   readonly #files: Snapshots | undefined;
   readonly #received: ReceivedDatabase;
   readonly #sending: SnapshotSending;
-  /** The database's consistent index at the start. */
+  /** The database's consistent index when the member started. */
   readonly #openedAt: number;
+  /** The index, term and members as of the backend's last commit. */
   #committed: CommittedState | undefined;
 
   constructor(owner: Owner, deps: MemberDeps) {
@@ -63,18 +68,22 @@ export class SnapshotService {
 
   /** Makes a snapshot if enough entries were applied since the last one. */
   applied(index: number): void {
-    // Take none while old entries are being replayed, because the member list is then that of a
-    // later index. etcd 3.5 would read it from the snapshot, and then accept or reject the
-    // following membership changes differently.
+    // After a restart, the members are loaded from the database, which is ahead of the entries that
+    // Raft replays. A snapshot of such an entry would have the member list of a later index. etcd
+    // 3.5, as a peer or after a rollback, takes its members from the snapshot, and would then
+    // accept or reject the following membership changes differently.
     if (index >= this.#openedAt) this.#files?.applied(index);
   }
 
-  /** Makes a snapshot at the end of the next turn. */
+  /** Requests a snapshot at the end of the Raft loop's next pass, even if none is due. */
   force(): void {
     this.#files?.force();
   }
 
-  /** Notes the entry that the backend is committing. A copy of the database is sent with this index. */
+  /**
+   * Records the last entry that is part of the backend commit which is about to happen. When the
+   * database file is later sent to a peer, the snapshot message must carry this index and term.
+   */
   committing(index: number, term: number): void {
     this.#committed = this.#stateAt(index, term);
   }
@@ -168,8 +177,8 @@ export class SnapshotService {
 }
 
 /**
- * Returns the snapshot's v2 store if its sender may be etcd 3.5, whose database can list the wrong
- * members.
+ * Returns the snapshot's v2 store if the sender may be etcd 3.5, and otherwise undefined. In 3.5
+ * the v2 store has the authoritative member list, and the database's list can be wrong.
  */
 function oldContentOf(snapshot: Snapshot): V2Content | undefined {
   const content = readV2Store(snapshot);

@@ -14,6 +14,10 @@ const rangePath: MethodPath = "/etcdserverpb.KV/Range";
 /** Wraps methods so that a learner rejects them. The role is cached until the configuration changes. */
 export class LearnerGate {
   readonly #context: RpcContext;
+  /**
+   * The ConfState from which `#isLearner` was computed. A membership change replaces that object
+   * and never mutates it, so comparing identities is enough.
+   */
   #known: unknown;
   #isLearner = false;
 
@@ -21,6 +25,7 @@ export class LearnerGate {
     this.#context = context;
   }
 
+  /** Returns `handler` wrapped in the check. */
   before(path: string, handler: MethodHandler): MethodHandler {
     if (always.has(path)) return handler;
     const context = this.#context;
