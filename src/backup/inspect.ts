@@ -19,7 +19,7 @@ export interface TimelineReport {
   /** The members' peer URLs. Releases up to 0.4 did not record them. */
   readonly peerUrls?: readonly string[] | undefined;
   readonly memberIds?: MemberIds | undefined;
-  /** The timelines of other clusters that this one's writers saw growing. */
+  /** The timelines that other clusters were seen to be writing at the same time. */
   readonly beside?: readonly string[] | undefined;
   /** True if its cluster's revision is higher than its Raft index, which only a restore can cause. */
   readonly isRestored?: boolean;

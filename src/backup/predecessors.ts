@@ -30,6 +30,7 @@ export async function findPredecessors(
     const timeline = await archive.recent(id);
     if (timeline === undefined || (timeline.newestRestorable()?.revision ?? 1) === 1) continue;
     const report = await inspectTimeline(archive, timeline);
+    // A "namesake" shares a member name with us, or has names that cannot be read.
     const isNamesake = report.members?.some((name) => names.includes(name)) ?? true;
     if (!isNamesake && !hasPeerUrl(report, peerUrls)) continue;
     if (await isGivenUp(archive, timeline)) givenUp.add(report);

@@ -15,7 +15,11 @@ export const heartbeatMs = 60_000;
  */
 export const takeOverMs = 5000;
 
-/** Identifies the cluster that an object came from, and its state at that time. */
+/**
+ * Identifies the cluster that an object came from, and its state at that time. Every batch and
+ * manifest has one. A snapshot's mark is a separate object, which is written after all its parts
+ * and so also shows that the snapshot is complete.
+ */
 export interface Mark {
   /** In hex. */
   readonly clusterId: string;

@@ -14,7 +14,10 @@ export interface RunPeriod {
 export interface Original {
   readonly id: string;
   readonly runs?: readonly RunPeriod[] | undefined;
-  /** From its manifest. It includes a timeline that the cluster left because a copy wrote to it. */
+  /**
+   * The timelines that its writers saw other clusters write, from its manifest. That includes a
+   * timeline which the cluster left because a copy wrote to it.
+   */
   readonly beside?: readonly string[] | undefined;
 }
 
@@ -32,7 +35,10 @@ export function runPeriodsOf(timeline: Timeline): RunPeriod[] {
     .toSorted((a, b) => a.endMs - b.endMs);
 }
 
-/** An idle writer uploads only once a minute. Use this if the last run is known to continue. */
+/**
+ * Treats the last run as still going on. Use this if that is known to be true, because an idle
+ * writer uploads only once a minute, so its last upload understates its end.
+ */
 export const withOpenEnd = (runs: readonly RunPeriod[] = []): RunPeriod[] =>
   runs.map((run) => (run === runs.at(-1) ? { ...run, endMs: Infinity } : run));
 

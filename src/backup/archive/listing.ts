@@ -96,7 +96,10 @@ export class SnapshotTally {
     for (const [name] of oldestFirst.slice(0, -count)) this.#entries.delete(name);
   }
 
-  /** Returns one object for each snapshot, oldest first. It is the snapshot's mark, if that exists. */
+  /**
+   * Returns one object for each snapshot, oldest first: its final object (the "mark") if that was
+   * written, and otherwise one of its parts.
+   */
   snapshots(): StoredSnapshot[] {
     return Array.from(this.#entries.values(), ({ snapshot, parts }): StoredSnapshot =>
       snapshot.ending === "" && parts === snapshot.parts
@@ -152,6 +155,7 @@ class RecentObjects {
     this.trimMarks();
   }
 
+  /** Drops the older heads and snapshots. */
   trimMarks(): void {
     this.#heads.sort(byPoint).splice(0, this.#heads.length - 2 * recentRuns);
     for (const tally of [this.#saved, this.#scheduled]) tally.trim(recentSnapshots);

@@ -43,6 +43,7 @@ export interface Span {
   readonly from: number;
   /** The previous span of the path, in the parent run. It is undefined for the first span. */
   readonly before: Span | undefined;
+  /** The newest point that this span can restore. */
   readonly end: Point;
 }
 
@@ -133,7 +134,7 @@ export class Timeline {
     return [...ends.values(), ...this.#marks()].toSorted(byPoint).at(-1)!;
   }
 
-  /** The newest snapshot that was once complete. */
+  /** The newest snapshot whose upload was finished, even if parts have been lost since. */
   get lastMarked(): Point {
     return this.#marks().toSorted(byPoint).at(-1)!;
   }
@@ -310,8 +311,9 @@ export class Timeline {
 }
 
 /**
- * Returns where a restore from `snapshot` can enter another writer's run, or undefined if it
- * cannot.
+ * A snapshot can also be the base for a run that does not descend from it, if that run covers the
+ * snapshot's revision. Returns the batch at which a restore would enter that run, or undefined if
+ * it cannot.
  */
 function entryOf(
   snapshot: Snapshot,

@@ -1,4 +1,5 @@
-// Compresses, seals and stores one object. A member does this on another thread.
+// Compresses one object, adds its checksum or encrypts it (envelope.ts), and stores it. A member
+// does this on another thread.
 import { errorText } from "../../base/index.ts";
 import type { Disk, Host } from "../../io/host/index.ts";
 import type { ObjectStore } from "../store/object-store.ts";

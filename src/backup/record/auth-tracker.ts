@@ -60,6 +60,7 @@ export class AuthTracker {
     const journal = this.#journal;
     this.#polledAtMs = host.clock.nowMs();
     if (local !== undefined) return this.checkLocal();
+    // If the version is unchanged, the users were current at least up to this revision.
     const before = Math.max(journal.revision, journal.position.revision);
     const noticed = { ...(await source.authStatus()), timeMs: host.clock.wallMs() };
     if (noticed.version === journal.auth.version) return journal.confirmAuth(before);

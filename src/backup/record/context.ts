@@ -55,7 +55,7 @@ export interface BackupOptions {
   readonly status: BackupStatus;
   /** Names this writer in `quorate backup list`. */
   readonly writer: string;
-  /** The path of the scratch folder, without its number. */
+  /** The path of the scratch folder, to which a number is appended to make it unique. */
   readonly scratchStem: string;
   /** Returns a new connection to the cluster; the backup closes it. */
   readonly connect: () => Wire;

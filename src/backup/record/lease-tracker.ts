@@ -13,7 +13,10 @@ const listedLookupsMax = 100;
 export class LeaseTracker {
   readonly #source: Source;
   readonly #journal: Journal;
-  /** The known leases. Each maps to the number of the last listing that began before it was seen. */
+  /**
+   * The known leases. Each maps to the number of the last listing that had begun when it was seen,
+   * so that a listing which began earlier does not take it for ended.
+   */
   readonly #known = new Map<Id64, number>();
   /** Leases whose TTL has not been fetched yet: those seen on a key, and those only listed. */
   readonly #used = new Set<Id64>();

@@ -20,7 +20,10 @@ export class Recorder {
   readonly #stopped = new AbortController();
   #sessionEnd = new AbortController();
   #session: BackupSession | undefined;
-  /** The timeline that the last session left to a copy of the cluster, until a new one has begun. */
+  /**
+   * The timeline that the last session abandoned because a copy of the cluster was writing to it
+   * too. It is cleared once a new timeline has begun.
+   */
   #sharedTimeline: string | undefined;
   readonly #running: Promise<void>;
 

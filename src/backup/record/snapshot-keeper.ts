@@ -1,5 +1,8 @@
-// Makes sure that a run has a recent snapshot to be restored from. It also reviews the backup
-// storage regularly, to detect lost objects and writes by other clusters.
+// Makes sure that a run has a recent "base": a snapshot from which an unbroken sequence of batches
+// leads to the run's last one.
+//
+// It also "reviews" the timeline regularly, which means listing it again. That detects objects that
+// have disappeared from the backup storage, and a second cluster that writes to the same timeline.
 import { findFork } from "../archive/forks.ts";
 import type { Manifest } from "../archive/manifest.ts";
 import { isCopyOf, runPeriodsOf, withOpenEnd } from "../archive/copies.ts";
@@ -34,7 +37,10 @@ const agreedPairsMax = 10_000;
 
 /** Another cluster writes to the timeline. The session ends, and the next one begins a new timeline. */
 export class ForkError extends Error {
-  /** The timeline, if the cluster still has all that this writer stored. The other writes are a copy's. */
+  /**
+   * Set to the timeline if the cluster still has everything that this writer stored. The other
+   * writes then come from a copy of the cluster, and are not lost data.
+   */
   readonly sharedTimeline: string | undefined;
 
   constructor(timeline: string, { hasOwnWrites }: { hasOwnWrites: boolean }) {
@@ -188,6 +194,7 @@ export class SnapshotKeeper {
     return clock.nowMs() - this.#leaptAtMs < leapPauseMs;
   }
 
+  /** Whether a snapshot is due. It also updates the snapshot times in the status. */
   #isDue(): boolean {
     const { host, status, sizes } = this.#context;
     const nowMs = host.clock.wallMs();
@@ -253,6 +260,7 @@ export class SnapshotKeeper {
     return hole === undefined ? undefined : `revision ${hole} cannot be restored`;
   }
 
+  /** Throws a ForkError if the timeline has data that did not come from this cluster. */
   async #refuseFork(timeline: Timeline): Promise<void> {
     const { archive, source } = this.#context;
     if (this.#agreedPairs.size > agreedPairsMax) this.#agreedPairs.clear();

@@ -16,7 +16,7 @@ import { authVersionOf } from "../archive/auth-image.ts";
 import type { Mark } from "../archive/batch.ts";
 import { type Change, changeOf } from "../archive/change.ts";
 
-/** The lowest key. At the end of a range it means all keys. */
+/** The lowest key. As a range end, it means that the range has no upper bound. */
 const zero = Uint8Array.of(0);
 
 export type Position = Pick<Mark, "clusterId" | "term" | "revision" | "raftIndex">;
@@ -100,6 +100,7 @@ export class Source {
       if (canceled) throw new Error(`${this.endpoint} cancelled the watch: ${cancelReason}`);
       for (const event of events) held.push(changeOf(event));
       const last = held.at(-1)?.revision;
+      // A fragment may end in the middle of a revision, so hold its last revision back.
       const whole = fragment ? held.findIndex(({ revision }) => revision === last) : held.length;
       if (whole > 0) yield held.splice(0, whole);
     }

@@ -1,4 +1,5 @@
-// Alarms of the cluster (etcd's v3alarm): raised and disarmed by log entries, kept in bucket `alarm`.
+// The cluster's alarms (etcd's v3alarm). Log entries raise and disarm them, and bucket `alarm`
+// stores them.
 import { compareId64, type Id64 } from "../../base/index.ts";
 import { type AlarmMember, AlarmType, makeAlarmMember } from "../proto/index.ts";
 

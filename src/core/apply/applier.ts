@@ -1,5 +1,14 @@
 // The replicated state machine. It applies a committed entry, and returns the response and the
 // changes (etcdserver/apply/uber_applier.go).
+//
+// Applying runs on the main thread, so it must neither take long nor wait for the disk. Most
+// entries are done in one call of `apply`. Two kinds are finished by later calls of `step`:
+// - An entry that reads "cold" records, which are not in memory. It changes nothing, and is applied
+//   again from the beginning once they are loaded.
+// - An entry that changes very many keys (large-change.ts).
+//
+// After a restart, Raft replays entries whose effects the database already has. Those at or below
+// the consistent index are skipped.
 import { assert, type Id64, zeroId } from "../../base/index.ts";
 import { EtcdError, errors } from "../errors/index.ts";
 import { ReadAttempts, type Store, whenLoaded } from "../mvcc/index.ts";
@@ -266,7 +275,7 @@ export class Applier {
   ): Outcome | LargeChange | typeof cold {
     const machine = this.#machine;
     const { isEnabled: isGuarded } = machine.auth;
-    // oxlint-disable-next-line switch-exhaustiveness-check -- the compiler holds the rest to applyAuth
+    // oxlint-disable-next-line switch-exhaustiveness-check -- the types ensure that applyAuth handles the rest
     switch (kind) {
       case "put": {
         const put = decodePutRequest(value);
@@ -328,6 +337,7 @@ export class Applier {
     }
   }
 
+  /** Tries the reads that the operation will make. Returns true if one would wait for the disk. */
   #isCold(operation: Operation): boolean {
     const { store } = this.#machine;
     if (!mayReadRecords(operation) || store.loader === undefined) return false;

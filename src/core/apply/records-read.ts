@@ -45,7 +45,10 @@ export function readRecordsOf(store: Store, operation: Operation): void {
 class RecordsRead {
   readonly #store: Store;
   readonly #visit: Visit;
-  /** Whether to visit every candidate of a sort with a limit. */
+  /**
+   * Whether to visit the keys of a sorted range with a limit. Only a few of them will be read, but
+   * which ones is not known before the sort.
+   */
   readonly #visitsCandidates: boolean;
   #wantsMore = true;
 

@@ -35,7 +35,7 @@ import { PathReader } from "./txn-path.ts";
 import { txnRanges, writtenRange } from "./txn-range.ts";
 import { mayBeLarge, readsPerChange, weightOf } from "./txn-weight.ts";
 
-/** The most bytes that an operation's response has before its range. */
+/** Space for the fields that precede the keys in an operation's response. */
 const rangeHeadBytes = 64;
 
 /** Returns a transaction that runs in steps, or undefined if it is small. */

@@ -5,9 +5,15 @@ import { type RequestOp, SortTarget, type TxnRequest } from "../proto/index.ts";
 import { stepBytes } from "./large-change.ts";
 import type { PathReader } from "./txn-path.ts";
 
-/** A transaction that returns at most this many single records is assumed to be small. */
+/**
+ * A transaction that returns at most this many records counts as small, without checking their
+ * size.
+ */
 const recordsUnseen = 4;
-/** Reading this many keys counts as one change. A lock with thousands of waiters thus stays one step. */
+/**
+ * Reading this many keys counts as one change, so that a request for a lock with thousands of
+ * waiters still takes only one step.
+ */
 export const readsPerChange = 8;
 
 /** Whether the request could be large. Only `weightOf` can tell for sure. */

@@ -122,7 +122,10 @@ export function countReads({ counts }: Store, reads: number): void {
 export const writeSucceeded = (body: ByteWriter, succeeded: boolean): void =>
   body.countField(succeededTag, succeeded ? 1 : 0);
 
-/** Runs the chosen branch, and writes every field of the response after the header. Returns false if it gave up. */
+/**
+ * Runs the chosen branch, and writes every field of the response after the header. Returns false if
+ * the body has exceeded `lengthMax`.
+ */
 function runTxn(run: Run, request: TxnRequest): boolean {
   const succeeded = run.path.next();
   writeSucceeded(run.body, succeeded);
@@ -132,7 +135,9 @@ function runTxn(run: Run, request: TxnRequest): boolean {
   return true;
 }
 
-/** Runs one operation, and appends its response. Returns false if it gave up. */
+/**
+ * Runs one operation, and appends its response. Returns false if the body has exceeded `lengthMax`.
+ */
 export function runOperation(run: Run, { request: operation }: RequestOp): boolean {
   const { store, tx, body, lengthMax } = run;
   const outer = body.beginMessage(responsesTag);
@@ -141,7 +146,8 @@ export function runOperation(run: Run, { request: operation }: RequestOp): boole
     const inner = body.beginMessage(tagOf[operation.case]);
     switch (operation.case) {
       case "requestRange":
-        // A read may start over, so it is counted at its end.
+        // A read-only transaction may be abandoned and run again in steps, so its caller counts its
+        // ranges once it has finished.
         if (tx !== undefined) store.counts.ranges++;
         writeInnerHeader(body, store.readRevision);
         isWhole = !store.ranges.write(operation.value, body, false, undefined, lengthMax).isCut;

@@ -1,5 +1,7 @@
-// Reads of records that may be cold, meaning not in memory (docs/adr/0031-prefetch.md). Such a read stops
-// at the first cold page. Its caller has the pages loaded, and runs it again.
+// A record is "cold" if it is not in memory, so that reading it would block the only thread on the
+// disk (docs/adr/0031-prefetch.md). A read that may meet one runs as an "attempt": it is aborted by
+// an exception at the first cold page, which counts as a "miss". The caller has that page loaded in
+// the background, with others that the read is likely to need, and then runs the read again.
 import type { Budget, Job } from "../../base/index.ts";
 
 /** The revision of a record, such as the one at which a scan continues. */

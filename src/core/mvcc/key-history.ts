@@ -8,7 +8,9 @@ import type { Ref } from "./tree/index.ts";
 /** The budget charged for visiting one revision or key, which costs about one CPU cache miss. */
 const visitCost = 0.1;
 
-/** Returns those of `revisions` that changed the key, unless the change is compacted. */
+/**
+ * Returns the subset of `revisions` in which the key was changed. Compacted changes are left out.
+ */
 export function* revisionsThatChanged(
   store: Store,
   { key, revisions }: { readonly key: Uint8Array; readonly revisions: readonly number[] },

@@ -1,5 +1,11 @@
-// The multi-version store: each change is a record in the backend, and each key is in the index
-// (storage/mvcc/kvstore.go).
+// The multi-version store (storage/mvcc/kvstore.go). Each change is a "record" in the backend,
+// stored under its revision. The in-memory index (tree/) maps each key to its revisions, so a read
+// looks up a revision there and then fetches that record.
+//
+// Long reads and large writes run in steps, between which the store keeps changing. A paused write
+// stays invisible until it ends. Three methods protect work from a compaction: `pin` for a read
+// that waits for a client, `delayCompactions` for work that ends by itself, and `keepHistory` for
+// watchers.
 import {
   assert,
   Budget,
@@ -37,7 +43,7 @@ export class Store {
   readonly counts = { puts: 0, deletes: 0, ranges: 0, txns: 0, putBytes: 0 };
   /** Reads ranges. */
   readonly ranges: RangeWriter;
-  /** What compaction keeps in memory for long reads. */
+  /** The ranges that long reads need, and the compacted records that were copied for them. */
   readonly pins: Pins;
   readonly #hashes = new HashStorage();
   readonly #sums = new RecordSums();
@@ -95,8 +101,8 @@ export class Store {
   }
 
   /**
-   * The key count without the empty key, which a restore's revision bump leaves behind and no
-   * client can read.
+   * The key count without the empty key. A restore that raises the revision writes a record with
+   * that key, which no client can read.
    */
   get readableKeyCount(): number {
     return this.keyCount - Number(this.index.get(emptyBytes, this.#current, this.#state));
@@ -107,7 +113,10 @@ export class Store {
     return this.#writing?.revision ?? this.#current;
   }
 
-  /** From this revision on, the index's live marks are exact. Older reads must check each key. */
+  /**
+   * The revision that the index's live flags and counts describe. It is ahead of `readRevision`
+   * while a write is paused. A read of any earlier revision must check each key's history.
+   */
   get liveRevision(): number {
     return this.#paused?.nextRevision ?? this.readRevision;
   }

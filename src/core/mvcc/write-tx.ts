@@ -54,7 +54,10 @@ export class WriteTx {
   /** Keys that existed when it began. */
   readonly keysBefore: number;
   #changes = 0;
-  /** The contiguous range deleted so far. It is valid only while nothing else was changed. */
+  /**
+   * The contiguous range that a large deletion has covered so far, for `deletedOf`. It is valid
+   * only while nothing else was changed.
+   */
   #swept: { readonly from: Uint8Array; to: Uint8Array | undefined; deleted: number } | undefined;
   readonly #events: StoreEvent[] = [];
   #leaseChanges: LeaseChange[] | undefined;

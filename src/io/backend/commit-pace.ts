@@ -1,4 +1,5 @@
-// How many pages a running commit writes in one turn.
+// A commit runs on the main thread, a few pages in each turn of the Raft loop. This decides how
+// many.
 import { batchBytesMax, type CommitSchedule } from "./commit-schedule.ts";
 import type { ReadBuffer } from "./read-buffer.ts";
 

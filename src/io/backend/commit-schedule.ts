@@ -1,4 +1,5 @@
-// Decides when the open batch is committed. The raft log has made its writes durable before that.
+// Decides when the open batch is committed. Its writes are already durable in the Raft log, so a
+// later commit risks no data: it only leaves more to replay after a crash.
 import type { BucketName } from "../../core/mvcc/index.ts";
 import type { Batch } from "../bbolt/index.ts";
 import type { BackendOptions } from "./backend-options.ts";
@@ -36,6 +37,7 @@ export class CommitSchedule {
   /** The batch's operation count at the last `observe`, and the time at which it last changed. */
   #operationCount = 0;
   #grownMs = -Infinity;
+  /** When the current period of continuous writes began. */
   #flowBeganMs = 0;
   #isUrgent = false;
   #hasDeletion = false;

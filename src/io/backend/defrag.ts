@@ -1,3 +1,14 @@
+// Shrinks the database file in place, while reads and writes continue (ADR 0039). etcd instead
+// copies the whole file, and blocks all requests meanwhile (backend.go `defrag`).
+//
+// 1. Pack: rewrite sparse leaves into fewer pages.
+// 2. Slide: move the tree's nodes into the free pages nearer the start of the file.
+// 3. Truncate the end of the file, which is now unused.
+// 4. Erase the remaining free pages, which may contain deleted values.
+//
+// The first two phases only make "plans": lists of pages that the next commit must rewrite although
+// they have not changed. All data is therefore moved by ordinary copy-on-write commits, and a crash
+// at any point leaves a valid file.
 import {
   Batch,
   type CommitOptions,
@@ -17,7 +28,7 @@ const movedPagesMax = 1024;
 const readPagesMax = 8192;
 /** One slide is enough, unless clients write meanwhile or the file had hardly any free pages. */
 const slidesMax = 3;
-/** Writers can extend the file forever, so a slide stops when it has reached the end this often. */
+/** Writers can keep extending the file, so a slide stops after reaching its end this many times. */
 const arrivalsMax = 4;
 /** Extra commits after a pass, which release pending pages and lower the high-water mark. */
 const settlingCommits = 2;
@@ -44,11 +55,7 @@ type Moves = Pick<CommitOptions, "touch" | "vacate">;
 /** `shortfall` says why a defragmentation without an error has left the file larger than necessary. */
 export type Defragmented = (error: Error | undefined, shortfall?: string) => void;
 
-/**
- * Shrinks the file in place while reads and writes continue (ADR 0039). It packs sparse leaves, slides
- * the nodes towards the start of the file, and truncates the end. Only ordinary commits move data, so a
- * crash leaves a valid file. etcd copies the whole file and blocks meanwhile (backend.go `defrag`).
- */
+/** One defragmentation. The caller alternates between `step` and the commits that it asks for. */
 export class Defragmentation {
   readonly #database: Database;
   readonly #done: Defragmented;
@@ -62,9 +69,14 @@ export class Defragmentation {
   #hasDeletions = false;
   #runsAgain = false;
   #stepsOwed = 0;
-  /** Pages that the steps before the next commit must cover, because of the last commit's writes. */
+  /**
+   * The pages of work to do before the next commit may start, to keep up with the last one's
+   * writes.
+   */
   #pagesOwed = 0;
-  /** The same for the next plan, because of all writes since the last plan began. */
+  /**
+   * The least that the next plan must cover, to keep up with the writes since the last plan began.
+   */
   #plannedPagesMin = 0;
 
   /** With `wake`, truncation runs off the main thread. `wake` is called when a truncation is over. */

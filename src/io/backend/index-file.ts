@@ -16,6 +16,7 @@ const blocksMax = 1 << 15;
 
 type Owner = Pick<FileBackend, "checkpointSum" | "adoptCheckpoint">;
 
+/** Reads and replaces member/db.index, the saved copy of the key index that speeds up a start. */
 export class IndexFile {
   readonly #disk: Disk;
   readonly #path: string;

@@ -1,6 +1,6 @@
 import type { Database, Prefetch } from "../bbolt/index.ts";
 
-/** Lets one job wait for its pages off the main thread. */
+/** Suspends one stepwise task, such as a commit, while its pages are loaded off the main thread. */
 export class PrefetchWait {
   /** The job must take no step while this is set. */
   isWaiting = false;

@@ -84,8 +84,8 @@ export class BufferCursor {
   }
 
   /**
-   * The number of elements from the current one to the end of the leaf, or 1 if a batch may have a
-   * key among them.
+   * How many elements, starting with the current one, can be read straight from the leaf. That is
+   * all the remaining ones, or just 1 if a batch may have a key among them.
    */
   get countInLeaf(): number {
     const { leaf } = this;

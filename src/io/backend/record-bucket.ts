@@ -162,5 +162,6 @@ class FileRecordCursor implements RecordCursor {
 function isRevision(bytes: Uint8Array, keyStart: number, valueStart: number): boolean {
   const length = valueStart - keyStart;
   if (length !== revisionKeyLength && length !== tombstoneKeyLength) return false;
+  // The two big-endian numbers are separated by "_", and must each be below 2^61.
   return bytes[keyStart + 8] === 0x5f && bytes[keyStart]! < 0x20 && bytes[keyStart + 9]! < 0x20;
 }

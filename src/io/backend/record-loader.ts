@@ -21,7 +21,11 @@ const firstPages = 1024;
 
 type Load = (done: () => void) => void;
 
-/** Stops reads at pages that are not in the system's cache, and loads those off this thread. */
+/**
+ * Keeps reads from blocking the main thread on the disk. A read is attempted with I/O forbidden,
+ * and is aborted at the first page that is not in the OS page cache. That page, and others that the
+ * read expects to need, are then loaded in the background, and the caller tries again.
+ */
 export class FileRecordLoader implements RecordLoader {
   readonly #database: Database;
   readonly #buffer: ReadBuffer;

@@ -35,13 +35,16 @@ export type Committed = (error: Error | undefined) => void;
 export interface CommitOptions {
   /** The page fill factor for a bucket. The default is 0.5, as in bbolt. */
   readonly fillOf?: ((bucket: string) => number) | undefined;
-  /** Keys, by bucket, whose pages are rewritten into the lowest free ones. */
+  /** Keys, by bucket, whose leaves must be moved although they have not changed (tree/touch.ts). */
   readonly touch?: ReadonlyMap<string, Operations> | undefined;
   /** No free page in this range is allocated. */
   readonly vacate?: PageRange | undefined;
   /** Allocates the lowest free pages, and lets the high-water mark fall when the pages below it are free. */
   readonly mayShrink?: boolean | undefined;
-  /** Stamps the meta page with the checksum of an index checkpoint that was made from this history. */
+  /**
+   * The checksum of the key index's checkpoint file. It is stored in the meta page, which shows at
+   * the next start that the file belongs to this database.
+   */
   readonly checkpointSum?: number | undefined;
   /** See `encodeAuthorsStamp`. */
   readonly authorsStamp?: Uint8Array | undefined;
@@ -61,9 +64,10 @@ export interface CommitBase {
 }
 
 /**
- * Commits one transaction. It builds pages in steps, syncs them, then writes and syncs the meta
- * page. The file keeps its old state until then, so an error during building is harmless. After a
- * failed sync, the disk's content is unknown.
+ * Commits one transaction by copy-on-write. Changed nodes are built in steps and written to free
+ * pages, never over pages in use. The caller syncs them, and then writes and syncs the meta page,
+ * which switches to the new tree. Until then the file keeps its old state, so an error during
+ * building is harmless. After a failed sync, the disk's content is unknown.
  */
 export class Commit {
   /** The number of pages allocated minus the number freed. */

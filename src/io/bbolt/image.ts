@@ -8,7 +8,10 @@ const prefetchedBytesMin = 1024 * 1024;
 /** The limit on `#suspects`: pages with a wrong checksum that are checked again later. */
 const suspectsMax = 1024 * 1024;
 
-/** Tells which pages belong to a transaction. Free or newer pages may hold anything. */
+/**
+ * Tells which pages a transaction can see. Only those must match their checksums: a free or newer
+ * page may contain anything.
+ */
 export interface SeenPages {
   /**
    * Unless `isListed`, this first walks the rest of the file synchronously to build the freelist.

@@ -1,5 +1,11 @@
-// Writes encoded records to the segments. One write and sync runs at a time, and records that arrive
-// meanwhile share the next.
+// Writes encoded records to the log's segment files, and syncs them.
+//
+// One write and sync runs at a time. Records that arrive meanwhile collect in the encoder and share
+// the next one, so under load a single fdatasync acknowledges many saves.
+//
+// A batch normally stays in the encoder until it is written. It is "sealed", that is, taken out and
+// queued, if it ends or begins a segment, or if it is large enough to be written in the background
+// while the encoder accepts more.
 import { assert, formatDuration, errorText } from "../../base/index.ts";
 import { type Cancel, type DiskFile, isOutOfSpace, type Synced } from "../host/index.ts";
 import { GroupCommit } from "./group-commit.ts";
@@ -12,7 +18,7 @@ import { WalError } from "./wal-error.ts";
 import type { WalOptions } from "./wal-options.ts";
 import { writePieces, writePiecesInBackground } from "./write-pieces.ts";
 
-/** Records that are written before those in the encoder, and their callbacks. */
+/** Records that were taken out of the encoder, and their callbacks. They are written first. */
 interface SealedBatch {
   readonly pieces: readonly Uint8Array[];
   readonly bytes: number;
@@ -200,6 +206,7 @@ export class LogWriter {
     else this.#fail(error, waiting);
   }
 
+  /** Syncs a batch that has been written. A finished segment first loses its preallocated tail. */
   #written(waiting: Synced[], sealed: SealedBatch | undefined): void {
     this.#cancelRetry = undefined;
     try {
@@ -214,7 +221,10 @@ export class LogWriter {
     this.#sync((error) => this.#synced(error, waiting, sealed));
   }
 
-  /** A partial write can be repeated with the same bytes. Only a sync must never be retried. */
+  /**
+   * Whether to retry the write when the disk has space again. That is safe, because a partial write
+   * can be repeated with the same bytes. A failed sync must never be retried.
+   */
   #mayWait(error: unknown): boolean {
     if (this.#options.waitsForSpace !== true || this.#closing !== undefined) return false;
     return isOutOfSpace(error);
@@ -336,6 +346,10 @@ export class LogWriter {
     else disk.syncDirectory(directory, named);
   }
 
+  /**
+   * Finishes a durable batch: opens the next segment if the batch ended one, calls the callbacks,
+   * and starts the next write.
+   */
   #settled(waiting: Synced[], sealed: SealedBatch | undefined): void {
     this.#busy = false;
     const syncedTo = this.#offset;

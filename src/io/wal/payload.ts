@@ -15,6 +15,7 @@ import { walErrors } from "./wal-error.ts";
 /** Decodes an entry. Its data is a view that stays valid. */
 export function readEntry(record: RecordDecoder): Entry {
   const entry = strictly("entry", record, decodeEntry);
+  // A counter that is too large for a JavaScript number is decoded as Infinity.
   if (!(entry.term + entry.index < Infinity)) throw walErrors.malformed("entry");
   return entry;
 }

@@ -66,8 +66,8 @@ export interface WalLocation {
 }
 
 /**
- * Reads every record of `decoder` by etcd's rules, and rethrows its errors. With `lenient`, an
- * `unexpectedEof` only ends the reading.
+ * Reads every record of `decoder` by etcd's rules, and rethrows its errors. With `lenient`, a torn
+ * end is treated as the end of the log.
  */
 export function readRecords(decoder: RecordDecoder, start: WalStart, lenient: boolean): WalContent {
   let metadata: Uint8Array | undefined;
@@ -229,10 +229,10 @@ export function pickFromWal<Picked>(
 }
 
 /**
- * The snapshots recorded in the whole log that its last hard state covers, oldest first. A record
- * beyond the commit belongs to a snapshot that did not become durable.
+ * Returns the snapshots recorded in the log, oldest first. A snapshot beyond the last commit index
+ * is left out, because it did not become durable.
  *
- * A segment that is purged meanwhile makes it start over, three times at most.
+ * If a segment is purged during the scan, the scan starts again, up to three times in all.
  */
 export function validSnapshotEntries(location: WalLocation): WalSnapshot[] {
   const log = location.log ?? silentLog;

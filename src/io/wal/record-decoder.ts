@@ -1,4 +1,10 @@
-// Reads records one after the other through the files of a log (server/storage/wal/decoder.go).
+// Reads the records of a log, across its files (server/storage/wal/decoder.go).
+//
+// The hard part is a record that cannot be read. If a crash interrupted its write (a "torn write"),
+// it was never acknowledged and may be dropped. If the disk has damaged it, dropping it would lose
+// acknowledged data. etcd assumes a torn write if the record is in the last file and has an
+// all-zero sector. We also have the synced mark (synced-mark.ts): a record before the mark was
+// durable, so it cannot be torn.
 import { crc32c, varintEnd } from "../../base/index.ts";
 import { MalformedError, wire } from "../../core/proto/index.ts";
 import type { DiskFile } from "../host/index.ts";

@@ -25,7 +25,7 @@ export interface SyncedPosition {
 }
 
 interface Mark extends SyncedPosition {
-  /** The number of the inode that the mark was written to, and the time. */
+  /** The inode that the mark was written to. With the time, it tells the file from a copy. */
   readonly inode: number;
   readonly wallMs: number;
   /** The database had committed this transaction by then. */
@@ -167,6 +167,9 @@ function decodeMark(bytes: Uint8Array): Mark | undefined {
   return lineOf(mark) === line ? mark : undefined;
 }
 
+/**
+ * Whether the file's inode or timestamps show that it is not the file that the mark was written to.
+ */
 const isCopy = (mark: Mark, { inode }: FileStat): boolean =>
   inode !== undefined &&
   (inode.number !== mark.inode ||
@@ -222,7 +225,10 @@ function readLaterSlot(disk: Disk, path: string): Mark | undefined {
 export const isBefore = (segment: string, offset: number, mark: SyncedPosition): boolean =>
   segment === mark.segment ? offset < mark.offset : segment < mark.segment;
 
-/** Without syncs there is nothing to mark, and an old mark may be wrong by now. */
+/**
+ * Removes the mark. A log that runs without syncs must do this, because an old mark may become
+ * wrong.
+ */
 export function removeSyncedMark(disk: Disk, directory: string): void {
   unlinkIfThere(disk, markPath(directory));
 }

@@ -94,7 +94,8 @@ function stampOf(wallMs: number): string {
  * Opens the log at a snapshot, reads what follows it and makes it ready for appending. Throws
  * WalError: `unexpectedEof` when `repairWal` may help, `locked` while someone else has it open.
  *
- * `content.snapshotFound` is for the caller to judge, as etcd starts without that record too.
+ * A missing record of the starting snapshot is not an error, because etcd also starts without it.
+ * `content.snapshotFound` reports it.
  */
 export function openWal(options: WalOptions, start: WalStart): { wal: Wal; content: WalContent } {
   const { disk, directory } = options;

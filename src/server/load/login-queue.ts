@@ -40,6 +40,7 @@ export class LoginQueue {
   readonly #waiting = new Set<Login>();
   readonly #admittedMs = new WeakMap<object, number>();
   #abandonedMs = -Infinity;
+  /** Whether the last admission went to a client that was already logged in. */
   #wasLoggedIn = false;
   #used = 0;
   #isAdmitting = false;

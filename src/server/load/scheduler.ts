@@ -1,3 +1,6 @@
+// A member has one thread for Raft and for all its clients, so one expensive request, or a flood of
+// cheap ones, could delay heartbeats and every other client. Requests therefore run as jobs of
+// short steps (task.ts), and the scheduler shares out the time for those steps.
 import type { ServerCall } from "../../io/grpc/index.ts";
 import type { Clock } from "../../io/host/index.ts";
 import { Gate, type Step } from "./gate.ts";
@@ -92,7 +95,11 @@ export class Scheduler {
   readonly #deps: SchedulerDeps;
   readonly #host: TaskHost;
   #lastGroup: object | undefined;
+  /**
+   * Until this time, the member counts as having more than one kind of traffic. See `aloneAfterMs`.
+   */
   #sharedUntilMs = -Infinity;
+  /** The limit on writes that the measured rate and round trip call for. See `distantFactor`. */
   #distantWriteBytes = 0;
   #rateSince = { ms: 0, bytes: 0, roundTripMs: 0 };
   #eventsMs = 0;
@@ -197,6 +204,9 @@ export class Scheduler {
     this.writes.resize({ limit, burstLimit: 2 * limit });
   }
 
+  /**
+   * Updates `#distantWriteBytes` from the rate at which writes have finished since the last update.
+   */
   #measureWrites(nowMs: number): void {
     const since = this.#rateSince;
     if (nowMs - since.ms < Math.max(rateMs, 2 * since.roundTripMs)) return;

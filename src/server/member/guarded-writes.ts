@@ -21,7 +21,7 @@ interface EncodedWrite {
   readonly info?: AuthInfo | undefined;
 }
 
-/** A request, decoded and as it came. */
+/** A request in both forms: decoded, and in its original bytes. */
 interface ClientWrite<Request> extends EncodedWrite {
   readonly request: Request;
 }

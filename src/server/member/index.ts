@@ -1,7 +1,15 @@
 // server/member: one running member, which drives Raft, the log, the store and the database
-// (docs/internals/member.md). All replicated state changes in a turn of its Raft loop. Nothing is
-// acknowledged before it is synced, and a disk failure or a failed assertion stops the member. The
-// module never uses sockets directly.
+// (docs/internals/member.md). It never uses sockets directly.
+//
+// The components in core are state machines without I/O, which do not know each other. `EtcdMember`
+// loads them from the database, and connects them to the Raft loop (turn/raft-loop.ts). That loop
+// runs in "turns": each one processes the messages and proposals that have arrived, applies what
+// has been committed, and then delivers watch events and responses. Replicated state changes only
+// in a turn.
+//
+// Nothing is acknowledged before it is synced to the log. The database is committed later, together
+// with the index of the last entry that it contains, so a restart applies the log from there. A
+// disk failure or a failed assertion stops the member.
 export {
   type BackendCopy,
   type BackendDone,

@@ -1,4 +1,4 @@
-// The options and ports that an EtcdMember is built from.
+// The options and injected interfaces that an EtcdMember is built from.
 import type { Clock, Failpoint, Log, Random } from "../../io/host/index.ts";
 import type { Message } from "../../core/raft/index.ts";
 import type { AskPeer, RaftPort } from "../../io/rafthttp/index.ts";

@@ -6,7 +6,7 @@ import { inflightBytesMin } from "./cluster/round-trips.ts";
 import type { MemberDeps } from "./member-deps.ts";
 import type { MemberSettings } from "./turn/raft-loop-deps.ts";
 
-/** How long a request may take: 5 s for the disk and time for two elections (etcd's ReqTimeout). */
+/** The request timeout: 5 s for the disk, plus two election timeouts (etcd's ReqTimeout). */
 export const requestTimeoutMs = (electionMs: number): number => 5000 + 2 * electionMs;
 
 export function startRaft({ options, booted, random, log }: MemberDeps): RawNode {

@@ -1,3 +1,14 @@
+// A compaction has two parts. Accepting it only records its revision, which makes older ones
+// unreadable at once. The records are then deleted in the background, in short slices
+// (kvstore_compaction.go):
+//
+// 1. Compute the hash that members compare with each other.
+// 2. Copy the records that long reads still need into memory (pins.ts).
+// 3. Delete the records that a later write has superseded.
+// 4. Delete the tombstones. They go last, because a key whose tombstone was gone before its other
+//    records would come back to life after a crash.
+//
+// The index queues each record when it becomes garbage, so nothing has to be searched.
 import { assert, type Budget, type Job, stepWhen } from "../../../base/index.ts";
 import type { Backend } from "../backend.ts";
 import {
@@ -15,6 +26,7 @@ import type { TreeIndex } from "../tree/index.ts";
 
 /** The most superseded records that are sorted together. Sorting takes 8 bytes for each. */
 const sortedRecordsMax = 2 * 1024 * 1024;
+/** One unit of the budget pays for checking this many pinned ranges, or copying this many bytes. */
 const rangesPerUnit = 16;
 const copiedBytesPerUnit = 1024;
 
@@ -24,11 +36,7 @@ interface Compaction {
   readonly hashed: boolean;
 }
 
-/**
- * Deletes compacted records in slices, one compaction after another (kvstore_compaction.go). The index
- * queues records as they become garbage, so nothing is searched. Tombstones are deleted last: a crash
- * must not leave a key's record without its tombstone.
- */
+/** Runs the accepted compactions, one after another. */
 export class Compactor {
   readonly pins: Pins;
   /** Whether the running compaction waits, because the pins have no room for a record. */

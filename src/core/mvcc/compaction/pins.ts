@@ -10,7 +10,10 @@ import { type Moment, rangeEndOf } from "../key.ts";
 import { assertKeyOf } from "../record/record-key.ts";
 import { KeyState, type Ref, type TreeIndex } from "../tree/index.ts";
 
-/** The keys of [key, end) at one moment. With a `subEnd`, any moment within that revision. */
+/**
+ * The keys in [key, end) as of one revision. If `subEnd` is set, every intermediate state within
+ * that revision's transaction is pinned too.
+ */
 export interface PinnedRange extends Moment {
   readonly key: Uint8Array;
   readonly end: Uint8Array | undefined;
@@ -105,7 +108,10 @@ export class Pins {
     return record;
   }
 
-  /** Keeps a key's superseded revision if a pin sees it. Returns false if there is no room for it. */
+  /**
+   * Copies a superseded revision into memory if a pinned range includes it. Returns false if there
+   * is no room for it, in which case the compaction must wait.
+   */
   keep(entry: Ref, node: Ref, supersededAt: number): boolean {
     const { keys } = this.#index;
     const main = keys.main(node);

@@ -56,7 +56,10 @@ export class RecordSums {
   /** The number and the length of the records that are not deleted. */
   #liveCount = 0;
   #liveBytes = 0;
-  /** A pass reads at `#read`, and moves the entries that it keeps down to `#kept`. */
+  /**
+   * `visit` also removes deleted entries: it reads at `#read`, and moves the others down to
+   * `#kept`.
+   */
   #read = 0;
   #kept = 0;
 
@@ -87,7 +90,9 @@ export class RecordSums {
     else this.add(record);
   }
 
-  /** Forgets a record, if it is listed. No pass may be under way. */
+  /**
+   * Marks a record as deleted, if it is cached. This must not be called during a pass of `visit`.
+   */
   remove(main: number, sub: number): void {
     const [mains, words] = [this.#mains, this.#words];
     let [low, high] = [0, this.#count];

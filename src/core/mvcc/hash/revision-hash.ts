@@ -22,7 +22,9 @@ export interface KeyValueHash {
 const bucketName = bytesFromLatin1("key");
 const bytesPerUnit = 1024;
 const sumsPerUnit = 4;
-/** A Set holds at most 2^24 entries, and a large store can skip more records. */
+/**
+ * The skipped revisions are spread over this many Sets, because one Set holds at most 2^24 entries.
+ */
 const skippedSets = 16;
 
 /**

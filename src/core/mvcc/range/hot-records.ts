@@ -1,5 +1,6 @@
-// A cache of records that lists read repeatedly, encoded as response fields. Keys that change at random
-// have their records all over bucket `key`, and searching for one costs ten times as much as copying it.
+// A cache for the records that large ranges read repeatedly, already encoded as fields of a
+// response. Keys that change at random have their records scattered over bucket `key`, and finding
+// one there costs ten times as much as copying it.
 import { writeCount } from "../../../base/index.ts";
 import { CopyMemory } from "./copy-memory.ts";
 
@@ -12,7 +13,9 @@ export const stageBytes = 1 << 16;
 const bytesMax = (32 << 20) - stageBytes;
 /** A longer field is not kept. */
 const fieldBytesMax = 1 << 14;
-/** The most sets in the lookup table. Each holds two revisions with their positions. */
+/**
+ * The lookup table is two-way set-associative. Each set holds two revisions and their positions.
+ */
 const setsMax = 1 << 16;
 const setNumbers = 4;
 /** A revision below these limits is packed into one number. */

@@ -40,7 +40,7 @@ export function visitRecordsOf(
   }
 }
 
-/** Reads a part of a range again, as it was at that moment. */
+/** Returns a source that can read this part of a range again, as it was at `moment`. */
 export const sourceOf = (store: Store, part: RangeRequest, moment: Moment): PieceSource => ({
   write: (writer) => store.ranges.write(part, writer, true, moment),
   want: ({ add }) => visitRecordsOf(store, part, add, moment),

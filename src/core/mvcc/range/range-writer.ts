@@ -342,9 +342,10 @@ export class RangeWriter {
   }
 
   /**
-   * Collects keys for sorting, in key order from `from`, up to the limits. `next` is where to resume,
-   * or undefined at the end. If only the oldest or newest key is wanted, no other is held: every waiter
-   * for a lock or an election makes that request.
+   * Collects keys for sorting, in key order from `from`, up to the limits. `next` is where to
+   * resume, or undefined at the end. With a limit of 1 and a numeric sort target, it keeps only the
+   * best key so far. That case is common, because every waiter for a lock or an election makes such
+   * a request.
    */
   gather(request: RangeRequest, range: ItemRange, limits: ItemLimits): GatheredItems {
     const { index, keyCursor } = this.#store;
@@ -474,6 +475,7 @@ export const rangeEndBytes = 32;
  * separately.
  */
 const valuesBytes = 2 << 20;
+/** The size of a response is estimated from this many of its first keys. */
 const guessKeys = 2;
 /** Longer records share their page with few others. Gathering them would only copy them twice. */
 const gatheredBytesMax = 4096;

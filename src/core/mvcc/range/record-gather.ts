@@ -1,5 +1,11 @@
-// Reads the records of many keys. Keys come in key order, but records are stored in revision order.
-// Reading them in stored order finds neighbours on the same page, and avoids most searches from the root.
+// Reads the records of many keys. A response needs them in key order, but they are stored in
+// revision order, so reading them one by one would search the tree from its root for each key.
+//
+// This collects a batch of revisions, each in a "slot", and then picks one of three ways:
+// - If the revisions ascend and are close together, it reads them in key order with one cursor.
+// - If they are close together but out of order, it reads them in revision order into a buffer (it
+//   "holds" them), and writes them from there in key order.
+// - If they are scattered, it takes as many as it can from the cache in hot-records.ts.
 import { writeCount } from "../../../base/index.ts";
 import { type RecordCursor, RecordRun } from "../backend.ts";
 import type { Pins, RecordBytes } from "../compaction/pins.ts";

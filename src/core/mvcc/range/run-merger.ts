@@ -19,7 +19,10 @@ interface Run {
   next: RangeItem;
 }
 
-/** Merges sorted runs. It holds no whole value, whatever the order. */
+/**
+ * Merges sorted runs with a heap. Even in a sort by value, it keeps only the first bytes of each
+ * run's next value.
+ */
 export class RunMerger {
   /** Items that are not taken yet. */
   size = 0;

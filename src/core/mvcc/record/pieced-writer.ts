@@ -1,3 +1,9 @@
+// A response can be hundreds of megabytes, and a slow client may take minutes to read it. It is
+// therefore built as a list of "pieces", each of which is freed once it has been sent.
+//
+// A piece that consists of stored records can be "deferred": it remembers how to read those records
+// again, so its bytes are only a cache, and can be dropped when memory is short. The records must
+// stay pinned (compaction/pins.ts) until the piece has been sent.
 import { assert, concatBytes } from "../../../base/index.ts";
 import type { WantedRecords } from "../cold-reads.ts";
 import { ByteWriter } from "./byte-writer.ts";

@@ -1,6 +1,10 @@
-// Reads history for unsynced watchers. A few sweeps move forward in slices, and each reads an event once
-// for all its watchers. etcd instead rereads all history every 100 ms, under the store's lock
-// (syncWatchers in watchable_store.go).
+// Reads history for the watchers that are behind.
+//
+// etcd reads all the history that any of them needs every 100 ms, under the store's lock
+// (syncWatchers in watchable_store.go). Here a "sweep" is a cursor that moves forward through the
+// history in short slices, and reads each event once for all the watchers that have joined it. When
+// it reaches the present, they are synced. There are several sweeps, so a watcher that is slightly
+// behind does not wait for one that is far behind.
 import { assert } from "../../../base/index.ts";
 import { ReadAttempts, type WantedRecords, whenLoaded } from "../cold-reads.ts";
 import type { StoreEvent } from "../store-event.ts";
@@ -64,10 +68,12 @@ export class CatchUp {
   readonly #entering = new Set<Watcher>();
   /** Watchers for which no sweep is available. */
   #waiting = new Set<Watcher>();
+  /** The index of the sweep that ran last. Sweeps run round-robin. */
   #turn = 0;
   #assignRounds = 0;
 
-  // The slice being read; fields, so that one visitor serves all slices.
+  // The state of the current slice. It is kept in fields, so that one visitor function serves all
+  // slices.
   #sweep: Sweep | undefined;
   #records = 0;
   #recordsMax = 0;
@@ -101,6 +107,9 @@ export class CatchUp {
     return this.#sweeps.length > 0 && this.#sweeps.some((sweep) => this.#canAdvance(sweep));
   }
 
+  /**
+   * Once a sweep has gathered more than `gatheredBytesMax`, it continues only if no other has more.
+   */
   #canAdvance({ isLoading, fanout: { pendingBytes } }: Sweep): boolean {
     if (isLoading) return false;
     if (pendingBytes < gatheredBytesMax) return true;

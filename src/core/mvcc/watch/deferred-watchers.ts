@@ -1,7 +1,8 @@
-// Watchers that were synced, and read a revision from history only because it is very large, has a
-// cold previous value, or came in a busy round. In etcd they would have it already, so their
-// clients must not notice: a progress request waits for them, and a compaction cancels none of
-// them.
+// A "deferred" watcher was synced, but has to read a revision from history for reasons of our own:
+// the revision is very large, a previous value is not in memory, or the member was too busy to send
+// it. In etcd the watcher would already have those events, so its client must not notice a
+// difference. A progress request therefore waits for such watchers, and a compaction does not
+// cancel them.
 //
 // For example, revision 7 deletes 50,000 keys, and revision 8 is compacted at once. The compaction
 // is accepted, and writes continue. A new watcher from revision 7 is refused, as in etcd. But the
@@ -10,7 +11,7 @@
 //
 // A watcher also falls behind when a burst of large events fills its stream's buffer. etcd queues
 // far more events, so its watcher would survive a compaction right after the burst. We call such a
-// watcher backlogged. Its client decides how long it takes to catch up, so a compaction waits for
+// watcher "backlogged". Its client decides how long it takes to catch up, so a compaction waits for
 // it only for a limited time.
 import type { WatchSource } from "./source.ts";
 import type { WatchStream } from "./stream.ts";

@@ -1,3 +1,7 @@
+// Delivers changes to many watchers without repeating work for each. Watchers of the same range
+// form a "group", for which a change is matched and stored once. Those with the same filters and
+// prev_kv option are one "variant", and share the same encoded bytes. A "run" is the events of one
+// response.
 import type { StoreEvent } from "../store-event.ts";
 import { type EncodedEvent, encodeEvent, type EventRun, runsOf } from "./event-run.ts";
 import { FrameMemory } from "./frame-memory.ts";
@@ -6,11 +10,10 @@ import { option, variantCount, variantMask, type Watcher, type WatcherGroup } fr
 import type { WatcherIndex } from "./watcher-index.ts";
 
 /**
- * Gathers changes for the groups they match, then hands each group's watchers their runs. A group
- * gathers once for all its watchers, and what one variant of them receives is built once.
+ * Collects changes with `gather`, and sends them with `deliver`.
  *
- * As in etcd, each revision is a response of its own, and all watchers get one revision before any gets the
- * next. Only watchers with `option.batches` get everything that was gathered at once.
+ * As in etcd, each revision is a response of its own, and all watchers get one revision before any
+ * gets the next. Only watchers with `option.batches` get everything that was gathered at once.
  */
 export class Fanout {
   readonly #source: () => WatchSource;
@@ -25,7 +28,7 @@ export class Fanout {
   #count = 0;
   /** Bytes that the next delivery sends, to all watchers together. */
   bytesToSend = 0;
-  /** Whether a sink got a long run in this delivery. It sends that after the delivery. */
+  /** Whether a sink has kept a long run to send later. Its memory must then not be reused. */
   #isKept = false;
 
   constructor(source: () => WatchSource, counts: WatchCounts) {

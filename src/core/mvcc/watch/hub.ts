@@ -1,3 +1,9 @@
+// Routes the store's changes to watchers (etcd's watchableStore).
+//
+// A "synced" watcher has every event so far, and gets new ones as they are published. Any other
+// watcher is behind, and reads from history until it is synced (catch-up.ts). If its client stops
+// reading, a watcher is "parked": it keeps only the revision to resume from, and catches up later.
+// Events are therefore never queued for a slow client, and a writer never waits for one.
 import { assert, type RandomSource } from "../../../base/index.ts";
 import type { StoreEvent } from "../store-event.ts";
 import { CatchUp } from "./catch-up.ts";
@@ -140,6 +146,7 @@ export class WatchHub {
     this.#defer(this.#synced.takeWithin(range.key, range.end), revision);
   }
 
+  /** Makes synced watchers read `revision` from history. See deferred-watchers.ts. */
   #defer(watchers: readonly Watcher[], revision: number): void {
     this.deferred.add(watchers);
     this.#markUnsynced(watchers, revision);

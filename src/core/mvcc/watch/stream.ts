@@ -12,7 +12,7 @@ export interface WatchSpec {
   readonly rangeEnd: Uint8Array;
   /** 0: from the next revision on. Must not be negative. */
   readonly startRevision: number;
-  /** 0: the next free id. */
+  /** 0 selects the next free ID. */
   readonly watchId: WatchId;
   readonly noPut: boolean;
   readonly noDelete: boolean;
@@ -156,7 +156,10 @@ export class WatchStream {
     });
   }
 
-  /** Keeps a watcher that is in no list, to resume at `nextRevision` when the sink drains. */
+  /**
+   * Suspends a watcher until the sink drains, when it resumes at `nextRevision`. The caller has
+   * already removed it from its index.
+   */
   park(watcher: Watcher, nextRevision: number): void {
     this.#host.deferred.beforePark(watcher);
     if (watcher.state === WatcherState.synced) {

@@ -1,6 +1,7 @@
-// Elements that span many pages. bbolt puts at least two elements into a leaf (node.go, `splitTwo`), so
-// it rewrites a large record whenever another follows it. The format does not require that. We give
-// each its own leaf, write it in pieces and leave it in place.
+// Very large elements. bbolt puts at least two elements into a leaf (node.go, `splitTwo`), so it
+// rewrites a large record whenever another is added after it. The format does not require that. We
+// give each "long" element a leaf of its own, called a "lone" leaf, which stays in place when its
+// neighbours change.
 import { headerBytes, type Page } from "./page.ts";
 
 const loneBytesMin = 64 * 1024;

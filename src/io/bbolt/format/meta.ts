@@ -1,5 +1,9 @@
 // The two meta pages, which point to the root of the tree (bbolt/internal/common/meta.go).
 // Transaction T writes page T mod 2. The valid page with the higher transaction id is current.
+//
+// A "stamp" is our own addition: a value stored in the unused rest of a meta page. bbolt leaves
+// those bytes zero, so the stamps disappear when another program commits. That shows whether the
+// files that we keep next to the database still match it.
 import { assert, crc32c } from "../../../base/index.ts";
 import type { MetaProblem } from "../errors.ts";
 import { wordSum } from "../pages/page-sum.ts";

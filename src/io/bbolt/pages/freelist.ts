@@ -71,7 +71,10 @@ export class Freelist {
     if (id < this.#lowest) this.#lowest = id;
   }
 
-  /** Begins a transaction. Pending pages that no reader can see become free. */
+  /**
+   * Begins a transaction. Pending pages that no reader can see become free. `readers` has the
+   * transaction IDs that open readers see.
+   */
   begin(readers: readonly number[]): void {
     this.#taken = [];
     this.#run = { next: 0, end: 0 };

@@ -97,7 +97,8 @@ export class PageCache {
 
   /** Returns uninitialized memory for a page with overflow. The caller fills it and calls `admitLarge`. */
   allocateLarge(length: number, { isLeaf }: { readonly isLeaf: boolean }): Page {
-    // A reader may borrow a few pages at once, so these must not evict each other.
+    // Reuse memory only if the cache has room for several such pages. A reader may borrow a few at
+    // once, and they must not overwrite each other.
     const isShared =
       isLeaf && length <= reusedBytesMax && 4 * reusedBytesMax <= this.#largeBytesMax;
     const spare = isShared ? this.#spares.get(length)?.pop() : undefined;

@@ -1,3 +1,6 @@
+// bbolt has no checksums for its data pages, so a flipped bit on the disk could be served to
+// clients as data. We cannot add any without changing the format, and therefore keep them in a
+// separate "sidecar" file, member/db.sum. sums-record.ts describes its format.
 import { assert } from "../../../base/index.ts";
 import { type Disk, DiskError, type DiskFile, parentDirectory } from "../../host/index.ts";
 import type { Synced } from "../../host/index.ts";
@@ -24,12 +27,13 @@ export interface SumsStamp {
 }
 
 /**
- * Keeps a checksum for every database page, in a sidecar file. Each commit syncs its pages'
- * checksums before it writes its meta page, which carries their stamp.
+ * Keeps a checksum for every database page. Each commit appends a record with the checksums of its
+ * new pages, and syncs it before it writes the meta page. The meta page is stamped with that
+ * record's "chain value", a checksum that covers all records so far.
  *
- * Other programs write no stamp. Checksums that no stamp covers are discarded, and each affected
- * page gets a new one when it is first read. A failed commit leaves behind only checksums of free
- * pages.
+ * Other programs write no stamp, so the sidecar is discarded after one of them has changed the
+ * database. Each page then gets a new checksum when it is first read. A failed commit leaves behind
+ * only checksums of free pages.
  */
 export class PageSums {
   readonly #disk: Disk;
@@ -64,7 +68,10 @@ export class PageSums {
     return id < this.#pages && this.#sums[id] !== 0;
   }
 
-  /** Loads the checksums and returns true if they match the stamp. Otherwise starts with none. */
+  /**
+   * Loads the records up to the one that the stamp names, and returns true. If there is no such
+   * record, it starts without checksums and returns false.
+   */
   load(stamp: SumsStamp | undefined): boolean {
     const words = stamp === undefined ? undefined : this.#readFile();
     if (stamp === undefined || words === undefined) return false;

@@ -44,7 +44,7 @@ export class Pager {
   #fileBytes: number;
   #mayWait = true;
   #missed: Extent | undefined;
-  /** The leaves that `pageOrHead` has read, and that may still be cached. */
+  /** The leaves that `pageOrHead` has loaded, and that it has not evicted again yet. */
   #passedLeaves: number[] = [];
 
   constructor(file: DiskFile, name: string, pageBytes: number, options: PagerOptions) {
@@ -59,7 +59,7 @@ export class Pager {
     this.#fileBytes = file.size();
   }
 
-  /** False within `withoutWaiting`. */
+  /** Whether a read may block on the disk. It is false within `withoutWaiting`. */
   get mayWait(): boolean {
     return this.#mayWait;
   }
@@ -105,8 +105,9 @@ export class Pager {
   }
 
   /**
-   * Runs `read` until it needs bytes that are not in the system's cache, and returns where they are.
-   * Cursors that were moving then must not be used again.
+   * Runs `read`, but aborts it if it needs bytes that are not in the OS page cache. Returns the
+   * position of those bytes, or undefined if `read` has finished. A cursor that was interrupted has
+   * no valid position afterwards.
    */
   withoutWaiting(read: () => void): Extent | undefined {
     const before = this.#mayWait;
@@ -122,7 +123,10 @@ export class Pager {
     }
   }
 
-  /** The number of pages that a page claims to have with its overflow. Nothing is checked. */
+  /**
+   * Returns a page's length in pages, including its overflow, as its header states it. The header
+   * is not validated.
+   */
   spanOf(id: number): number {
     this.readBytes(this.#header.bytes, 0, headerBytes, id * this.pageBytes);
     return this.#header.overflow + 1;

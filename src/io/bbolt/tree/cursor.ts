@@ -28,9 +28,9 @@ export function positionOf(leaf: Page, key: Uint8Array): number {
 }
 
 /**
- * Iterates over a bucket in key order,  skipping empty pages. It holds page ids
- * instead of memory, so any number of cursors may be open. `key` and `value` are valid only until
- * the next page read by any caller.
+ * Iterates over a bucket in key order, skipping empty pages. It stores page IDs and pins no pages,
+ * so any number of cursors may be open. `key` and `value` are valid only until the next page read
+ * by any caller.
  */
 export class Cursor {
   readonly #pager: Pager;

@@ -1,4 +1,5 @@
-// Writing a leaf that is one long element, in pieces.
+// Writes a leaf that consists of one long element (format/lone.ts). It is written in pieces, so
+// that even a large value does not block the thread.
 import { headerBytes, pageFlag, writePageHeader } from "../format/page.ts";
 import type { Pager } from "../pages/pager.ts";
 import type { Work } from "./work.ts";

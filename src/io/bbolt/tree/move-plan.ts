@@ -1,4 +1,6 @@
-// Plans which leaves to pack, and which single pages to move away from the end of the file.
+// Plans the first phase of defragmentation (io/backend/defrag.ts): which sparse leaves to pack
+// together, and which single pages to move away from the end of the file. It examines neighbouring
+// leaves in groups, called windows.
 import { ownBytes } from "../../../base/index.ts";
 import { isLone } from "../format/lone.ts";
 import { headerBytes, type Page } from "../format/page.ts";
@@ -49,6 +51,7 @@ export interface MovePlan {
 interface Leaf {
   readonly key: Uint8Array;
   readonly count: number;
+  /** Whether it is a single page at or above the cutoff. */
   readonly isHigh: boolean;
 }
 

@@ -9,9 +9,10 @@ export interface Packing {
 }
 
 /**
- * Finds the best division in which a leaf is either one page or at most two elements. bbolt's splits
- * obey the same rule, so etcd's defragmentation cannot do better, except that it lets long elements
- * share a leaf. `sizes` include the elements' headers.
+ * Finds the best division in which a leaf is either one page or at most two elements. bbolt's
+ * splits obey the same rule, so etcd's defragmentation cannot do better, except that it lets long
+ * elements share a leaf. `sizes` include the elements' headers. It works backwards from the last
+ * element, by dynamic programming.
  */
 export function bestPacking(sizes: readonly number[], pageBytes: number): Packing {
   const count = sizes.length;

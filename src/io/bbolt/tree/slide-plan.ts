@@ -1,4 +1,5 @@
-// Plans how to empty a range of the file, by finding the tree nodes that are stored in it.
+// Plans a step of defragmentation: it finds the tree nodes that are stored in a range of the file,
+// so that the next commit can move them and leave the range free.
 import { headerBytes, keyBytesMax, Page, pageFlag } from "../format/page.ts";
 import type { Freelist, PageRange } from "../pages/freelist.ts";
 import type { Pager } from "../pages/pager.ts";

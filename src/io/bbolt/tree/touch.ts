@@ -1,9 +1,12 @@
-// The pages that a commit must rewrite although their content is unchanged.
+// Lists the leaves that a commit must rewrite although their content is unchanged, which is how
+// defragmentation moves and packs them.
 //
-// They are listed as operations, and each key stands for the leaf that contains it:
-// - A deleted key rewrites the leaf. Its elements may share new leaves with those of its neighbours.
-// - A value does the same, and lists the positions in the leaf at which a new leaf begins.
-// - An empty value rewrites only the branches above the leaf.
+// The list reuses the `Operations` structure, but its puts and deletes do not change any data. Each
+// key selects the leaf that contains it, and the operation says what to do with that leaf:
+// - A delete rewrites the leaf. Its elements may share new leaves with those of its neighbours.
+// - A put does the same, and its value lists the positions at which a new leaf must begin.
+// - A put with an empty value rewrites only the branches above the leaf.
+//
 // An outdated list can waste space, but it cannot change the content of a tree.
 import { deleted, Operations } from "./operations.ts";
 

@@ -1,3 +1,20 @@
+// Applies a sorted batch of puts and deletes to one B+tree, by copy-on-write.
+//
+// bbolt loads the affected pages as nodes, changes them, and then rebalances and splits them
+// (`rebalance` and `spill`). We do it in a single pass from left to right, which can pause between
+// pages. Each level of the new tree has a "row" (level.ts): a queue of the elements that have not
+// been written yet.
+//
+// - A changed leaf is merged with its operations into the lowest row.
+// - When a row is long enough, its first elements are "emitted" as a new page, and a reference to
+//   that page is added to the row above.
+// - An unchanged subtree is kept by adding its old reference to the row above. The rows below must
+//   be "closed" first, which means written out completely, so that the keys stay in order.
+// - If closing a row would give a page that is less than a quarter full, the row "absorbs" the
+//   elements of its right neighbour instead.
+//
+// Old pages are only read, so their readers are unaffected. No new branch has a single child,
+// because bbolt panics when it rebalances one.
 import { assert } from "../../../base/index.ts";
 import type { Bucket } from "../format/bucket.ts";
 import { childFor, leafHasKeyAt, leafLowerBound } from "../format/inode.ts";
@@ -35,7 +52,10 @@ export interface TreeOptions {
 const noOperations = new Operations();
 const noElements = Page.ofLength(headerBytes);
 
-/** The children that operations [from, to) change, each with the neighbour that it may absorb. */
+/**
+ * Returns the children that operations [from, to) will change, and the right neighbours that they
+ * may absorb. These are the pages to prefetch.
+ */
 function childrenFor(branch: Page, operations: Operations, from: number, to: number): number[] {
   const ids: number[] = [];
   for (let next = from, end = 0; next < to;) {
@@ -49,13 +69,7 @@ function childrenFor(branch: Page, operations: Operations, from: number, to: num
   return ids;
 }
 
-/**
- * Rewrites one tree with a batch of operations. Touched pages are merged with them in key order, and
- * new pages are built bottom-up (bbolt's `rebalance` and `spill`). A page under a quarter full absorbs
- * its right neighbour. `touch` lists pages to rewrite even without a change (touch.ts). A long
- * element has its own leaf, which new neighbours do not disturb. Old pages are only read, so their
- * readers are unaffected. No new branch has a single child, because bbolt panics when it rebalances one.
- */
+/** Rewrites one tree. See touch.ts for `touch`, and format/lone.ts for "long" and "lone". */
 export class TreeUpdate {
   readonly #pager: Pager;
   readonly #source: PageSource;
@@ -86,7 +100,7 @@ export class TreeUpdate {
     this.#threshold = Math.floor(pager.pageBytes * options.fill);
   }
 
-  /** Yields whenever the work allowed is used up; other readers may run meanwhile. */
+  /** Returns the new root. It yields whenever the budget in `work` is used up. */
   *rewrite(bucket: Bucket): Generator<void, NewRoot> {
     if (bucket.inline !== undefined) {
       yield* this.#mergeLeaf(bucket.inline, 0, this.#operations.count);
@@ -115,6 +129,10 @@ export class TreeUpdate {
     throw this.#pager.corrupt(id, `page ${id}: not at the depth of its neighbours`);
   }
 
+  /**
+   * Replaces the subtree at page `id`, applying operations [from, to) and touches [touchFrom,
+   * touchTo). Its elements end up in the rows, and its changed pages are freed.
+   */
   *#merge(
     id: number,
     height: number,
@@ -140,6 +158,9 @@ export class TreeUpdate {
     if (this.#work.left <= 0) yield;
   }
 
+  /**
+   * Descends into each child that has operations or touches, and keeps the children between them.
+   */
   *#mergeBranch(
     page: Page,
     height: number,
@@ -280,6 +301,7 @@ export class TreeUpdate {
     }
   }
 
+  /** Whether all rows up to this height are empty. */
   #isClean(height: number): boolean {
     for (let below = 0; below <= height; below++) {
       if ((this.#levels[below]?.count ?? 0) > 0) return false;
@@ -287,6 +309,10 @@ export class TreeUpdate {
     return true;
   }
 
+  /**
+   * Keeps one child while lower rows still have elements. Either those rows are closed, or the
+   * child is absorbed into them.
+   */
   #keepOne(parent: Page, at: number, height: number): void {
     const below = height - 1;
     for (let lower = 0; lower < below; lower++) {

@@ -34,6 +34,8 @@ export class HungDisk {
   check(): void {
     const { memberId, raft, leadership, clock, log, electionMs } = this.#deps;
     const { progress, hardState } = raft.status();
+    // A leader's own `match` is the last index that its log has synced. A follower has no progress,
+    // and so never counts as hung.
     const written = progress.get(memberId)?.match ?? hardState.commit;
     const nowMs = clock.nowMs();
     if (written !== this.#written || written >= hardState.commit) {

@@ -52,9 +52,10 @@ export class LostLeader {
   }
 
   /**
-   * The time by which a leader that takes office now must extend every lease. The old leader steps
-   * down at most two election timeouts after losing contact. etcd adds one, because the other has
-   * passed before the election. After an early election, we add the remainder of both.
+   * The time by which a leader that takes office now must extend every lease. The old leader can
+   * keep renewing leases for up to two election timeouts after it has lost contact. Normally one of
+   * them has passed before the election, so etcd adds one. After an early election, we add whatever
+   * is left of both.
    */
   get leaseExtensionMs(): number {
     const { clock, electionMs } = this.#deps;

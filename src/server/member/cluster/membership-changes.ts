@@ -45,7 +45,7 @@ type Vetter = (request: ChangeRequest) => string | undefined;
  * (etcdserver.HealthInterval).
  */
 const healthIntervalMs = 5000;
-/** How much of the leader's log a learner must have to be promoted. */
+/** The fraction of the leader's log that a learner must have to be promoted. */
 const readyShare = 0.9;
 
 export class MembershipChanges {
@@ -229,6 +229,7 @@ export class MembershipChanges {
     return this.#refuse(words, fields, errors.memberNotEnoughStarted());
   }
 
+  /** Counts the voters, including this member, that have been connected for `healthIntervalMs`. */
   #connected(voters: readonly Member[]): number {
     const { peers, clock } = this.#deps;
     return peers?.connectedSince(voters, clock.nowMs() - healthIntervalMs) ?? voters.length;

@@ -58,8 +58,8 @@ export function logMemberChange(
 }
 
 /**
- * As in etcd, an update also makes a learner a voter. Only a promotion leaves the peer URLs
- * untouched.
+ * Tells a promotion from an update of the peer URLs, which also makes a learner a voter, as in
+ * etcd. Only a promotion keeps the same array of URLs.
  */
 const isPromotion = (previous: Member | undefined, member: Member): boolean =>
   previous?.isLearner === true && !member.isLearner && previous.peerUrls === member.peerUrls;

@@ -62,10 +62,17 @@ export class Peers implements RaftPort {
 
   // Incoming messages.
 
+  /**
+   * Rejects messages from any peer for which `sharesLineage` returns false. After
+   * --force-new-cluster, a former peer has the same cluster ID but a different log.
+   */
   checkSendersWith(sharesLineage: (from: Id64) => boolean): void {
     this.#sharesLineage = sharesLineage;
   }
 
+  /**
+   * Passes a peer's message to the Raft loop, unless its sender or its recipient is not acceptable.
+   */
   process(message: Message, settled: (error: Error | undefined) => void): void {
     const { cluster, memberId, log } = this.#deps;
     const local = (): Record<string, string> => ({ "local-member-id": id64Hex(memberId) });

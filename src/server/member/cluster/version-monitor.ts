@@ -58,7 +58,9 @@ export class VersionMonitor {
     this.#deps = deps;
   }
 
-  /** The cluster version that this member holds, if it holds one. */
+  /**
+   * The version that --quorate-hold-cluster-version is keeping the cluster at, if it is in effect.
+   */
   get heldVersion(): string | undefined {
     const { holdsClusterVersion, cluster, serverVersion, downgrade } = this.#deps;
     const { version } = cluster;
@@ -185,6 +187,7 @@ export class VersionMonitor {
     });
   }
 
+  /** Asks every member for its version, and calls `done` when all have responded or failed. */
   #versions(done: (versions: Versions) => void): void {
     const { cluster, memberId, ask, log } = this.#deps;
     const versions = new Map<Id64, VersionAnswer | undefined>();

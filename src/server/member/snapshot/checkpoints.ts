@@ -35,6 +35,10 @@ const keysPerStepAtStop = 10_000;
 
 type Deps = Pick<MemberState, "store" | "backend" | "clock" | "log">;
 
+/**
+ * Decides when to write a checkpoint. Here the word means a saved copy of the key index, and has
+ * nothing to do with lease checkpoints.
+ */
 export class Checkpoints {
   readonly #deps: Deps;
   /** The revision of the checkpoint that is being written. */

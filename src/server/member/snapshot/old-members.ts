@@ -5,7 +5,10 @@ import { membersText } from "../../../core/membership/index.ts";
 import type { Log } from "../../../io/host/index.ts";
 import type { StoredMembership } from "../../../io/snap/index.ts";
 
-/** The next commit stores the result. If a crash comes first, the next start corrects them again. */
+/**
+ * Replaces the database's members with `truth`, the list from the v2 store. The next commit stores
+ * the result. If a crash comes first, the next start corrects them again.
+ */
 export function correctMembers(records: ClusterRecords, truth: StoredMembership, log: Log): void {
   const stored = records.members();
   const [from, to] = [membersText(stored), membersText(truth.members)];

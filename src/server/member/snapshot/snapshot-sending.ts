@@ -31,6 +31,7 @@ const installedBytesPerCheck = 20_000_000;
 
 export class SnapshotSending {
   readonly #deps: SnapshotSendingDeps;
+  /** The number of snapshots that are waiting for their copy of the database. */
   #making = 0;
   /** The index of each snapshot that is being sent, or was sent recently. */
   readonly #sent: number[] = [];
@@ -40,8 +41,8 @@ export class SnapshotSending {
   }
 
   /**
-   * The lowest index in `#sent`: Infinity if there is none, and 0 while a snapshot's index is not
-   * known yet.
+   * The log after this index must be kept for the receivers. It is Infinity if there are none, and
+   * 0 while a snapshot's index is not known yet.
    */
   get oldestIndex(): number {
     return this.#making > 0 ? 0 : Math.min(...this.#sent);
@@ -67,6 +68,10 @@ export class SnapshotSending {
     this.#deps.loop().request((raft) => raft.reportSnapshot(to, "failed"));
   }
 
+  /**
+   * Calls `done` once the receiver has acknowledged the snapshot's index, or after `checksLeft`
+   * polls.
+   */
   #whenInstalled(message: Message, checksLeft: number, done: () => void): void {
     if (checksLeft === 0) return done();
     const { loop, clock } = this.#deps;
@@ -77,6 +82,7 @@ export class SnapshotSending {
     });
   }
 
+  /** Sends `copy` with Raft's message, which is rewritten to describe the state of that copy. */
   #merge(message: Message, copy: BackendCopy, committed: CommittedState): void {
     const { clock, log, send } = this.#deps;
     const { index, term, confState } = committed;

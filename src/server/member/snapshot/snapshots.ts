@@ -55,6 +55,10 @@ export class Snapshots {
   #lastLogBytes = 0;
   #isMaking = false;
   #isForced = false;
+  /**
+   * The index of the last snapshot from the leader. A snapshot of our own at or below it is
+   * abandoned.
+   */
   #receivedIndex = 0;
   #isStopped = false;
   #cancelPurge: Cancel = () => {};

@@ -152,6 +152,9 @@ const foundersOf = (members: readonly Member[]): Peer[] =>
     context: encodeConfChangeContext({ member, isPromote: false }),
   }));
 
+/**
+ * Opens an existing log at its newest snapshot, and loads the later entries into Raft's storage.
+ */
 function restart(options: BootstrapOptions, walOptions: WalOptions): Booted {
   const base = newestSnapshotEntry(walOptions);
   if (base === undefined) {

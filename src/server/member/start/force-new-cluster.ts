@@ -55,6 +55,7 @@ export function forceNewCluster(
   return { hardState, entries: [...kept, ...added], added };
 }
 
+/** The change that adds this member if the log does not list it. It has etcd's default peer URL. */
 function additionOf(id: Id64): ReturnType<typeof makeConfChange> {
   const peerUrls = ["http://localhost:2380"];
   const member = { id, peerUrls, isLearner: false, name: "", clientUrls: [] };

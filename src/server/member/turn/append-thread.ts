@@ -59,6 +59,7 @@ export class AppendThread {
     const state = hasState
       ? { term: message.term, vote: message.vote, commit: message.commit }
       : undefined;
+    // With a new term or vote, outgoing messages are held back until it is on disk (term-guard.ts).
     const isNew = state !== undefined && this.#loop.terms.begin(state);
     const isCommitOnly =
       hasState && !isNew && message.entries.length === 0 && snapshot === undefined;
@@ -78,6 +79,7 @@ export class AppendThread {
         this.#behindSnapshot = undefined;
         for (const each of behind) this.append(each);
       });
+      // Run a turn now to act on the durable entries. Saving only a commit index rarely needs one.
       if (!isCommitOnly || raft.hasReady()) this.#loop.state.turn();
     };
     if (snapshot === undefined) return wal.save(state, message.entries, saved);

@@ -31,6 +31,7 @@ export class ApplyThread {
   readonly #messages: Message[] = [];
   /** Bytes applied in this turn. */
   #bytes = 0;
+  /** When the next step of a large entry may run. Infinity while its records are being loaded. */
   #dueMs = 0;
   #whenIdle: (() => void) | undefined;
 
@@ -59,6 +60,10 @@ export class ApplyThread {
     else this.#whenIdle = task;
   }
 
+  /**
+   * Acknowledges and applies the queued messages, until none is left or an entry needs more steps.
+   * The next step is then scheduled for when its records are in memory.
+   */
   #resume(isFirstApplied: boolean): void {
     const { entries, clock, pauseMs, wake } = this.#deps;
     for (let isApplied = isFirstApplied; isApplied;) {

@@ -53,6 +53,7 @@ interface Forwarded {
 }
 
 export class FlowControl {
+  /** This member's waiting proposals. `#proposals` has those that followers have forwarded. */
   readonly own = new ProposalQueue();
   readonly #deps: FlowControlDeps;
   readonly #proposals = new HeldMessages();
@@ -147,7 +148,8 @@ export class FlowControl {
         purpose === "unlock" || (term === this.#ledTerm && purpose !== "safeCleanUp");
       const isLate = mayDoHarm && sinceMs < oldestMs;
       if (term >= appliedTerm) this.#oldestTerm = Math.min(this.#oldestTerm, term);
-      // No bytes means a configuration change that Raft rejected, which it does by emptying it.
+      // Raft rejects a configuration change by emptying its entry, so one without bytes is not
+      // repeated.
       else if (!isRepeatable || bytes === 0 || isLate) {
         proposal.finish(errors.timeoutDueToLeaderFail());
       } else {
@@ -183,6 +185,7 @@ export class FlowControl {
     this.#proposals.expire(limitMs);
   }
 
+  /** True if so much is uncommitted, unapplied or unwritten that further proposals must wait. */
   #isBehind(): boolean {
     const { raft, applyGap, isBacklogged } = this.#deps;
     if (applyGap() > applyGapMax || raft.uncommittedBytes >= unappliedBytesMax) return true;

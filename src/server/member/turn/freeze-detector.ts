@@ -27,6 +27,7 @@ export class FreezeDetector {
   readonly #clock: Clock;
   readonly #gapMsMax: number;
   #runningAtMs = Infinity;
+  /** The number of freezes whose backlog of requests may not have been read yet. */
   #backlogs = 0;
   #connections = 0;
   #writes = 0;

@@ -36,7 +36,10 @@ export class OpenProposals {
     return this.#list.filter(({ state }) => state === "inRaft");
   }
 
-  /** A follower finds a proposal by its request id, because the leader's entry has no tag. */
+  /**
+   * Finds a proposal by its request ID. A follower needs this, because an entry that comes back
+   * from the leader no longer has the `tag` that points to its proposal.
+   */
   find(suffix: number): Proposal | undefined {
     const list = this.#list;
     let low = 0;

@@ -1,4 +1,4 @@
-// The settings and ports that a RaftLoop is built from.
+// The settings and injected interfaces that a RaftLoop is built from.
 import type { Id64 } from "../../../base/index.ts";
 import type { Applier, Outcome } from "../../../core/apply/index.ts";
 import type { EtcdError } from "../../../core/errors/index.ts";
@@ -57,6 +57,9 @@ export interface RaftLoopDeps {
   readonly saveSnapshot: (snapshot: Snapshot, done: (error: Error | undefined) => void) => void;
   /** Replaces the member's state by that of a received snapshot. */
   readonly installSnapshot: (snapshot: Snapshot) => void;
-  /** The log in memory keeps the entries after this index, for the receivers of snapshots. */
+  /**
+   * Returns the index after which entries must stay in memory, for members that are receiving a
+   * snapshot.
+   */
   readonly logNeededAfter: () => number;
 }

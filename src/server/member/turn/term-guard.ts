@@ -15,6 +15,7 @@ export class TermGuard {
   readonly #deliver: Send;
   #term: number;
   #vote: Id64;
+  /** The number of new terms or votes that are being saved. */
   #saves = 0;
   #held: Message[] = [];
 

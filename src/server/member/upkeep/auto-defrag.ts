@@ -24,6 +24,10 @@ const retryMs = 60_000;
 
 type Member = Pick<MemberState, "backend" | "clock" | "cluster" | "log" | "memberId" | "options">;
 
+/**
+ * Deleted data leaves free pages in the file, which count against the quota until a
+ * defragmentation. This starts one when it would free enough, on one member after another.
+ */
 export class AutoDefrag {
   isRunning = false;
   readonly #member: Member;

@@ -48,6 +48,9 @@ export class CompactionCommits {
     this.#quota = quota;
   }
 
+  /**
+   * Counts the leaf of a deleted record, and sets `isDue` if the next commit has no room for more.
+   */
   deleted(main: number, sub: number): void {
     const { bytes: quotaBytes, host, isAlarmRaised } = this.#quota;
     const { leaves, isDefragmenting } = host.durable;
@@ -72,7 +75,10 @@ export class CompactionCommits {
     this.isDue = excess >= this.#freeBytes;
   }
 
-  /** `written` is the number of puts, plus their KiB, during the wait for that commit. */
+  /**
+   * Starts counting again after a commit. `written` is the number of puts, plus their size in KiB,
+   * during the wait for that commit.
+   */
   committed(written: number): void {
     this.#copiedBytes = 0;
     this.#lastLeaf = undefined;

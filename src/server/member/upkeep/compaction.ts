@@ -63,9 +63,10 @@ export class CompactionRunner {
   }
 
   /**
-   * etcd pauses after each 1,000 records. Our slices are limited by time, so with large values we pause
-   * several times as often. A caller that waits must not pay for that, unless the operator has asked for
-   * longer pauses.
+   * Returns the pause between two slices. etcd pauses after each 1,000 records. Our slices are
+   * limited by time, so with large values we pause several times as often. The pause is therefore
+   * shortened while a caller is waiting, unless the operator has configured a longer one than the
+   * default.
    */
   #pauseMs(): number {
     const { sleepMs } = this.#options;
