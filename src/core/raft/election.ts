@@ -130,7 +130,11 @@ export function answerVoteRequest(raft: RaftState, message: Message): void {
   }
 }
 
-/** A node that recently heard from its leader does not vote to replace it. */
+/**
+ * Whether to ignore a vote request because this node heard from its leader within the election
+ * timeout. This "leader lease" stops a node that rejoins after a partition from deposing a working
+ * leader. It does not apply to an election that the leader itself asked for in a transfer.
+ */
 export function isLeased(raft: RaftState, message: Message): boolean {
   if (equalBytes(message.context, transferContext)) return false;
   const { checkQuorum, electionTicks } = raft.settings;

@@ -4,6 +4,10 @@
 // save, apply and send. As long as hosts save before they send, no two nodes apply different
 // entries at the same index. The node is deterministic: it never blocks, reads a clock or inspects
 // the data that it replicates. A violated invariant throws InvariantError.
+//
+// Start reading at raw-node.ts, the host's interface. A node's fields are in state.ts. step.ts
+// dispatches each message to follower.ts, candidate.ts or leader.ts, and host/hand-out.ts collects
+// the resulting work into a Ready.
 export { type AnyConfChange, asV2, decodeChange } from "./conf-change/change.ts";
 export type { Peer } from "./bootstrap.ts";
 export { electionTimeoutTicks } from "./election-timeout.ts";

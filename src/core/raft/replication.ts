@@ -19,7 +19,10 @@ export function sendAppend(raft: RaftState, progress: Progress): void {
   maybeSendAppend(raft, progress, { sendIfEmpty: true });
 }
 
-/** Sends as many appends with entries as the follower's window allows. */
+/**
+ * Sends appends until the follower has been sent every entry, or its limit on appends in flight is
+ * reached.
+ */
 export function sendAllAppends(raft: RaftState, progress: Progress): void {
   while (maybeSendAppend(raft, progress, { sendIfEmpty: false }));
 }

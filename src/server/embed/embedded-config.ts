@@ -32,7 +32,8 @@ export async function embeddedConfig(flags: Flags, embedder: Embedder): Promise<
   const values = path === "" ? line : await readConfigFile(path);
   const [text, given] = [new Map(values.text), new Set([...values.given, ...line.given])];
   for (const name of line.given) text.set(name, line.text.get(name)!);
-  // The file alone does not decide the next start, so the member must not check it again.
+  // A member rereads its configuration file to warn of problems that would prevent a restart. Here
+  // the file is only part of the configuration, so that check would be wrong.
   text.set("config-file", "");
   const old = path === "" ? line.old : [...values.old, ...line.old];
   for (const [name, value] of Object.entries(embedder.defaults ?? {}))

@@ -1,5 +1,10 @@
 // server/rpc: etcd's gRPC services for a running member. Each handler validates its request, passes
 // it to the member, and encodes the response. The services hold no replicated state.
+//
+// All clients share one thread and one memory budget, so a handler must neither block nor run for
+// long. Anything that may be slow is a "job": a generator whose steps the scheduler (server/load)
+// runs. waits.ts has the things that a job can wait for, and large-answer.ts sends responses that
+// are too large to build at once.
 import type { ByteAccount } from "../../io/byte-account/index.ts";
 import type { MethodHandler } from "../../io/grpc/index.ts";
 import type { LoginQueue, Scheduler } from "../load/index.ts";

@@ -82,6 +82,10 @@ export function* sendLarge(
   }
 }
 
+/**
+ * Shows the whole message to `call.measurePart` before any of it is sent. The JSON gateway needs
+ * this pass.
+ */
 function* measureParts(call: ServerCall, held: HeldAnswer, head: Uint8Array): Job {
   const { body } = held;
   call.measurePart!(head, head.length + body.length);

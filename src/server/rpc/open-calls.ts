@@ -14,6 +14,7 @@ const finitePaths = ["/etcdserverpb.Maintenance/Snapshot", "/etcdserverpb.KV/Ran
 const lingerMs = 50;
 const sweepSizeMin = 64;
 
+/** A "script" is a running call of the Lock or Election service (concurrency/script.ts). */
 export class OpenCalls {
   readonly #clock: Clock;
   /**

@@ -12,7 +12,7 @@ import { openAccount, openTraffic, type TrafficHost } from "./traffic.ts";
 export interface ServedMethods {
   /** The services as the member's own parts call them. */
   readonly served: Services;
-  /** The same as clients call them. */
+  /** The methods for clients, with traffic accounting and tracing added. */
   readonly methods: ReadonlyMap<string, MethodHandler>;
   readonly account: ByteAccount;
   readonly closeMethods: () => Promise<unknown>;

@@ -35,7 +35,7 @@ import type { ListenContext } from "../listen/listen-context.ts";
 import { gitSha, quorateVersion } from "../version.ts";
 import { watchRootPassword } from "./root-password.ts";
 
-/** Clients choose this label, so further versions count as unknown. */
+/** Limits the values of a label that clients control. Further versions are counted as "unknown". */
 const clientVersionsMax = 32;
 
 export class ServerMetrics {

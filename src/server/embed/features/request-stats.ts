@@ -11,6 +11,7 @@ import { messageText } from "../../member/index.ts";
 
 /** etcd logs this for an unknown number. */
 const unknown = -1;
+/** The bit that marks all bytes of a varint except the last. */
 const continued = 0x80;
 
 interface Counts {
@@ -42,9 +43,9 @@ const methods: Readonly<Record<string, Counted>> = {
 } satisfies { [Path in MethodPath]?: Counted<Path> };
 
 /**
- * `request stats` of unary calls: a warning above --warning-unary-request-duration; at debug level
- * every call, without the warning (v3rpc/interceptor.go logUnaryRequestStats). Values are
- * shown by their size.
+ * Logs "request stats" for unary calls (v3rpc/interceptor.go logUnaryRequestStats). Normally that
+ * is a warning for calls slower than --warning-unary-request-duration. At debug level, every call
+ * gets a debug line instead. Values are replaced by their size.
  */
 export function requestStats(warningMs: number, log: Log, clock: Clock): SlowCalls {
   return {

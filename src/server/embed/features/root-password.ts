@@ -84,8 +84,9 @@ function warnUnlessRoots({ authenticator, log }: EtcdMember, password: string): 
 }
 
 /**
- * Returns a function that tells whether auth is on, and root's password is not the one in the file now. Anybody may
- * call it, so it runs bcrypt only when either has changed.
+ * Returns a function that reports whether auth is on and root's password differs from the one in
+ * the file. Unauthenticated requests can trigger it, so it runs bcrypt only when the file or the
+ * auth revision has changed.
  */
 export function watchRootPassword(path: string): (member: EtcdMember) => Promise<boolean> {
   let last: { key: string; differs: Promise<boolean> } | undefined;

@@ -75,6 +75,7 @@ export async function watchStartFiles(
 /** Parsing keys takes milliseconds, so a flood of scrapes must not do it each time. */
 const keptMs = 250;
 
+/** Caches the result of `compute` for `keptMs`. */
 function briefly<Value>(compute: () => Value): () => Value {
   let kept: { value: Value; untilMs: number } | undefined;
   return () => {
@@ -99,7 +100,9 @@ const unreadable = (readers: readonly Reader[]): FileProblem[] =>
     }
   });
 
-/** The limits file has a metric of its own. */
+/**
+ * The files other than those for TLS. The limits file is left out, because it has its own metric.
+ */
 async function otherReaders({ settings, rootPasswordFile, backup }: Config): Promise<Reader[]> {
   const opens = (flag: string, path = settings.get(flag) ?? ""): Reader[] =>
     path === "" ? [] : [[flag, () => accessSync(path, constants.R_OK)]];

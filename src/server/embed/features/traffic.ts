@@ -19,7 +19,10 @@ import type { MemberRun } from "../start/member-run.ts";
 import type { ServerMetrics } from "./metrics.ts";
 
 const reloadMs = 2000;
-/** The parser's default of 100 is less than the prefixes that may share one anchor. */
+/**
+ * The limit on YAML aliases. The parser's default of 100 is too low if many prefixes share an
+ * anchor.
+ */
 const aliasesMax = 10_000;
 const limitsFileBytesMax = 1024 * 1024;
 /** This many of the heaviest clients have metrics of their own. */

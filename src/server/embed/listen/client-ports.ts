@@ -1,6 +1,6 @@
-// Decides when the client ports open. If a port opens early, clients that could use another member connect here,
-// and wait until this one is ready. A closed port makes a client that knows no other member back off
-// for seconds.
+// Decides when the client ports open, which is a trade-off. If they open before the member is
+// ready, clients that could use another member connect here and wait. If they stay closed, a client
+// that knows no other member backs off for seconds.
 import { type Cancel, every } from "../../../io/host/index.ts";
 import type { Config } from "../../config/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
@@ -20,7 +20,10 @@ interface Start {
 }
 
 interface ClientPorts {
-  /** Takes the size of the cluster from the data, because the flags of a restart may name any members. */
+  /**
+   * Opens the ports if this is the only member. `count` must come from the database, because
+   * --initial-cluster is ignored on a restart and may be wrong.
+   */
   onMembers(count: number): Promise<void>;
   /** Opens the ports if they are still closed. Rejects if one is in use. */
   open(): Promise<ClientListeners>;

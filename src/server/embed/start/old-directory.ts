@@ -1,4 +1,5 @@
-// Looks at a data directory before the first write to it, because an older etcd may have left it.
+// Checks a data directory before anything is written to it. An older etcd may have left it in a
+// state that we cannot take over safely, and a refused directory must still work with that etcd.
 import { join } from "node:path";
 import { CorruptFileError, InvalidDatabaseError } from "../../../io/bbolt/index.ts";
 import type { Disk, Log } from "../../../io/host/index.ts";
@@ -17,7 +18,10 @@ import type { Config } from "../../config/index.ts";
 import { walDirectoryOf } from "./cluster.ts";
 import { lockDatabase } from "./open-backend.ts";
 
-/** Throws if the directory must not be opened. Returns the members that its database must get, if any. */
+/**
+ * Throws if the directory must not be opened. If the database lists the wrong members, as one from
+ * etcd 3.5 can, this returns the right ones.
+ */
 export async function checkOldDirectory(
   config: Config,
   disk: Disk,
@@ -59,6 +63,7 @@ export async function checkOldDirectory(
   }
 }
 
+/** Refuses a log with an unapplied entry that we would apply differently from the old etcd. */
 function unappliedRefusals(wal: WalLocation, databasePath: string): Refusal[] {
   const index = findDisputedEntry(wal, databasePath);
   if (index === undefined) return [];

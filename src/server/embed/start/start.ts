@@ -1,4 +1,9 @@
-// Starts a member: opens its files and listeners, and connects them.
+// Starts a member. `startRun` has the order:
+//
+// 1. Listen for peers, and wait for a repair or for admission to a cluster (await-cluster.ts).
+// 2. Lock the data directory, and open the database and the log (cluster.ts).
+// 3. Build the member and its services, and start Raft.
+// 4. Serve clients once the member has published itself to the cluster, which needs a quorum.
 import { ClusterRecords } from "../../../core/apply/index.ts";
 import { createHash } from "node:crypto";
 import { join } from "node:path";
@@ -57,7 +62,7 @@ export interface StartOptions {
   readonly removed: () => void;
   /** Aborts a start that has not completed yet. The start then rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
-  /** Takes the lines of the backup. Default: the member's log. */
+  /** The log for the backup's messages. Default: the member's log. */
   readonly backupLog?: Log;
   /** The disk, clock and randomness. Default: Node's. */
   readonly host?: Host;
@@ -152,7 +157,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   logClientTls(log, listening.security);
   const probes = run.closeOnAbort(await listenForMetrics(listening, serving.metricsHttp));
   await ready;
-  // A forced member records its fork before any client can write.
+  // After --force-new-cluster, record that our history has diverged before any client can write.
   autopilot?.ready();
   const clients = await ports.open();
   drain = new ClientDrain({ member, served, grpc: serving.grpc, clients, ...forClients });

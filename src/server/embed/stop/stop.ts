@@ -1,4 +1,6 @@
-// The order in which a member stops (docs/adr/0035-orderly-stop.md).
+// Stops a member so that its clients notice as little as possible (docs/adr/0035-orderly-stop.md).
+// It first lets running calls finish and sends clients elsewhere, then stores the last changes in
+// the backup, transfers the leadership, and closes the files.
 import type { DiskLock } from "../../../io/host/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
 import type { ListenContext } from "../listen/listen-context.ts";

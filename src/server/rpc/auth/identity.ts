@@ -8,7 +8,10 @@ import type { TxnRequest } from "../../../core/proto/index.ts";
 import type { Peer, ServerCall } from "../../../io/grpc/index.ts";
 import type { ServerContext } from "../context.ts";
 
-/** The member itself, which acts as root. It is compared by identity, so no connection can claim to be it. */
+/**
+ * The `peer` of calls that the member makes to itself, which act as root. It is compared by
+ * identity, so no connection can claim to be it.
+ */
 export const ownPeer: Peer = { address: "in-process", commonName: undefined };
 
 const bearer = "Bearer ";

@@ -33,6 +33,7 @@ export class LateTokens {
     this.#context = context;
   }
 
+  /** Returns `handler` wrapped in the wait. */
   before(handler: MethodHandler): MethodHandler {
     const { auth } = this.#context.member;
     if (handler.kind === "unary") {
@@ -69,6 +70,7 @@ export class LateTokens {
     };
   }
 
+  /** Whether the call has a simple token whose login this member may not have applied yet. */
   #isLate(call: ServerCall): boolean {
     const { auth, loop } = this.#context.member;
     if (!auth.tokens.wantsPrefix || this.#waiting >= waitingCallsMax) return false;

@@ -33,6 +33,7 @@ const keyOnlyBytes = 128;
 const uncheckedKeysMax = 4;
 const uncheckedProposalsMax = 8;
 
+/** A sort that needs no more memory than this is not counted. */
 const shortSortBytesMax = 512 * 1024;
 /** The most bytes of values that a sort by value holds at a time. */
 const sortedValueBytes = 1024 * 1024;

@@ -60,6 +60,8 @@ export function propose<Request>(
   // The closures below must not capture `write`, or decoded requests would fill V8's old
   // generation.
   const weight = entryBytes + write.bytes.length;
+  // A queued write can outlive its call (server/member/turn/owner.ts). The call's memory is no
+  // longer counted then, so such writes have a limit of their own.
   whenCancelled(call, () => {
     if (proposal.state !== "queued") return;
     const permit = scheduler.abandonedWrites.tryAcquire(call, weight);
@@ -69,6 +71,7 @@ export function propose<Request>(
   if (proposal.isUrgent) return submit(context, kind, write, proposal);
   const task = scheduler.startDetached(call, proposing(context, call, kind, write, proposal));
   if (task === undefined) return;
+  // The job has to wait, and the transport will reuse its buffer, so continue with a copy.
   write.bytes = ownBytes(write.bytes);
   write.request = kind.decode(write.bytes);
   proposal.hold({ release: () => task.close() });
@@ -87,6 +90,8 @@ function* proposing<Request>(
     const mayRead = reads !== undefined && mayReadRecords(reads.operation(write.request));
     const answerBytes = mayRead ? yield* measuring(context, reads, write) : 0;
     const isSlow = reads?.isSlow?.(context.member.store, write.request) === true;
+    // A slow write takes the whole limit, so that other writes queue fairly here and not in the
+    // log.
     const weight = isSlow ? 2 * writes.limit : entryBytes + write.bytes.length + answerBytes;
     // The response is built when the write is applied, which cannot wait, so wait for its memory
     // now.

@@ -1,5 +1,6 @@
-// quoratepb.Authors: who made a change. A caller learns that only for a key that it may read, and only
-// for a revision that changed the key. It could otherwise ask for any revision with a key of its own.
+// quoratepb.Authors reports who made a change. The caller must be allowed to read the key, and the
+// revision must be one that changed that key. Without the second rule, a caller could learn the
+// author of any revision by naming a key of its own.
 import { Budget, type Job, latin1FromBytes } from "../../../base/index.ts";
 import { Code, errors, EtcdError } from "../../../core/errors/index.ts";
 import { revisionsThatChanged, type Store } from "../../../core/mvcc/index.ts";

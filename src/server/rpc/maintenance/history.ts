@@ -48,7 +48,7 @@ const linearizable =
     const { loop, clock } = context.member;
     loop.readIndex((error) => {
       if (error !== undefined) return fail(context, call, error);
-      // The timeline learns of this turn's revisions when the turn ends.
+      // The times of revisions that were just applied are recorded only when Raft's turn ends.
       clock.later(() => call.reply(answer(request, headerOf(context))));
     });
   };

@@ -80,6 +80,10 @@ class WatchCall implements WatchSink {
     return this.#waitsFor === "scheduler";
   }
 
+  /**
+   * Returns true if the events may be sent now. Otherwise the stream waits, either for the
+   * scheduler's next round or for memory, and its watchers catch up from history afterwards.
+   */
   takes(run: EventRun): boolean {
     const { call } = this;
     const { scheduler } = this.#options;

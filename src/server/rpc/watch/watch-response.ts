@@ -71,7 +71,7 @@ const headBytesMax = 64;
 /** A scratch buffer that holds the events of the last run sent, at offset `headBytesMax`. */
 const shared = { bytes: emptyBytes, owner: undefined as RunResponses | undefined };
 const sharedBytesMax = 320 * 1024;
-/** A run gets its own buffer after being displaced from the shared one this often. */
+/** If a run has been copied into the shared buffer this many times, it gets a buffer of its own. */
 const joinsMax = 4;
 
 /** Encodes the responses for one run of events, sharing the work among all watchers that receive it. */
