@@ -33,8 +33,9 @@ let instance: ReturnType<typeof instantiate>;
 let isInstantiated = false;
 
 /**
- * Returns about 840 bytes whose sum from a register of 0 equals that of `message` from `register`. They are
- * valid until the next call. Returns undefined on a processor without vector instructions.
+ * Reduces `message` to about 840 bytes that give the same CRC: summing them from a register of 0
+ * equals summing `message` from `register`. The bytes are valid until the next call. Returns
+ * undefined on a processor without vector instructions.
  */
 export function fold(register: number, message: Uint8Array): Uint8Array | undefined {
   if (!isInstantiated) [instance, isInstantiated] = [instantiate(), true];

@@ -22,7 +22,7 @@ const table = (index: number): Uint32Array =>
 const [t0, t1, t2, t3] = [table(0), table(1), table(2), table(3)];
 const [t4, t5, t6, t7] = [table(4), table(5), table(6), table(7)];
 
-/** Fills the tables; the first of them is that of single bytes. */
+/** Fills the lookup tables. Table n holds the CRC of each byte followed by n zero bytes. */
 function fillTables(tables: Uint32Array): void {
   for (let byte = 0; byte < 256; byte++) {
     let sum = byte;

@@ -37,8 +37,9 @@ export class Journal {
   /** The size of the stored batches before compression. */
   storedBytes = 0;
   /**
-   * `version` is that of the newest users that were read, and `knownUntil` is the last revision at
-   * which they are known to be current. `noticedVersion` may not have been read yet.
+   * `version` is the auth version of the newest users that were read, and `knownUntil` is the last
+   * revision at which they are known to be current. `noticedVersion` is the newest version that the
+   * cluster has reported, whose users may not have been read yet.
    */
   readonly auth: { version: number; knownUntil: number; noticedVersion: number };
   /** True until the run has a snapshot, which also supplies the first users. */

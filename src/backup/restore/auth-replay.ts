@@ -1,6 +1,13 @@
-// Determines the users and roles at the restored moment. The backup knows only between which two
-// revisions they changed. For a moment between those, it cannot say which state is right, so the
-// restore fails unless the operator chooses.
+// Determines the users and roles at the restored moment.
+//
+// A change to users creates no revision and no watch event. The writer finds it by polling, and
+// records an image of all users and roles with the two revisions between which the change happened.
+// For a moment between those revisions, either state may be right, so the restore fails unless the
+// operator chooses.
+//
+// If the change happened while the revision stayed the same, only its timestamp places it before or
+// after a requested time. The timestamps of the surrounding batches are then checked for signs that
+// the writer's clock jumped.
 import type { Backend } from "../../core/mvcc/index.ts";
 import {
   type AuthImage,
@@ -23,11 +30,13 @@ export class AuthReplay {
   readonly #target: Point;
   /** The highest auth version that had certainly been reached at the restored moment. */
   #version: number;
+  /** The users and roles of `#version`, or undefined if the snapshot already has them. */
   #image: AuthImage | undefined;
   /** The highest auth version seen in the snapshot or a batch. */
   #seenVersion: number;
   /** The first change that could be either before or after the restored moment. */
   #doubtful: (AuthChange & { isOldFormat: boolean }) | undefined;
+  /** Every change to users up to this revision has been read. */
   #knownUntil: number;
   /** The version of a change that the writer had noticed, but not yet stored. */
   #pendingVersion = 0;
@@ -56,6 +65,7 @@ export class AuthReplay {
     return this.#isSettled && !mayLeapBack && (this.#late?.batchesLeft ?? 0) <= 0;
   }
 
+  /** Whether every change that could precede the restored moment has been read. */
   get #isSettled(): boolean {
     const { revision } = this.#target;
     return this.#knownUntil > revision || (this.#knownUntil === revision && !this.#isPending);

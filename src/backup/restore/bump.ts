@@ -58,6 +58,7 @@ export function collisionText(stored: readonly Timeline[], bumped: number): stri
   );
 }
 
+/** Tells the operator what a bumped restore means for `quorate undo`. */
 export const bumpNote = (bumped: number): string =>
   `the cluster begins at revision ${bumped}, and its earlier history is compacted, ` +
   "so `quorate undo` cannot go back further. To restore older values, " +

@@ -39,6 +39,7 @@ export const askHashes = (
     })),
   );
 
+/** Identifies what a hash covers. Two hashes are comparable only if this is the same. */
 const pointOf = ({ revision, compactRevision }: KeyValueHash): string =>
   `${revision} ${compactRevision}`;
 

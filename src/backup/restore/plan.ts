@@ -1,5 +1,11 @@
-// Chooses the snapshot and the changes that lead to the requested moment. It fails rather than
-// guess.
+// Chooses the snapshot and the changes that lead to the requested moment. The backup storage may
+// hold several timelines, from several clusters, and objects may be missing. Restoring the wrong
+// history is worse than restoring nothing, so the planner never guesses: it fails with a list of
+// the choices.
+//
+// `usableTimelines` narrows the timelines down to those that the operator named. `planIn` finds the
+// paths to the moment within one timeline, and `planAmong` decides between the timelines that have
+// one. The terms are explained in docs/internals/backup.md.
 import type { Clock } from "../../io/host/index.ts";
 import type { Archive } from "../archive/archive.ts";
 import { findFork } from "../archive/forks.ts";
@@ -88,6 +94,7 @@ const isEmpty = ({ newest }: Timeline): boolean => newest.revision === 1;
 
 const isClusterId = (name: string): boolean => /^[\da-f]+$/i.test(name);
 
+/** Whether the moment could lie in this timeline, judging only by the names of its objects. */
 const mayHold = ({ objects: [first], newest }: Timeline, { revision, timeMs }: Moment): boolean =>
   revision === undefined
     ? (timeMs ?? Infinity) >= first!.timeMs
@@ -134,6 +141,10 @@ export async function planRestore(
   return { ...plan, warning: plan.warning === undefined ? skipped : `${plan.warning}; ${skipped}` };
 }
 
+/**
+ * Plans the restore in each timeline, and returns the plan of the last one that contains the
+ * moment. Several timelines may contain it only if they are parts of one history.
+ */
 async function planAmong(
   context: PlanContext,
   timelines: readonly Timeline[],
@@ -152,7 +163,8 @@ async function planAmong(
   if (isNewest && timelines.length > 1 && (await isLastCurrent(archive, timelines)))
     return await planAmong(context, timelines.slice(-1), at);
   const exact = await plansWithin(0);
-  // The backup of an idle cluster uploads only once in `heartbeatMs`.
+  // The backup of an idle cluster uploads only once in `heartbeatMs`, so a timeline may also cover
+  // a time shortly after its last upload.
   const mayBeIdle = at.timeMs !== undefined && (exact.length === 0 || timelines.length > 1);
   const plans = mayBeIdle ? await plansWithin(heartbeatMs) : exact;
   // Drop a timeline whose writer stopped before the requested time, if one that began after it
@@ -219,6 +231,10 @@ const replaces = (later: TimelineReport, earlier: TimelineReport): boolean =>
   later.peerUrls !== undefined &&
   (earlier.clusterId === later.clusterId || hasPeerUrl(earlier, later.peerUrls));
 
+/**
+ * Returns a warning if the plan may lack writes from before the moment. `isExact` is false if the
+ * requested time is after the timeline's last upload.
+ */
 function warningOf({ timeline, at, target }: Plan, isExact: boolean): string | undefined {
   if (!isExact) {
     const end = pointText(timeline.newestRestorable()!);
@@ -232,6 +248,10 @@ function warningOf({ timeline, at, target }: Plan, isExact: boolean): string | u
   return `the cluster had reached ${pointText(timeline.newest)}, but the backup of that revision is incomplete`;
 }
 
+/**
+ * Returns a warning if the last writer's head object is missing. Without it, the loss of that
+ * writer's newest batches cannot be detected.
+ */
 async function headWarningOf(archive: Archive, { timeline }: Plan): Promise<string | undefined> {
   const { run } = timeline.lastWrite;
   if (timeline.heads.some((head) => head.run.id === run.id)) return undefined;
@@ -245,6 +265,10 @@ async function headWarningOf(archive: Archive, { timeline }: Plan): Promise<stri
   );
 }
 
+/**
+ * Returns the plan for a moment within one timeline, or undefined if the timeline cannot restore
+ * it. A time up to `slackMs` after the last upload is taken to mean the newest revision.
+ */
 async function planIn(
   { archive, host }: PlanContext,
   timeline: Timeline,
@@ -278,13 +302,20 @@ async function planIn(
     .filter(({ link }) => link === "doubtful");
   const longest = timeline.longestSpans();
   const witnesses = found?.isOvertaken === true ? [found.span] : [];
+  // In order of preference: the path of the writer that was running at the requested time, because
+  // only it has the leases of that time; the longest paths; and those that may have a gap.
   const spans = [witnesses, longest, doubtful].flatMap(leadingThere);
   const isNewest = at.revision === undefined && at.timeMs === undefined;
+  // A newer snapshot was completed and has since lost parts, so the newest moment is out of reach.
   if (isNewest && byPoint(restorable, marked) < 0) return undefined;
   const whole = isNewest ? spans.filter((span) => !isCutShort(span)) : spans;
   return whole.length === 0 ? undefined : { timeline, at, target, spans: whole };
 }
 
+/**
+ * Returns the plan, unless two clusters wrote different changes to its timeline and the moment is
+ * after the point at which they diverged.
+ */
 async function refusingFork(archive: Archive, plan: Plan): Promise<Plan> {
   const { timeline, at } = plan;
   const fork = await findFork(archive, timeline);

@@ -1,4 +1,8 @@
 // Builds the database file of a moment from a snapshot and the changes since.
+//
+// It downloads the snapshot, and appends the changes to it in order (replay.ts). Along the way it
+// repeats the cluster's compaction, so that the file does not grow with the whole history
+// (compaction.ts). If an object is damaged, it starts again with the plan's next path.
 import { createHash } from "node:crypto";
 import { emptyBytes, equalBytes } from "../../base/index.ts";
 import type { Store } from "../../core/mvcc/index.ts";
@@ -91,6 +95,7 @@ class ReplayError extends DamagedObjectError {
   }
 }
 
+/** The revision that a failed attempt reached, or 0 if it failed before the replay. */
 const reachOf = (error: DamagedObjectError): number =>
   error instanceof ReplayError ? error.revision : 0;
 
@@ -215,6 +220,7 @@ async function readStep(
   return batches.filter(({ head }) => head.sequence >= from && head.sequence <= to);
 }
 
+/** Applies batches until the moment is reached, committing and compacting periodically. */
 async function replayAll(
   { progress, compareHashes }: RestoreContext,
   objects: AsyncIterable<Batch[]>,
@@ -253,6 +259,11 @@ async function replayAll(
   }
 }
 
+/**
+ * Digests what can differ between two restores of one timeline: the revision, the compaction, the
+ * users and the set of leases. The default cluster token is derived from it, so members that were
+ * restored to different states cannot form a cluster.
+ */
 function fingerprintOf(
   { timeline }: Plan,
   { revision, compacted }: Replay,

@@ -1,5 +1,9 @@
 // Applies batches to the database of a snapshot. Records are appended byte for byte as the cluster
 // stored them, so revisions, versions and HashKV all match the cluster's.
+//
+// Leases need more care than keys. A watch does not report them, so the writer polls for them, and
+// a key can appear in the backup before its lease does. Such a lease is created with a guessed TTL,
+// which is corrected if one of the next batches has the real one.
 import { assert, type Id64, id64FromHex, zeroId } from "../../base/index.ts";
 import { ClusterRecords, leaseKey } from "../../core/apply/index.ts";
 import type { Backend, KeyValueHash } from "../../core/mvcc/index.ts";
@@ -32,8 +36,11 @@ export class Replay {
   readonly #target: Point;
   /** The leases of the keys that were put since the last change of leases. */
   readonly #usedLeases = new Set<Id64>();
+  /** The leases that were created with `unknownTtlSeconds`, and whose real TTL is still wanted. */
   readonly #guessedLeases = new Set<Id64>();
+  /** The sub-revision of the next record: its position among the changes of its revision. */
   #sub = 0;
+  /** The number of batches read so far that end after the moment. */
   #batchesPast = 0;
 
   /** The target's time only selects among the lease and user changes within the target's revision. */
@@ -94,6 +101,7 @@ export class Replay {
     else this.#batchesPast++;
   }
 
+  /** Whether a point is at or before the moment to restore. */
   #isWithin({ revision, timeMs }: Point): boolean {
     const target = this.#target;
     return revision < target.revision || (revision === target.revision && timeMs <= target.timeMs);

@@ -1,5 +1,11 @@
 // Finds the revision that a cluster had at a given time. Timestamps come from the writers' clocks,
 // which may jump, so a time can occur twice in a backup, or not at all.
+//
+// The backup is read as a sequence of timestamps, each with its revision. The answer is the
+// revision of the last timestamp before the sequence crosses the requested time. It is rejected if:
+// - the sequence crosses that time at several revisions, because a clock jumped (`crossingIn`);
+// - no writer was running then (`outageAt`);
+// - the writer had fallen behind, and stamped the changes of that time too late (`lagNear`).
 import type { Archive } from "../archive/archive.ts";
 import { type Batch, eventsOf, heartbeatMs, type Lag, takeOverMs } from "../archive/batch.ts";
 import { changeOf } from "../archive/change.ts";
@@ -61,6 +67,7 @@ export async function revisionAt(
   return found;
 }
 
+/** Like `revisionAt`, for a single span. */
 async function revisionIn(
   archive: Archive,
   timeline: Timeline,
@@ -182,6 +189,7 @@ function crossingIn(stamps: readonly Point[], { timeMs, nowMs }: TimeQuery): Pai
   const jumpsBack: Pair[] = [];
   let before = stamps[0]!;
   for (const stamp of stamps.slice(1)) {
+    // A step back within `jitterMs` is treated as no time passing. A larger one is a clock jump.
     const isJump = stamp.timeMs < before.timeMs - jitterMs;
     const after =
       isJump || stamp.timeMs >= before.timeMs ? stamp : { ...stamp, timeMs: before.timeMs };

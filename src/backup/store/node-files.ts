@@ -95,7 +95,10 @@ async function syncDirectory(fs: FsCalls, path: string): Promise<void> {
   await directory.sync().finally(() => directory.close());
 }
 
-/** Node's recursive mkdir never returns on some file systems that refuse new names. */
+/**
+ * Creates a directory and its parents. Node's recursive mkdir is not used, because it never returns
+ * on some file systems that refuse new names.
+ */
 async function mkdir(fs: FsCalls, path: string): Promise<void> {
   if ((await fs.stat(path).catch(() => undefined)) !== undefined) return;
   if (dirname(path) !== path) await mkdir(fs, dirname(path));

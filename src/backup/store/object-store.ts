@@ -44,7 +44,7 @@ export interface RetryPolicy {
   readonly shouldRetry: (error: unknown, failures: number) => boolean;
 }
 
-/** Repeats a failed call after growing pauses. */
+/** Retries a failed call with exponential backoff, for as long as `shouldRetry` allows. */
 export async function repeat<Result>(
   { clock, signal, shouldRetry }: RetryPolicy,
   call: () => Promise<Result>,

@@ -154,7 +154,8 @@ export class RoleCredentials {
     const leftMs = (current?.expiresMs ?? 0) - this.#clock.wallMs();
     if (current !== undefined && leftMs <= 0 && this.#source.outlivesExpiry === true) {
       const sinceMs = this.#clock.nowMs() - this.#triedAtMs;
-      // The first request after the expiry always tries to renew.
+      // The pause between renewals is at most the time since the expiry, so the first request after
+      // the expiry always tries to renew.
       const isDue = sinceMs >= Math.min(expiredPauseMs, -leftMs) || this.#fetching !== undefined;
       return isDue ? await this.#renew().catch(() => current) : current;
     }

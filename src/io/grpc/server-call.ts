@@ -258,8 +258,8 @@ export class GrpcCall extends IncomingCall implements ServerCall, Deadlined {
   }
 
   /**
-   * Returns whether the queue is within `bytesMax`. Once it has returned false, it does so until
-   * `onDrain`.
+   * Returns whether the queue is within `bytesMax`. Once it has returned false, it keeps returning
+   * false until `onDrain`.
    */
   #isBelow(bytesMax: number): boolean {
     if (this.queuedBytes > bytesMax) this.#wantsDrain = true;

@@ -113,7 +113,10 @@ export class ConnectionSocket implements ConnectionHost {
     return sendProgressOf(this.#duplex);
   }
 
-  /** Whether a large request or response is in transfer and making progress. It must be polled. */
+  /**
+   * Whether a large request or response is in transfer and making progress. Progress is detected by
+   * comparing with earlier samples, so the caller must poll this regularly.
+   */
   isTransferring(nowMs: number): boolean {
     this.#noteSendProgress(nowMs);
     this.#noteTransfer(nowMs);

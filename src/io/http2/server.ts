@@ -120,7 +120,9 @@ export class Http2Server {
   }
 
   /**
-   * Whether any large request or response is in transfer and making progress. It must be polled.
+   * Whether any large request or response is in transfer and making progress. The caller must poll
+   * this regularly. Each call samples the progress of every socket, so it must not stop at the
+   * first match.
    */
   isTransferring(): boolean {
     const nowMs = this.#clock.nowMs();

@@ -92,7 +92,7 @@ export abstract class Http2Stream implements HolderOwner {
 
   /**
    * A count that changes while the stream makes progress. A stream that is waiting only for its
-   * connection counts the connection's progress. An upload counts that of all uploads on its
+   * connection counts the connection's progress. An upload counts the bytes of all uploads on its
    * connection, because the client chooses which goes first.
    */
   get progress(): number | undefined {

@@ -116,9 +116,9 @@ export class LogWriter {
   }
 
   /**
-   * Ends the segment with the encoder's records, and begins `next` with those of `encodeHead`. No
-   * other records are written under the temporary name, because etcd reuses such a file without
-   * clearing it.
+   * Ends the segment with the encoder's records, and begins `next` with the records that
+   * `encodeHead` writes. No other records are written under the temporary name, because etcd reuses
+   * such a file without clearing it.
    */
   cut(next: SegmentName, encodeHead: (encoder: RecordEncoder) => void, done: Synced): void {
     this.#waiting.push(done);

@@ -101,7 +101,8 @@ const removalRemedy = (id: Id64): string =>
 export function inspectDataDirectory(options: DirectoryOptions): DirectoryReport {
   const { disk, dataDirectory } = options;
   const directory = options.walDirectory || join(dataDirectory, "member/wal");
-  // Our mark may be that of a later log, if a copy of the old directory was put back over it.
+  // Ignore the synced mark. If a copy of the old directory was put back over this one, the mark may
+  // describe a later log.
   const wal = { disk, directory, ignoresMark: true };
   const snapDirectory = join(dataDirectory, "member/snap");
   const identity = readIdentity(wal);

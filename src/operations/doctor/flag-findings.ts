@@ -66,7 +66,7 @@ export const readAllFlags = (
     ),
   );
 
-/** `ofRestart` has those of the findings that concern a member's next start. */
+/** Checks the members' flags. `ofRestart` lists the findings that concern a member's next start. */
 export function flagsOutcome(
   answers: readonly FlagAnswer[],
   pages: readonly MemberMetrics[],

@@ -30,7 +30,7 @@ export interface RestoreOptions {
 const name = "rehearsal";
 const url = "http://127.0.0.1:0";
 
-/** `member` is that of this machine, if it has one. */
+/** `member` is this machine's member, if it has one. */
 export function rehearse(
   { withStore, at, timeline, users, say }: RestoreOptions,
   { member, isDry }: { member: LocalMember | undefined; isDry: boolean },

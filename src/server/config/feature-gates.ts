@@ -67,7 +67,7 @@ export const gatesText = (text: string): string =>
     .toSorted()
     .join(",");
 
-/** The gates that a text sets, by name or through AllAlpha and AllBeta. */
+/** The gates that a --feature-gates value sets, by name or through AllAlpha and AllBeta. */
 function setGates(text: string): Map<string, boolean> {
   const set = new Map<string, boolean>();
   for (const pair of text.split(",")) if (pair !== "") set.set(...parsePair(pair));

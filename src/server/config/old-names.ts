@@ -43,7 +43,7 @@ const proxyTimes = [
 
 export const successors: ReadonlyMap<string, Successor> = new Map<string, Successor>([
   ...renamedFlags.map((flag) => [`experimental-${flag}`, { flag }] as const),
-  // This is how a configuration file spells it.
+  // A configuration file writes this name as "catch-up", whereas the flag has "catchup".
   ["experimental-snapshot-catch-up-entries", { flag: "snapshot-catchup-entries" }],
   ["experimental-compact-hash-check-enabled", { gate: "CompactHashCheck" }],
   ["experimental-enable-lease-checkpoint", { gate: "LeaseCheckpoint" }],

@@ -211,8 +211,8 @@ export class GatewayCall implements ServerCall, HolderOwner {
   }
 
   /**
-   * Returns whether the caller may keep sending. Once it has returned false, it does so until
-   * `onDrain`.
+   * Returns whether the caller may keep sending. Once it has returned false, it keeps returning
+   * false until `onDrain`.
    */
   #isBelowMark(): boolean {
     const { waitingBytes } = this.#exchange;

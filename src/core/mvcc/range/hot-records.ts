@@ -105,7 +105,10 @@ export class HotRecords {
   }
 }
 
-/** Maps consecutive revisions, and those of one transaction, to consecutive sets. */
+/**
+ * Returns the offset of the cache set for a revision. Consecutive revisions get consecutive sets,
+ * and the sub-revisions of one transaction are spread over other sets.
+ */
 function setOf(main: number, sub: number): number {
   return ((main + Math.imul(sub, 40503)) & (setsMax - 1)) * setNumbers;
 }

@@ -22,7 +22,7 @@ export interface TlsInfo {
   readonly skipClientSanVerify: boolean;
   /** Trust any server. */
   readonly insecureSkipVerify: boolean;
-  /** Names as Go spells them; empty is Go's choice. */
+  /** Go's names for the cipher suites. If empty, Go's defaults apply. */
   readonly cipherSuites: readonly string[];
   readonly minVersion: TlsVersion;
   readonly maxVersion: TlsVersion;

@@ -34,7 +34,7 @@ export interface SnapshotSource {
   close(error: Error | undefined): void;
 }
 
-/** A MsgSnap whose index is that of the database that follows it. */
+/** A MsgSnap and the database to send after it. Both must be at the same Raft index. */
 export interface OutgoingSnapshot {
   readonly message: Message;
   readonly source: SnapshotSource;

@@ -3,7 +3,7 @@ import { copyRefusal, findOriginal, type Peer, throwRefusal } from "../../machin
 import type { InstallFacts } from "./facts.ts";
 import { isDown, phaseOf } from "./restart.ts";
 
-/** The responses, without that of this machine's own process at its old address. */
+/** The peers' responses, except for one from this machine's own process at its old address. */
 function peersElsewhere(facts: InstallFacts): readonly Peer[] {
   const { move } = facts;
   const peers = move?.peers ?? facts.peers;

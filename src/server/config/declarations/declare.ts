@@ -41,7 +41,9 @@ export interface FlagSpec {
 
 export interface Declaration<Value, IsField extends boolean> extends FlagSpec {
   readonly isField: IsField;
-  /** Reads a text that the parsers have accepted for this kind. It does not throw. */
+  /**
+   * Converts the flag's string, which has already been validated, to its value. It does not throw.
+   */
   readonly read: (text: string) => Value;
 }
 

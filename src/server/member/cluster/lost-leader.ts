@@ -78,7 +78,10 @@ export class LostLeader {
     });
   }
 
-  /** Must be called with each outgoing pre-vote request. It marks those of an early election. */
+  /**
+   * Must be called with each outgoing pre-vote request. During an early election, it sets the
+   * request's context to say so.
+   */
   sending(request: Message): void {
     const election = this.#current();
     if (election === undefined) return;

@@ -28,8 +28,8 @@ const applyGapMax = 5000;
 const unappliedBytesMax = 16 * 1024 * 1024;
 
 /**
- * The size of a message of forwarded proposals. It is about that of an append, and well below the
- * 64 MiB that a peer accepts in one POST.
+ * The maximum size of a message of forwarded proposals. It is about the size of an append message,
+ * and well below the 64 MiB that a peer accepts in one POST.
  */
 const messageBytesMax = 1024 * 1024;
 
