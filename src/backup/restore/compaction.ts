@@ -10,7 +10,7 @@ import { byPoint, type Point } from "../archive/names.ts";
 import type { Step } from "../archive/timeline.ts";
 import { mapConcurrently, parallelRequests } from "../waiting.ts";
 
-/** Compaction work between two commits, in about a microsecond per unit. */
+/** The amount of compaction work between two commits. One unit takes about a microsecond. */
 const compactionBudget = 500_000;
 /**
  * A replay compacts after this many bytes, or after an eighth of the database if that is more,

@@ -39,6 +39,10 @@ export function memberJson(member: Member, isPromote = false): string {
 
 /** Matches an `id` key with its number. It cannot match inside a string, where quotes are escaped. */
 const idNumber = /("id"\s*:\s*)(0|[1-9]\d*)(?=\s*[,}])/gi;
+/**
+ * JSON.parse would round a 64-bit id. `parseWithIds` therefore rewrites each id as a string with
+ * this prefix, and `keepId` turns such a string into a bigint.
+ */
 const idMark = "\0";
 const idText = new RegExp(`^${idMark}\\d+$`);
 

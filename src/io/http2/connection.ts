@@ -42,7 +42,10 @@ export const defaultConnectionOptions: ConnectionOptions = {
 export interface ConnectionHost {
   /** All connections of a server share these. */
   readonly account: ByteAccount;
-  /** Bytes of header blocks above the limit, which must be read to keep the HPACK tables in step. */
+  /**
+   * The buffered bytes of all oversized header blocks. Their requests are refused, but the blocks
+   * must still be decoded, to keep the HPACK tables in sync.
+   */
   readonly longHeads: { bytes: number };
   /** Creates the stream for a new request. Its `onOpen` is called next. */
   openStream(

@@ -28,7 +28,7 @@ export interface HeaderSection {
   readonly end: number;
 }
 
-/** The oversized header blocks of all connections together. */
+/** The limit on the buffered bytes of oversized header blocks, across all connections. */
 export const longHeadBytesMax = 16 * 1024 * 1024;
 
 export class HeaderReader {

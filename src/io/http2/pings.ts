@@ -29,7 +29,10 @@ export class Pings {
   #strikes = 0;
   #lastPingMs = -Infinity;
   #sentAtMs: number | undefined;
-  /** True where etcd's server has no keepalive policy. Only the flood guard then counts pings. */
+  /**
+   * Turns off the limit on a client's pings, for connections on which etcd enforces none. Only the
+   * flood guard then counts them.
+   */
   areFree = false;
   /**
    * Set whenever we send HEADERS or DATA, because a ping in response to traffic never counts as a

@@ -327,6 +327,9 @@ export class Receiver implements FrameSink {
   }
 }
 
+/**
+ * Whether the body has the length that content-length announced, if the request has that header.
+ */
 const lengthFits = (stream: Http2Stream): boolean =>
   stream.head.contentLength < 0 || stream.head.contentLength === stream.bodyBytes;
 

@@ -21,7 +21,9 @@ import type { Http2Stream } from "./stream.ts";
 
 /** The high-water mark of the output buffer. Further payload stays queued in its stream. */
 const outputBytesHigh = 256 * 1024;
-/** The same while the blocked writes of all connections exceed `blockedBytesHigh`. */
+/**
+ * Replaces `outputBytesHigh` while the blocked writes of all connections exceed `blockedBytesHigh`.
+ */
 const outputBytesLow = 16 * 1024;
 const blockedBytesHigh = 16 * 1024 * 1024;
 /** What the streams of a connection should queue together while memory is scarce. */
@@ -57,7 +59,9 @@ export class Sender {
   readonly #events: SenderEvents;
   readonly #pings: Pings;
   readonly #guard: FloodGuard;
+  /** The cached HPACK block of each `FieldList`, by its slot. */
   readonly #kept: ({ generation: number; block: Uint8Array } | undefined)[] = [];
+  /** The round-robin queue of streams that can send. Its front is at `#readyAt`. */
   #ready: Http2Stream[] = [];
   #readyAt = 0;
 
@@ -72,7 +76,10 @@ export class Sender {
     return this.window > 0 && this.#readyAt < this.#ready.length;
   }
 
-  /** Output above which payloads stay with their streams, where the layer above counts them. */
+  /**
+   * The limit on buffered output. Beyond it, payloads stay queued in their streams, where they are
+   * charged to the memory budget.
+   */
   get outputBytesMax(): number {
     return this.blocked.bytes > blockedBytesHigh ? outputBytesLow : outputBytesHigh;
   }

@@ -1,4 +1,4 @@
-// SETTINGS (RFC 9113 §6.5): reading the peer's, naming ours.
+// Parses the peer's SETTINGS frames (RFC 9113 §6.5).
 import { readUint32BE } from "../../base/index.ts";
 import { ConnectionError, errorCode } from "./error-code.ts";
 import { framePayloadBytesMax, setting, windowBytesMax } from "./frame.ts";

@@ -10,7 +10,7 @@ const emptySlots: readonly undefined[] = Array.from({ length: slots }, () => und
 export class StreamTable {
   #recent: (Http2Stream | undefined)[] = [];
   readonly #overflow = new Map<number, Http2Stream>();
-  // For each slot, twice the id that closed last, plus one if we reset it.
+  // For each slot, the stream that closed last, encoded as `2 * id`, plus 1 if we reset it.
   #ended: Float64Array | undefined;
   size = 0;
 

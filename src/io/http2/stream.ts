@@ -102,7 +102,10 @@ export abstract class Http2Stream implements HolderOwner {
     return this.needs > 0 && this.receiveWindow > 0 ? windows.uploadedBytes : undefined;
   }
 
-  /** The request may have taken effect, so the code is not CANCEL, after which clientv3 would repeat it. */
+  /**
+   * Resets a stalled stream to free its memory. The error code must not be CANCEL, because clientv3
+   * would then repeat a request that may already have taken effect.
+   */
   evict(): void {
     this.reset(errorCode.enhanceYourCalm);
     this.onAborted("reset", errorCode.enhanceYourCalm);

@@ -138,6 +138,7 @@ export class Peer {
     this.#context.options.raft.reportDown?.(this.#id);
   }
 
+  /** Queues the message on its channel. Returns false if that queue is full. */
   #pick(message: Message): boolean {
     const channel = this.channelOf(message.type);
     if (channel === "pipeline") return this.#pipeline.offer(message);

@@ -10,7 +10,7 @@ export interface MajorMinor {
 /** A peer's header is checked more strictly than a stored version. */
 const shape = /^\d{1,9}\.\d{1,9}\.\d{1,9}(?:-[0-9A-Za-z.-]+)?(?:\+[0-9A-Za-z.-]+)?$/;
 
-/** An empty text means etcd 2.0. Returns undefined for an invalid version. */
+/** An empty string means etcd 2.0. Returns undefined for an invalid version. */
 export function parsePeerVersion(text: string): MajorMinor | undefined {
   if (text === "") return { major: 2, minor: 0 };
   return shape.test(text) ? parseVersion(text) : undefined;

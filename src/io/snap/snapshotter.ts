@@ -34,7 +34,10 @@ export class Snapshotter {
   readonly #directory: string;
   readonly #log: Log;
   readonly #options: SnapshotterOptions;
-  /** Databases that wait to be installed: nothing removes them (etcd issue 18055). */
+  /**
+   * The indexes of received databases that are waiting to be installed. They must not be removed
+   * meanwhile (etcd issue 18055).
+   */
   readonly #pinned = new Set<number>();
 
   constructor(options: SnapshotterOptions) {

@@ -10,7 +10,7 @@ export interface StoredMembership {
   readonly clusterVersion: string | undefined;
 }
 
-/** Events the store remembers. */
+/** The number of events in a v2 store's history. */
 const historyCapacity = 1000;
 
 interface StoreNode {

@@ -1,5 +1,9 @@
-// One member's record of authors. It follows the member's database through commits, restarts and
-// received snapshots, and keeps itself within its bounds.
+// Keeps this member's record of which user made each revision.
+//
+// The authors are held in memory (author-table.ts), and saved to a file in the background whenever
+// the database commits (authors-file.ts). Each commit also stores a "stamp" in the database, which
+// lets the next start prove that the file describes the same history (lineage.ts). Authors for
+// which there is no such proof are discarded, because an unknown author is better than a wrong one.
 import { Budget, type Job } from "../../base/index.ts";
 import { type Store, visitModRevisions } from "../../core/mvcc/index.ts";
 import {
@@ -64,9 +68,9 @@ export class AuthorRecord {
   readonly #file: AuthorsFile;
   #database: Database;
   #table: AuthorTable;
-  /** What the file and the database were proved to share at the start. */
+  /** The history that the file and the database were proved to share at startup. */
   #loaded: Claim = noClaim;
-  /** A run begins with its first author, so that nothing is written while auth is off. */
+  /** Undefined until the first author is recorded, so that nothing is written while auth is off. */
   #lineage: Lineage | undefined;
   #savedRevision = 0;
   /** The revision up to which the authors must be saved. Later ones wait for their own commit. */

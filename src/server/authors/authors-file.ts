@@ -135,7 +135,8 @@ function* appending(written: Written, lineage: Lineage): Job {
     yield* appendingFrame(written, revisionsFrame(block, block.positionOf(written.revision + 1)));
     written.revision = revision;
   }
-  // The database names only two runs, so a power loss must not take more than one from the file.
+  // Sync the start of each run. The database names only its last two runs, so a file that lost two
+  // runs in a power failure could no longer be matched with it.
   if (isNewRun) yield* waitingFor((done) => file.sync(done));
 }
 

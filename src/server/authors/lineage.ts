@@ -16,6 +16,10 @@ export interface Claim {
   readonly revision: number;
 }
 
+/**
+ * The run that wrote a file or a database, and the run before it. This is unrelated to the
+ * autopilot's lineage of a cluster.
+ */
 export interface Lineage {
   readonly current: Claim;
   readonly previous: Claim;

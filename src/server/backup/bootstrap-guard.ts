@@ -1,5 +1,6 @@
-// --quorate-backup-guard-bootstrap: tells empty members whether the backup storage permits them to
-// bootstrap a cluster.
+// Implements --quorate-backup-guard-bootstrap. If all members lose their disks, they would start a
+// new, empty cluster, and clients would see their data vanish. The guard prevents that while the
+// backup storage holds data from an earlier cluster of these members, or cannot be read.
 import { type Archive, findPredecessors, identityText, recordWaiting } from "../../backup/index.ts";
 import { errorText } from "../../base/index.ts";
 import type { Clock, Log } from "../../io/host/index.ts";

@@ -60,10 +60,11 @@ const retryMs = 1000;
 const earlyShare = 0.5;
 /** Above this used share, everything but the spared history is compacted at once. */
 const urgentShare = 0.65;
-/** Above this share only the newest chunk is spared. */
+/** Above this used share, only the newest chunk of writes is spared. */
 const criticalShare = 0.85;
 /**
- * The share of the limits that one chunk of writes uses. The newest two or three chunks are spared.
+ * Recent writes are counted in "chunks", each of which uses this share of the limits. An early
+ * compaction spares the newest two or three chunks.
  */
 const chunkShare = 0.025;
 
@@ -79,7 +80,10 @@ export class HistoryRetention {
   #isBusy = false;
   /** The last compaction that `usedShare` is known to reflect. */
   #measuredRevision: number | undefined;
-  /** The revisions at which the last three chunks began, oldest first. Earlier runs count as two. */
+  /**
+   * The revisions at which the last three chunks began, oldest first. The history from before this
+   * member's start counts as two chunks.
+   */
   readonly #chunkStarts: number[];
   #chunkWrittenShare: number;
   #hasWarned = false;

@@ -1,4 +1,9 @@
-// Follows a member from turn to turn and records the times of its new revisions.
+// Records when each of a member's revisions was created.
+//
+// etcd's log has no timestamps, so the member brackets each change between two times. The upper
+// bound is when it applied the change. The lower bound is the last time at which it knew that the
+// leader had not yet committed it (commit-observations.ts). The two are close on a member that
+// keeps up, and far apart on one that is catching up or replaying its log.
 import { type Id64, id64Low } from "../../base/index.ts";
 import {
   ReadAttempts,
@@ -85,7 +90,10 @@ export class RevisionTimes {
     }
   }
 
-  /** To be called at the end of each turn. */
+  /**
+   * Records the times of the revisions that this turn of the Raft loop has applied. Call it at the
+   * end of each turn.
+   */
   turned(revision: number, { term, isLeader, committedIndex, appliedIndex }: Progress): void {
     const wallMs = this.#deps.clock.wallMs();
     const sightedMs = this.#observations.lastTimeAt(term, this.#appliedIndex);

@@ -12,8 +12,9 @@ export class RunningAges {
   readonly #clock: Clock;
   readonly #onError: (error: unknown) => void;
   /**
-   * In running time, the `lastRevision` of a sample existed at its `earliestMs`. The newest sample's
-   * `latestMs` is the running time so far.
+   * Samples reuse `Span` so that they can be stored in a `TimesFile`, but their times are running
+   * times. A sample says that `lastRevision` existed at `earliestMs`. The newest sample's
+   * `latestMs` is the total running time so far.
    */
   readonly #samples: Span[] = [];
   /** The running time when the monotonic clock was 0. */

@@ -101,7 +101,7 @@ function walk(root: TreeNode, from: TreeNode, nibble: number): number {
   return symbolAndMark | node.index;
 }
 
-// Eight bits of input are at least a quarter of a symbol and at most 1.6 symbols.
+// The output buffer. The shortest code has 5 bits, so one input byte yields at most 1.6 symbols.
 let scratch = Buffer.allocUnsafeSlow(1024);
 
 /** Decodes bytes[start, end) to text with one character per octet; undefined when it is malformed. */

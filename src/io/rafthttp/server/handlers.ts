@@ -89,6 +89,7 @@ export class Handlers {
     return refusal === undefined;
   }
 
+  /** Records the sender's URLs, so that we can reply even if it is not in our membership yet. */
   #introduce(request: PeerRequest): void {
     const from = memberIdOf(request.header("X-Server-From"));
     const urls = request.header("X-PeerURLs");
