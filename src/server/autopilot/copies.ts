@@ -113,6 +113,10 @@ export const movedProcessesOf = (view: CopyView, member: RecordedMember): Report
     (report) => runsAs(view, report, member.id) && placeOf(view, member, report) === "moved",
   );
 
+/**
+ * Whether the process really is `member`: it has the recorded address, it has declared a move, or
+ * it is the only process that appears to have moved.
+ */
 function isMember(view: CopyView, member: RecordedMember, claim: Claim): boolean {
   const place = placeOf(view, member, claim);
   if (place !== "moved") return place === "recorded";
@@ -134,6 +138,7 @@ function isTrusted(view: CopyView, report: Report): boolean {
   return !isRemembered(view, report) && (report.cluster?.members ?? []).every(isPossible);
 }
 
+/** Returns the responses, with the ignored reports replaced by "silent". */
 function silencing(answers: Answers, isIgnored: (report: Report) => boolean): Map<string, Answer> {
   const problem = "the process there may be a copy of a member";
   const screened = new Map(answers);

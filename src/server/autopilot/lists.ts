@@ -21,8 +21,8 @@ export const isLeftOut = (name: string, members: readonly Report[]): boolean =>
   members.some((one) => listsItself(one) && !isListed(one.list, name));
 
 /**
- * Returns why an empty process is not admitted, or undefined. Its token must equal that of the
- * first member.
+ * Returns why an empty process is not admitted, or undefined if it is. Its --initial-cluster-token
+ * is compared with the token of `members[0]`.
  */
 export function refusalOf(newcomer: Report, members: readonly Report[]): Wait | undefined {
   if (!listsItself(newcomer)) return unlistedWait(newcomer);

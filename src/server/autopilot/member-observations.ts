@@ -1,4 +1,5 @@
-// What is known about each member of a cluster, from the responses of the peer addresses.
+// Combines the membership with the peers' responses, to say of each member whether it is running,
+// silent, or has lost its data.
 import type { Member } from "../../core/membership/index.ts";
 import { type ClusterView, isListedAt, type Report } from "./report.ts";
 import { type Answers, bareUrl, byName, reportsOf } from "./survey.ts";

@@ -1,4 +1,8 @@
 // Decides the next change of a running cluster's members. It is a pure function.
+//
+// The leader calls it after every poll. It compares the membership with the members' reports, and
+// returns at most one change. It keeps no plan from one call to the next, so a new leader simply
+// continues from the state that it finds.
 import { formatDuration, type Id64 } from "../../base/index.ts";
 import { quorumOf } from "../../core/membership/index.ts";
 import { Lists, refusalOf } from "./lists.ts";
@@ -120,6 +124,7 @@ class Reconciliation {
     return peerUrls.map((url) => (isTaken(url) ? `${url}?moved` : url));
   }
 
+  /** Records the new address of a member that has moved. */
   #move(): Change | undefined {
     for (const one of this.#members) {
       if (one.presence !== "reports") continue;
@@ -130,6 +135,10 @@ class Reconciliation {
     return undefined;
   }
 
+  /**
+   * Removes a member that has lost its data or is surplus, unless it is a working voter. Those are
+   * left to `#shrink`.
+   */
   #removeUseless(): Change | undefined {
     const joined = this.#members.filter((one) => isVoter(one) || this.#lists.isWanted(one));
     for (const one of this.#members) {
@@ -145,6 +154,7 @@ class Reconciliation {
     return undefined;
   }
 
+  /** Whether a surplus member must stay until a listed member has joined. If so, it adds a wait. */
   #awaitsSuccessor(surplus: MemberObservation, joined: readonly MemberObservation[]): boolean {
     const missing = this.#lists.successorsOf(surplus, joined);
     if (missing.length === 0) return false;
@@ -155,6 +165,10 @@ class Reconciliation {
     return true;
   }
 
+  /**
+   * Promotes a learner that has caught up. If there are enough voters already, it removes a dead
+   * one instead, so that a later call can promote the learner in its place.
+   */
   #useLearner(): Change | undefined {
     const { caughtUp, rules, connected } = this.#view;
     const learners = this.#members.filter((one) => !isVoter(one) && this.#lists.isWanted(one));
@@ -192,6 +206,10 @@ class Reconciliation {
     });
   }
 
+  /**
+   * Adds an empty process as a learner. If the limit on learners is reached, it first removes a
+   * learner that is silent or unwanted.
+   */
   #admit(): Change | undefined {
     const { maxLearners, electionMs } = this.#view.rules;
     const newcomers = this.#newcomers();

@@ -1,4 +1,10 @@
-// Decides whether a running member still belongs to the cluster that should serve. These are pure functions.
+// Decides whether a running member still belongs to the cluster that should serve.
+//
+// A member can be left behind by a removal, by --force-new-cluster on another member, or by a
+// restore. What it does then depends on whether its data is still needed. If it was removed, it
+// sets its files aside and may rejoin as a new member. If it may hold writes that the other side
+// lacks, it stops serving and keeps its files in place. That is called a "split". These are pure
+// functions.
 import { zeroId } from "../../base/index.ts";
 import { type Member, quorumOf } from "../../core/membership/index.ts";
 import { hasEveryFork, supersedingFork } from "./forks.ts";
@@ -40,12 +46,16 @@ function sideOf({ cluster }: Report): Side {
   return { clusterId, members, revision, keyCount };
 }
 
-/** A member that is not ready may still replay its log, so its figures may be too low. */
+/**
+ * Describes the other side of a split. Its revision and key count are left out if the reporting
+ * member is not ready, because it may still be replaying its log.
+ */
 function otherSideOf(report: Report): Side {
   const { clusterId, members, isReady } = report.cluster!;
   return isReady ? sideOf(report) : { clusterId, members };
 }
 
+/** False while the member is bootstrapping a cluster that has not become ready yet. */
 const hasServed = ({ founding, cluster }: Report): boolean => !founding || cluster!.isReady;
 
 export function standingOf(view: StandingView): Standing {

@@ -149,6 +149,10 @@ export class Steering {
     }
   }
 
+  /**
+   * Returns the learners that have kept up with the leader for long enough to be promoted. It must
+   * be called at every poll.
+   */
   #caughtUp(observations: readonly MemberObservation[]): Set<Id64> {
     const { raft, loop } = this.#member;
     const { clock, electionMs } = this.#options;
@@ -172,7 +176,7 @@ export class Steering {
 
   /**
    * Returns true if this member decides in place of a leader that runs without the autopilot. That
-   * falls to the first ready voter that has it.
+   * task falls to the first ready voter, by name, that has the autopilot.
    */
   #standsIn(observations: readonly MemberObservation[]): boolean {
     const leader = observations.find(({ member }) => member.id === this.#member.loop.lead);
@@ -190,6 +194,7 @@ export class Steering {
     this.#member.loop.request((raft) => raft.transferLeader(this.id));
   }
 
+  /** Whether the member may be serving clients: it is ready, and has not drained them recently. */
   #mayHaveClients(report: Report | undefined): boolean {
     if (report?.cluster?.isReady !== true) return false;
     const { clock, electionMs } = this.#options;

@@ -27,6 +27,10 @@ const callersMax = 64;
 /** The most addresses that are polled. Further ones stay unknown. */
 const addressesMax = 256;
 
+/**
+ * When this changes between two responses, the address has a different process or state, and
+ * `sinceMs` starts again.
+ */
 const identityOf = ({ kind, report }: Pick<Answer, "kind" | "report">): string =>
   `${kind} ${report?.id} ${report?.isEmpty}`;
 
