@@ -174,6 +174,22 @@ test("a compaction deletes no more in a step than its budget allows", () => {
   assert.equal(store.compactedRecords, 499);
 });
 
+test("the estimate covers a compaction's work, and is unknown while it must read the records", () => {
+  const store = new Store(testBackend());
+  const compact = (): { estimate: number | undefined; used: number } => {
+    for (let round = 0; round < 900; round++) put(store, `k${round % 300}`);
+    for (let round = 0; round < 100; round++) remove(store, `k${round}`);
+    store.compact(store.currentRevision);
+    const estimate = store.compactionUnits;
+    let used = 10;
+    while (!compactStep(store, 10)) used += 10;
+    return { estimate, used };
+  };
+  assert.equal(compact().estimate, undefined);
+  const { estimate = 0, used } = compact();
+  assert.ok(used <= estimate && estimate <= 3 * used, `${estimate} estimated, ${used} used`);
+});
+
 test("memory of deleted and compacted keys is used again", () => {
   const store = new Store(testBackend());
   let first = 0;

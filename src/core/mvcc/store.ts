@@ -266,6 +266,11 @@ export class Store {
     return this.#compactor.pending;
   }
 
+  /** An upper estimate of the budget that those compactions need, or undefined if they must read the file. */
+  get compactionUnits(): number | undefined {
+    return this.#compactor.estimatedUnits;
+  }
+
   /** Records compaction deleted since the start. */
   get compactedRecords(): number {
     return this.#compactor.deletedRecords;

@@ -20,7 +20,7 @@ import {
 import { Pins } from "./pins.ts";
 import { inRanges, radixSort } from "./radix-sort.ts";
 import { leastKey } from "../key.ts";
-import { type HashStorage, RevisionHash } from "../hash/revision-hash.ts";
+import { type HashStorage, RevisionHash, sumsPerUnit } from "../hash/revision-hash.ts";
 import type { RecordSums } from "../hash/record-sums.ts";
 import type { TreeIndex } from "../tree/index.ts";
 
@@ -29,6 +29,8 @@ const sortedRecordsMax = 2 * 1024 * 1024;
 /** One unit of the budget pays for checking this many pinned ranges, or copying this many bytes. */
 const rangesPerUnit = 16;
 const copiedBytesPerUnit = 1024;
+/** A record that is deleted is also collected for the hash, and sorted. */
+const unitsPerDeletion = 3;
 
 interface Compaction {
   readonly revision: number;
@@ -66,6 +68,18 @@ export class Compactor {
 
   get pending(): number {
     return this.#accepted.length;
+  }
+
+  /**
+   * An upper estimate of the budget that the accepted compactions need. It is undefined if they must
+   * read records for their hash, because the amount then depends on the size of the file.
+   */
+  get estimatedUnits(): number | undefined {
+    if (this.#sums.end !== undefined) return undefined;
+    const { superseded, tombstones } = this.#index;
+    const after = (this.#accepted.at(-1)?.revision ?? 0) + 1;
+    const deletions = superseded.countBelow(after) + tombstones.countBelow(after);
+    return this.#sums.count / sumsPerUnit + deletions * unitsPerDeletion;
   }
 
   /** Notes in the backend that `revision` is compacted, and queues the deletion. */

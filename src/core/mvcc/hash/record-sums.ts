@@ -63,6 +63,10 @@ export class RecordSums {
   #read = 0;
   #kept = 0;
 
+  get count(): number {
+    return this.#count;
+  }
+
   get isFull(): boolean {
     const live = this.#liveCount;
     return (

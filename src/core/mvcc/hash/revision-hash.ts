@@ -21,7 +21,7 @@ export interface KeyValueHash {
 
 const bucketName = bytesFromLatin1("key");
 const bytesPerUnit = 1024;
-const sumsPerUnit = 4;
+export const sumsPerUnit = 4;
 /**
  * The skipped revisions are spread over this many Sets, because one Set holds at most 2^24 entries.
  */

@@ -1,9 +1,9 @@
 // Decides how much work a compaction does in each slice.
 //
-// The first compaction after a startup reads the whole database to compute its hash, and at full
-// speed that would slow down every write meanwhile. So while there is a light write load, a
-// compaction starts slowly, and doubles its speed every second. It runs at full speed if there are
-// no writes, or if someone is waiting for it.
+// All members compact at the same moment, so at full speed a compaction would slow down every write
+// meanwhile. While there is a light write load, it therefore starts slowly, and doubles its speed
+// every second. The file grows until records are deleted, so it also speeds up with the writes. It
+// runs at full speed if there are no writes, or if someone is waiting for it.
 import type { Clock } from "../../../io/host/index.ts";
 
 /** The time, in about µs, that a slice at full speed may spend for each record of `batchLimit`. */
@@ -14,17 +14,14 @@ const batchLimitDefault = 1000;
  * compaction keeps up with writers.
  */
 const putBudget = 3;
-/**
- * Replaces `putBudget` during the slow start. The file grows until records are deleted, and this
- * value limits the extra growth to 2 %.
- */
-const slowPutBudget = 50;
+/** The slow start spreads a compaction over at most as many writes as make up this share of the file. */
+const growthShareMax = 0.02;
 /** Writers lengthen a slice by at most this factor. */
 const sliceFactorMax = 4;
 /** The budget of the first slice, which is enough to finish a small compaction. */
 const firstBudget = 256;
 /** The initial budget of the following slices, which doubles every `doublingMs`. */
-const slowBudget = 8;
+const slowBudget = 2;
 const doublingMs = 1000;
 /** After this long without a put, the member counts as having no writes. */
 const quietAfterMs = 200;
@@ -36,6 +33,15 @@ export interface CompactionPaceDeps {
   /** etcd's `--compaction-batch-limit`: records looked at between two pauses. */
   readonly batchLimit?: number | undefined;
   readonly isAwaited: () => boolean;
+  /** The budget that the whole compaction needs. Without it, the compaction is assumed to read the whole file. */
+  readonly workUnits?: number | undefined;
+  readonly fileBytes?: number | undefined;
+}
+
+/** Returns what replaces `putBudget` during the slow start. Reading the file costs one unit for each KiB. */
+function slowPutBudget({ workUnits, fileBytes }: CompactionPaceDeps): number {
+  if (workUnits === undefined || fileBytes === undefined) return 1 / growthShareMax;
+  return Math.min(1, workUnits / Math.max(1, fileBytes / 1024)) / growthShareMax;
 }
 
 export class CompactionPace {
@@ -67,7 +73,8 @@ export class CompactionPace {
     this.#startedMs ??= nowMs;
     const most = Math.min(full + putBudget * written, sliceFactorMax * full);
     const isFree = isAwaited() || nowMs - this.#writtenMs >= quietAfterMs;
-    return isFree ? most : Math.min(most, Math.floor(slow) + slowPutBudget * written);
+    if (isFree) return most;
+    return Math.min(most, Math.floor(slow) + Math.ceil(slowPutBudget(this.#deps) * written));
   }
 
   /** The store's puts plus their KiB. */

@@ -62,7 +62,7 @@ test("a compaction is at full speed as soon as a caller waits for it", () => {
   clock.advance(10);
   runner.whenDone(() => {});
   clock.advance(10);
-  assert.deepEqual(store.budgets, [256, 8, 2000]);
+  assert.deepEqual(store.budgets, [256, 2, 2000]);
 });
 
 test("the pauses are short while a caller waits, unless longer ones are configured", () => {

@@ -132,6 +132,8 @@ export class CompactionRunner {
       counts: store.counts,
       batchLimit,
       isAwaited,
+      workUnits: store.compactionUnits,
+      fileBytes: this.#options.backend?.sizeBytes(),
     });
     const budget = new Budget(() => pace.nextBudget());
     const commits = quota && new CompactionCommits(quota);
