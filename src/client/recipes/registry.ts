@@ -108,7 +108,7 @@ export class Registration implements AsyncDisposable {
    */
   async update(value: Bytes, options: CallOptions = {}): Promise<void> {
     checkOptions("update", options, callRules);
-    const takeBack = this.#stored.setValue(value);
+    const undoSetValue = this.#stored.setValue(value);
     const session = this.#session;
     const { idempotent = true, timeoutMs = session.timeoutMs, ...rest } = callOptionsOf(options);
     using limit = session.abortScope([rest.signal], timeoutMs);
@@ -124,7 +124,7 @@ export class Registration implements AsyncDisposable {
       } catch (error) {
         // Later registrations reuse the value. Go back to the previous one if this value can never
         // be written, or if the call was canceled before it began.
-        if (wasAborted || isTooLarge(error)) takeBack();
+        if (wasAborted || isTooLarge(error)) undoSetValue();
         if (!isLeaseNotFound(error) || this.#closed.signal.aborted) throw error;
         // The cluster no longer has the lease. Mark it as lost, which starts a new registration.
         lease.release();

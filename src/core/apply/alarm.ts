@@ -11,14 +11,14 @@ import { type Answer, answer } from "./answer.ts";
 import type { Machine } from "./machine.ts";
 
 export function applyAlarm(machine: Machine, request: AlarmRequest): Answer {
-  const alarms = changed(machine, request);
+  const alarms = execute(machine, request);
   // Only the revision is known here. The RPC layer builds the header from it, and then calls the
   // encoder.
   return answer(machine.store.currentRevision, (header) => encodeAlarmResponse({ header, alarms }));
 }
 
 /** Executes the request, and returns the alarms to list in its response. */
-function changed(machine: Machine, request: AlarmRequest): AlarmMember[] {
+function execute(machine: Machine, request: AlarmRequest): AlarmMember[] {
   const { alarms, records, effects } = machine;
   const { action, alarm, memberID } = request;
   const member = makeAlarmMember({ memberID, alarm });

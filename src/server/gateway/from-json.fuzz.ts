@@ -44,11 +44,11 @@ function read(type: string, pieces: readonly Uint8Array[]): string {
     for (const piece of pieces) {
       values.push(piece);
       for (let value = values.next(); value !== undefined; value = values.next()) {
-        outcome += again(type, value);
+        outcome += roundTrip(type, value);
       }
     }
     const last = values.finish();
-    return last === undefined ? outcome : outcome + again(type, last);
+    return last === undefined ? outcome : outcome + roundTrip(type, last);
   } catch (error) {
     if (error instanceof JsonError) return `refused after ${outcome.length}: ${error.message}`;
     throw error;
@@ -59,7 +59,7 @@ function read(type: string, pieces: readonly Uint8Array[]): string {
  * Parses one value, and asserts that the message survives a round trip through JSON. Returns the
  * message in base64, for the transcript.
  */
-function again(type: string, value: Uint8Array): string {
+function roundTrip(type: string, value: Uint8Array): string {
   const message = fromJson(type, value);
   const back = fromJson(type, new TextEncoder().encode(toJson(type, message)));
   assert(Buffer.compare(back, message) === 0, "a message survives its JSON");

@@ -99,15 +99,15 @@ export class NetworkMeters implements TransportObserver {
       );
     }
     // These metrics have two labels: the local member and the remote one.
-    const ofBoth = (name: string, field: "active" | "disconnected"): void =>
+    const feedPerPeer = (name: string, field: "active" | "disconnected"): void =>
       registry.feed(name, () =>
         this.#read((hex, counters) => {
           const isThere = counters[field] > 0 || isMember(hex);
           return isThere ? { labels: [local, hex], value: counters[field] } : undefined;
         }),
       );
-    ofBoth("etcd_network_active_peers", "active");
-    ofBoth("etcd_network_disconnected_peers_total", "disconnected");
+    feedPerPeer("etcd_network_active_peers", "active");
+    feedPerPeer("etcd_network_disconnected_peers_total", "disconnected");
     registry.feed("etcd_network_peer_round_trip_time_seconds", () => this.#roundTrips.samples());
     registry.feed("etcd_network_snapshot_send_total_duration_seconds", () => this.#sent.samples());
     registry.feed("etcd_network_snapshot_receive_total_duration_seconds", () =>

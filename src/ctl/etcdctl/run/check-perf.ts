@@ -27,7 +27,7 @@ const catchUpMs = 100;
 const slowestSecondsMax = 0.5;
 const deviationSecondsMax = 0.1;
 /** The throughput must exceed this fraction of the target rate. */
-const leastPart = 0.9;
+const throughputFractionMin = 0.9;
 
 export async function checkPerf(call: Call): Promise<number> {
   const workload = workloads[loadOf(call)];
@@ -101,7 +101,7 @@ function verdict({ out }: Call, result: LoadResult, expected: number): number {
   }
   const writes = `${Math.trunc(result.perSecond) + 1} writes/s`;
   judge(
-    result.perSecond / expected > leastPart,
+    result.perSecond / expected > throughputFractionMin,
     `PASS: Throughput is ${writes}`,
     `FAIL: Throughput too low: ${writes}`,
   );

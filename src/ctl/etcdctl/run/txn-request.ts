@@ -41,18 +41,18 @@ export async function readRequest(call: Call, line: string): Promise<RequestOp> 
     read: (call: Call) => Promise<typeof request>,
   ): CommandSpec => {
     const { group: _, ...rest } = spec;
-    return { ...rest, run: async (one) => void (request = await read(one)) };
+    return { ...rest, run: async (invocation) => void (request = await read(invocation)) };
   };
   const commands = [
-    withReader(put, async (one) => {
-      const value = await putRequest(one, () => Promise.resolve(new Uint8Array(0)));
+    withReader(put, async (invocation) => {
+      const value = await putRequest(invocation, () => Promise.resolve(new Uint8Array(0)));
       return { case: "requestPut", value: makePutRequest(value) };
     }),
-    withReader(get, (one) =>
-      Promise.resolve({ case: "requestRange", value: makeRangeRequest(rangeRequest(one)) }),
+    withReader(get, (invocation) =>
+      Promise.resolve({ case: "requestRange", value: makeRangeRequest(rangeRequest(invocation)) }),
     ),
-    withReader(del, async (one) => {
-      const value = makeDeleteRangeRequest(await deleteRequest(one));
+    withReader(del, async (invocation) => {
+      const value = makeDeleteRangeRequest(await deleteRequest(invocation));
       return { case: "requestDeleteRange", value };
     }),
   ];

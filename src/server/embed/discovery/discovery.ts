@@ -70,8 +70,9 @@ class Discovery {
       log.info("register member itself successfully", fields);
     });
     for (;;) {
-      const standing = await this.#readRegistry();
-      if (await this.#waitForPeers(standing)) return standing.found.initialCluster(standing.size);
+      const registryState = await this.#readRegistry();
+      if (await this.#waitForPeers(registryState))
+        return registryState.found.initialCluster(registryState.size);
     }
   }
 

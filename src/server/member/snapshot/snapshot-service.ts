@@ -36,14 +36,14 @@ export class SnapshotService {
   readonly #received: ReceivedDatabase;
   readonly #sending: SnapshotSending;
   /** The database's consistent index when the member started. */
-  readonly #openedAt: number;
+  readonly #indexAtOpen: number;
   /** The index, term and members as of the backend's last commit. */
   #committed: CommittedState | undefined;
 
   constructor(owner: Owner, deps: MemberDeps) {
     this.#owner = owner;
     this.#deps = deps;
-    this.#openedAt = new ClusterRecords(owner.backend.backend).consistentIndex();
+    this.#indexAtOpen = new ClusterRecords(owner.backend.backend).consistentIndex();
     this.#files = this.#makeFiles();
     this.#received = new ReceivedDatabase({ ...deps, newLessor: () => lessorFor(deps.options) });
     this.#sending = new SnapshotSending({
@@ -72,7 +72,7 @@ export class SnapshotService {
     // Raft replays. A snapshot of such an entry would have the member list of a later index. etcd
     // 3.5, as a peer or after a rollback, takes its members from the snapshot, and would then
     // accept or reject the following membership changes differently.
-    if (index >= this.#openedAt) this.#files?.applied(index);
+    if (index >= this.#indexAtOpen) this.#files?.applied(index);
   }
 
   /** Requests a snapshot at the end of the Raft loop's next pass, even if none is due. */
@@ -101,7 +101,7 @@ export class SnapshotService {
   /** Reads a received database in steps, then makes its snapshot durable. */
   receive(snapshot: Snapshot, done: (error: Error | undefined) => void): void {
     this.#received.prepare(snapshotIndex(snapshot), () => {
-      const old = oldContentOf(snapshot);
+      const old = v2ContentOf(snapshot);
       const refusal =
         this.#refuseV2Keys(old) ?? this.checkReceived(old?.members ?? this.#received.members);
       if (refusal !== undefined) return done(refusal);
@@ -130,7 +130,7 @@ export class SnapshotService {
     const records = new ClusterRecords(backend.backend);
     const held = records.consistentIndex();
     assert(held === index, "a snapshot's database stands at its index", held, index);
-    const old = oldContentOf(snapshot);
+    const old = v2ContentOf(snapshot);
     if (old !== undefined) correctMembers(records, old, log);
     this.#committed = undefined;
     restore(backend, this.#received.take(index));
@@ -180,7 +180,7 @@ export class SnapshotService {
  * Returns the snapshot's v2 store if the sender may be etcd 3.5, and otherwise undefined. In 3.5
  * the v2 store has the authoritative member list, and the database's list can be wrong.
  */
-function oldContentOf(snapshot: Snapshot): V2Content | undefined {
+function v2ContentOf(snapshot: Snapshot): V2Content | undefined {
   const content = readV2Store(snapshot);
   return content && admitsLegacyMembers(content.clusterVersion) ? content : undefined;
 }

@@ -18,7 +18,7 @@ export class LearnerGate {
    * The ConfState from which `#isLearner` was computed. A membership change replaces that object
    * and never mutates it, so comparing identities is enough.
    */
-  #known: unknown;
+  #confState: unknown;
   #isLearner = false;
 
   constructor(context: RpcContext) {
@@ -63,8 +63,8 @@ export class LearnerGate {
   #checkLearner(): boolean {
     const { loop, memberId } = this.#context.member;
     const { confState } = loop;
-    if (confState !== this.#known) {
-      this.#known = confState;
+    if (confState !== this.#confState) {
+      this.#confState = confState;
       this.#isLearner = confState.learners.includes(memberId);
     }
     return this.#isLearner;
