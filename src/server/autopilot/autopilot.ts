@@ -1,10 +1,11 @@
-// Drives the autopilot through one start of a member: while it has no data, and while it runs.
-import { type Id64, id64FromHex, id64Hex, zeroId } from "../../base/index.ts";
+// Drives the autopilot through one start of a member. It polls the peers, reports to them, and acts
+// on their reports while the member runs. The steps before that are in startup.ts.
+import { type Id64, id64FromHex, zeroId } from "../../base/index.ts";
 import { type Cancel, DiskError, every } from "../../io/host/index.ts";
-import { clusterIdOf, parseInitialCluster } from "../../io/initial-cluster/index.ts";
+import { parseInitialCluster } from "../../io/initial-cluster/index.ts";
 import type { AskPeer } from "../../io/rafthttp/index.ts";
 import type { Booted, EtcdMember } from "../member/index.ts";
-import { type Admission, decideEmpty } from "./admission.ts";
+import type { Admission } from "./admission.ts";
 import type { Sender } from "./copies.ts";
 import { CopyGuard } from "./copy-guard.ts";
 import { forkGuard } from "./fork-guard.ts";
@@ -12,15 +13,9 @@ import { restoreOf } from "./lineage.ts";
 import { Memory, randomId } from "./memory.ts";
 import { forksToCopy, reportFor } from "./old-releases.ts";
 import { type AutopilotOptions, timeouts } from "./options.ts";
-import {
-  encodeReport,
-  type Founding,
-  isListed,
-  type Listed,
-  listText,
-  type Report,
-} from "./report.ts";
-import { currentSplit, isSplitOver, splitOf, type Standing, standingOf } from "./standing.ts";
+import { encodeReport, type Listed, listText, type Report } from "./report.ts";
+import { splitOf, type Standing, standingOf } from "./standing.ts";
+import { Startup } from "./startup.ts";
 import { Steering } from "./steering.ts";
 import { isDispensable } from "./stopping.ts";
 import { type Answers, byName, knownAddresses, reportsOf, Survey } from "./survey.ts";
@@ -28,7 +23,10 @@ import { type AutopilotStatus, type Objection, splitWaits, type Wait, WaitLog } 
 
 interface Hooks {
   readonly ask: AskPeer;
-  /** The member is no longer in its cluster. End it as a kill would, and start it again. */
+  /**
+   * Called when the member is no longer in its cluster. It must stop the member abruptly, as a kill
+   * would, and start it again.
+   */
   readonly restart: () => void;
   readonly fail: (error: Error) => void;
   readonly objection?: Objection | undefined;
@@ -44,12 +42,11 @@ export class Autopilot {
   readonly #survey: Survey;
   readonly #copies: CopyGuard;
   readonly #waits: WaitLog;
-  #isEmpty = false;
-  #forces = false;
+  readonly #startup: Startup;
   #steering: Steering | undefined;
   #stopPolling: Cancel = () => {};
   #cancelReturn: Cancel = () => {};
-  /** This member's own Raft has learned of its removal. */
+  /** True once this member's own Raft has learned that it was removed. */
   #isRefused = false;
   #removedSinceMs: number | undefined;
   #leaderlessSinceMs: number | undefined;
@@ -70,6 +67,19 @@ export class Autopilot {
     this.#copies = new CopyGuard(options, this.#memory, this.#survey);
     this.runId = randomId(options);
     this.#waits = new WaitLog(options);
+    this.#startup = new Startup(options, {
+      memory: this.#memory,
+      survey: this.#survey,
+      waits: this.#waits,
+      objection: hooks.objection,
+      poller: {
+        repeat: (step) => this.#repeat(step),
+        stop: () => this.stop(),
+        report: () => this.#report(),
+        trusted: () => this.#trusted(),
+        wait: (waits) => this.#wait(waits),
+      },
+    });
   }
 
   get status(): AutopilotStatus {
@@ -78,7 +88,7 @@ export class Autopilot {
 
   /** Whether this start removes all other members. It is known when `awaitAdmission` is done. */
   get forces(): boolean {
-    return this.#forces;
+    return this.#startup.forces;
   }
 
   /**
@@ -87,26 +97,35 @@ export class Autopilot {
    */
   open(): boolean {
     const found = this.#memory.open();
-    this.#isEmpty = found === "empty";
+    this.#startup.isEmpty = found === "empty";
     if (found !== "cleared") return true;
     const kept = `${this.#options.directory}/removed`;
     this.#options.log.warn("autopilot moved this member's files aside", { kept });
     return false;
   }
 
-  /** Answers a peer. The arguments are its headers X-Server-From and X-PeerURLs. */
+  /**
+   * Returns the encoded report for a peer. The arguments are the request's X-Server-From and
+   * X-PeerURLs headers.
+   */
   answer(from: string, callerUrls: string): string {
     this.#survey.noteCaller(callerUrls);
     const askerId = /^[0-9a-f]{1,16}$/.test(from) ? id64FromHex(from) : zeroId;
     return encodeReport(reportFor(askerId, this.#report(askerId), reportsOf(this.#survey.answers)));
   }
 
-  /** Notes the X-PeerURLs of a Raft request. It shows an empty member that a cluster knows its address. */
+  /**
+   * Records the X-PeerURLs of a Raft request. Such a request tells an empty member that some
+   * cluster knows its address.
+   */
   noteCaller(callerUrls: string): void {
-    if (this.#isEmpty) this.#survey.noteCaller(callerUrls);
+    if (this.#startup.isEmpty) this.#survey.noteCaller(callerUrls);
   }
 
-  /** Whether a Raft request, or a request to drain, may pass. Those of a possible copy may not. */
+  /**
+   * Returns true if a Raft request or a drain request from this sender is accepted. Requests from a
+   * process that may be a copy are rejected.
+   */
   admits(sender: Sender): boolean {
     return this.#copies.admits(sender);
   }
@@ -117,51 +136,16 @@ export class Autopilot {
    */
   awaitAdmission(done: (admission: Admission | undefined) => void): void {
     const mayBeCopy = this.#memory.isCopy || this.#copies.hasNewAddress(this.#memory.membership);
-    if (this.#isEmpty || !mayBeCopy) return this.#awaitCluster(done);
+    if (this.#startup.isEmpty || !mayBeCopy) return this.#startup.awaitCluster(done);
     this.#repeat(() => {
       this.#waits.update(this.#copies.waits());
       if (!this.#copies.mayRun) return;
       this.stop();
-      this.#awaitCluster(done);
+      this.#startup.awaitCluster(done);
     });
   }
 
-  #awaitCluster(done: (admission: Admission | undefined) => void): void {
-    const { clock, forceNewCluster } = this.#options;
-    const admit = (cluster: Founding, isFounder: boolean): void => {
-      if (this.#isEmpty) this.#memory.setForceSpent(forceNewCluster);
-      this.#isEmpty = false;
-      this.stop();
-      this.#waits.update([]);
-      const { clusterId, members } = cluster;
-      const local = members.find(({ id }) => id === this.#memory.id)!;
-      const fields = { "cluster-id": id64Hex(clusterId), members: members.map(({ name }) => name) };
-      this.#options.log.info(
-        `autopilot is ${isFounder ? "bootstrapping" : "joining"} a cluster`,
-        fields,
-      );
-      done({ clusterId, members, local, isFounder });
-    };
-    const { founding } = this.#memory;
-    const resume = (): void => {
-      this.#waits.update([]);
-      if (founding === undefined) done(undefined);
-      else admit(founding, true);
-    };
-    const resumeUnlessSplit = (): void => {
-      if (this.#memory.split === undefined) resume();
-      else this.#repeat(() => this.#stepSplit(clock.nowMs() - startMs, resume));
-    };
-    const startMs = clock.nowMs();
-    if (!forceNewCluster) this.#memory.setForceSpent(false);
-    if (this.#isEmpty && founding === undefined) {
-      this.#repeat(() => this.#stepEmpty(clock.nowMs() - startMs, admit));
-    } else if (!this.#isEmpty && forceNewCluster) {
-      this.#repeat(() => this.#stepForced(clock.nowMs() - startMs, resumeUnlessSplit));
-    } else resumeUnlessSplit();
-  }
-
-  /** Call it before the member starts. */
+  /** Attaches the autopilot to a member and begins to poll. Call it before the member starts. */
   run(member: EtcdMember, booted: Booted): void {
     const names = this.#list.map(({ name }) => name);
     const members = member.cluster.members();
@@ -176,7 +160,7 @@ export class Autopilot {
     this.#memory.start(names, memberNames, { hasNewAddress });
     const steering = new Steering(this.#options, member, {
       storage: booted.storage,
-      forces: this.#forces,
+      forces: this.#startup.forces,
       ask: this.#hooks.ask,
     });
     this.#steering = steering;
@@ -188,8 +172,9 @@ export class Autopilot {
   }
 
   /**
-   * Calls `serve` unless the peers' answers say that the cluster has gone on without this member. Old
-   * members may elect a leader before they leave, and one write would then split the data.
+   * Calls `serve`, but not while the peers' reports say that the cluster has continued without this
+   * member. Outdated members may elect a leader among themselves before they leave, and a single
+   * write would then split the data.
    */
   awaitStanding(serve: () => void): void {
     const standing = this.#standing(this.#report(this.#steering!.id), this.#trusted());
@@ -218,16 +203,21 @@ export class Autopilot {
       this.stop();
       done();
     };
-    // The first member is the one that comes back with a shorter list.
+    // The first member of the list stops without waiting, because it is the one that restarts with
+    // a shorter list (see stopping.ts).
     if (name === this.#list[0]!.name) return finish();
-    // Only the time before the stop counts. A shrink may have no leader while the first member restarts.
+    // A cluster that has long had no leader has no quorum to protect. Only the time before the stop
+    // counts, because a shrinking cluster may have no leader while the first member restarts.
     const leaderlessMs = clock.nowMs() - (this.#leaderlessSinceMs ?? Infinity);
     if (leaderlessMs >= timeouts.leaderless * electionMs) return finish();
     log.info("autopilot is waiting until the cluster no longer needs this member");
     this.#stopping = { sinceMs: clock.nowMs(), done: finish };
   }
 
-  /** This member has drained its clients for a removal. If that does not come, it starts again to serve. */
+  /**
+   * Call this when the member drains its clients for an announced removal. If the removal does not
+   * happen in time, the member restarts and serves again.
+   */
   expectRemoval(): void {
     const { clock, electionMs, log } = this.#options;
     log.info("autopilot is draining clients because this member is being removed");
@@ -239,7 +229,10 @@ export class Autopilot {
     });
   }
 
-  /** Call this when Raft reports the member's removal. It goes on voting until a peer confirms that. */
+  /**
+   * Call this when Raft reports the member's removal. The member continues to vote until a peer
+   * confirms that.
+   */
   removed(): void {
     this.#isRefused = true;
   }
@@ -270,12 +263,13 @@ export class Autopilot {
       name,
       peerUrls,
       token,
-      // A member that stops no longer asks for a place.
+      // A member that is stopping leaves itself out of its list, so that it no longer asks to be a
+      // member.
       list: this.#list.filter((one) => !isStopping || one.name !== name),
       dropped,
       voters,
       rejoins,
-      isEmpty: this.#isEmpty,
+      isEmpty: this.#startup.isEmpty,
       takesAddedId: true,
       id: isCopy ? zeroId : ownId,
       hasOldData,
@@ -300,7 +294,10 @@ export class Autopilot {
     return this.#copies.trusted(this.#report());
   }
 
-  /** Each poll asks the addresses, and then decides on the answers that have come so far. */
+  /**
+   * Polls the peer addresses periodically. Each time, `step` decides on the responses that have
+   * arrived so far.
+   */
   #repeat(step: () => void): void {
     const { clock, electionMs, log } = this.#options;
     const poll = (): void => {
@@ -331,77 +328,6 @@ export class Autopilot {
     poll();
   }
 
-  #stepEmpty(listenedMs: number, admit: (cluster: Founding, isFounder: boolean) => void): void {
-    const rules = this.#options;
-    const step = decideEmpty({
-      self: this.#report(),
-      answers: this.#trusted(),
-      rules,
-      listenedMs,
-      objection: this.#hooks.objection,
-    });
-    const found = (founding: Founding): void => {
-      this.#memory.update({ founding });
-      admit(founding, true);
-    };
-    switch (step.kind) {
-      case "wait":
-        return this.#wait([step.wait]);
-      case "renew":
-        return this.#memory.drawId();
-      case "adopt":
-        return this.#memory.takeId(step.id);
-      case "join":
-        this.#memory.update({ forks: step.forks, restore: step.restore });
-        return admit(step.cluster, false);
-      case "found":
-        return found(step.cluster);
-      case "propose": {
-        const ids = step.members.map(({ id }) => id);
-        return found({ clusterId: clusterIdOf(ids, rules.sha1), members: step.members });
-      }
-    }
-  }
-
-  /**
-   * Decides whether --force-new-cluster counts. A forgotten flag would fork the cluster at every
-   * start.
-   */
-  #stepForced(listenedMs: number, resume: () => void): void {
-    const { name, electionMs, log } = this.#options;
-    const led = reportsOf(this.#survey.answers).find(
-      ({ list, cluster }) =>
-        cluster !== undefined &&
-        cluster.leaderId !== zeroId &&
-        isListed([...list, ...cluster.members], name),
-    );
-    const objection = this.#memory.isForceSpent
-      ? "the flag was also set at the previous start"
-      : led && `the cluster of ${led.name} has a leader`;
-    if (objection !== undefined) {
-      this.#memory.setForceSpent(true);
-      const advice = "remove the flag; it takes effect again only after a start without it";
-      log.warn("autopilot is ignoring --force-new-cluster", { reason: objection, advice });
-    } else if (listenedMs < timeouts.listen * electionMs) return;
-    this.#forces = objection === undefined;
-    if (this.#forces) this.#memory.update({ isForcing: true, split: undefined });
-    this.stop();
-    resume();
-  }
-
-  /** The member stays closed until the other side has gone. */
-  #stepSplit(listenedMs: number, resume: () => void): void {
-    const { electionMs, log } = this.#options;
-    this.#memory.update({ split: currentSplit(this.#report(), this.#survey.answers) });
-    this.#wait([]);
-    if (listenedMs < timeouts.listen * electionMs) return;
-    if (!isSplitOver(this.#report(), this.#survey.answers)) return;
-    this.#memory.update({ split: undefined });
-    log.info("autopilot is resuming because the other side of the split is gone");
-    this.stop();
-    resume();
-  }
-
   #stepRunning(steering: Steering): void {
     const self = this.#report(steering.id);
     const answers = this.#copies.trusted(self);
@@ -425,8 +351,9 @@ export class Autopilot {
     const serve = this.#serve;
     this.#serve = undefined;
     if (serve !== undefined) this.awaitStanding(serve);
-    // A forced start's removals are on the disk once it is ready. Nobody is added before this is stored.
-    if (this.#forces && steering.isReady) this.#memory.setForceSpent(true);
+    // Once a forced member is ready, its removals are on disk. Record that the flag was used before
+    // the next step can add a member.
+    if (this.#startup.forces && steering.isReady) this.#memory.setForceSpent(true);
     this.#wait(steering.step(self, answers));
     if (steering.isReady && self.founding !== undefined) this.#memory.served();
     if (steering.isReady) this.#memory.update({ memberCount: members.length });
@@ -457,7 +384,8 @@ export class Autopilot {
       this.#restart();
       return true;
     }
-    // A leader that crashes just after a removal may forget it, and need this member's vote once more.
+    // Wait for an election timeout before leaving. A leader that crashes just after a removal may
+    // forget it, and then needs this member's vote once more.
     this.#removedSinceMs ??= clock.nowMs();
     if (clock.nowMs() - this.#removedSinceMs < electionMs) return false;
     // A member that stops keeps its files in place. It sets them aside if it is ever started again.
@@ -470,7 +398,8 @@ export class Autopilot {
   #mayStop(self: Report, answers: Answers): boolean {
     const { clock, electionMs, stopTimeoutMs, log } = this.#options;
     const waitedMs = clock.nowMs() - this.#stopping!.sinceMs;
-    // Members that were told to stop at the same time hear of each other first.
+    // Listen for a while first, so that members which were told to stop at the same time learn of
+    // each other.
     const hasListened = waitedMs >= timeouts.listen * electionMs;
     const context = {
       names: this.#list.map(({ name }) => name),
@@ -488,7 +417,10 @@ export class Autopilot {
     this.#hooks.restart();
   }
 
-  /** A split comes first, because other advice may not be safe while it lasts. */
+  /**
+   * Publishes what the autopilot waits for. A split replaces the given waits, because their advice
+   * may not be safe while it lasts.
+   */
   #wait(waits: readonly Wait[]): void {
     const splits = splitWaits([this.#report(), ...reportsOf(this.#trusted())]);
     this.#waits.update([...this.#copies.waits(), ...(splits.length > 0 ? splits : waits)]);
