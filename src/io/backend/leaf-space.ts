@@ -5,21 +5,14 @@ import {
   CorruptFileError,
   type Database,
   type DatabaseView,
+  type LeafSize,
 } from "../bbolt/index.ts";
 import { DiskError } from "../host/index.ts";
-
-interface Leaf {
-  readonly id: number;
-  /** The leaf's size, including the neighbour that it may absorb. */
-  readonly bytes: number;
-  /** The lowest key that belongs in a later leaf, if there is one. */
-  readonly end?: Uint8Array | undefined;
-}
 
 /** Tells a compaction how much space its deletions need. */
 export interface LeafSpace {
   /** The leaf that a commit rewrites to delete this record. Undefined if it cannot be found without waiting for the disk. */
-  leafOf(main: number, sub: number): Leaf | undefined;
+  leafOf(main: number, sub: number): LeafSize | undefined;
   /** The free space that leaves of this size can use. */
   freeBytesFor(leafBytes: number): number;
 }
@@ -27,7 +20,7 @@ export interface LeafSpace {
 /** A compaction deletes in key order, so most records lie in the leaf that was found last. */
 export function leafSpaceOf(database: Database): LeafSpace {
   const key = new Uint8Array(revisionKeyLength);
-  let last: { view: DatabaseView; from: Uint8Array; leaf: Leaf } | undefined;
+  let last: { view: DatabaseView; from: Uint8Array; leaf: LeafSize } | undefined;
   const isInLastLeaf = (): boolean => {
     if (last?.view !== database.view) return false;
     const { from, leaf } = last;
@@ -46,8 +39,8 @@ export function leafSpaceOf(database: Database): LeafSpace {
   };
 }
 
-function findLeaf(database: Database, key: Uint8Array): Leaf | undefined {
-  let leaf: Leaf | undefined;
+function findLeaf(database: Database, key: Uint8Array): LeafSize | undefined {
+  let leaf: LeafSize | undefined;
   const find = (): void => {
     const bucket = database.view.bucket("key");
     leaf = bucket && database.view.leafSize(bucket, key);

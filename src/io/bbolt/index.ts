@@ -20,5 +20,6 @@ export { type ReadTransaction, DatabaseView } from "./view.ts";
 export type { Cursor } from "./tree/cursor.ts";
 export type { MovePosition } from "./tree/move-plan.ts";
 export { deleted, Operations } from "./tree/operations.ts";
+export type { LeafSize } from "./tree/scan-ahead.ts";
 export type { Prefetch, Work } from "./tree/work.ts";
 export { Arena } from "./tree/arena.ts";

@@ -79,7 +79,10 @@ test("the pauses are short while a caller waits, unless longer ones are configur
 test("near the quota, a compaction does not wait for a snapshot, because writers would fill the file", () => {
   const clock = new ManualClock();
   const store = sliced(3);
-  const leaves = { leafOf: (id: number) => ({ id, bytes: 2e6 }), freeBytesFor: () => 0 };
+  const leaves = {
+    leafOf: (id: number) => ({ id, bytes: 2e6, end: undefined }),
+    freeBytesFor: () => 0,
+  };
   const durable = { leaves, openSnapshots: 1, commit: (done: () => void) => done() };
   const host = { durable, sizeBytes: () => 99e6 } as unknown as BackendHost;
   const quota = { bytes: 100e6, host, isAlarmRaised: () => false };
