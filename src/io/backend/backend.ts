@@ -18,7 +18,9 @@ import { type BackendOptions, databaseOptionsOf, type Done } from "./backend-opt
 import { CommitPace } from "./commit-pace.ts";
 import { CommitSchedule } from "./commit-schedule.ts";
 import { CommitTimer } from "./commit-timer.ts";
-import { Defragmentation, type Defragmented } from "./defrag.ts";
+import { CommitWaiters } from "./commit-waiters.ts";
+import { DefragRequests } from "./defrag-requests.ts";
+import type { Defragmentation, Defragmented } from "./defrag.ts";
 import { PrefetchWait } from "./prefetch-wait.ts";
 import { BufferCursor, type ReadBuffer, valueOf, visitRange } from "./read-buffer.ts";
 import { FileRecords } from "./record-bucket.ts";
@@ -28,7 +30,7 @@ import { fillOf } from "./size-fields.ts";
 
 /** A larger open batch means that the disk cannot keep up with the writes. */
 const backlogBytesMax = 32 * 1024 * 1024;
-/** Before the freelist is built, the file may grow only while this share of the quota is left. */
+/** Until the freelist is built, a commit may grow the file only if this share of the quota stays free. */
 const quotaShareKept = 1 / 8;
 /** 16 MiB, the size of a full batch. */
 const spareChunksMax = 64;
@@ -58,8 +60,7 @@ export class FileBackend implements Backend {
   readonly #schedule: CommitSchedule;
   readonly #stepPages: number;
   #beforeCommit: () => void = () => {};
-  #waiting: Done[] = [];
-  #committingFor: Done[] = [];
+  readonly #waiters = new CommitWaiters();
   #isForced = false;
   #nowMs = 0;
   readonly #timer = new CommitTimer(() => this.#options.meter?.nowMs() ?? 0);
@@ -68,7 +69,7 @@ export class FileBackend implements Backend {
   #defragmentation: Defragmentation | undefined;
   /** The open batch's operation count when the `beforeWritebackBuf` failpoint was last considered. */
   #operationsSeen = 0;
-  #defragmentingFor: Defragmented[] = [];
+  readonly #defragRequests: DefragRequests;
   readonly #pace: CommitPace;
   readonly #commitWait: PrefetchWait;
   readonly #listingWait: PrefetchWait;
@@ -76,7 +77,10 @@ export class FileBackend implements Backend {
   readonly #spareChunks: Buffer[] = [];
   #commits = 0;
   #checkpointSum: number | undefined;
-  /** Waits for the open batch, because a running commit may lack records that the checkpoint names. */
+  /**
+   * The checksum of a new checkpoint, until the open batch is closed. A commit that is already
+   * running must not be stamped with it, because it may lack records that the checkpoint refers to.
+   */
   #newCheckpointSum: number | undefined;
   /** The error from building the freelist, if any. Nothing is committed after it. */
   #damage: Error | undefined;
@@ -92,6 +96,7 @@ export class FileBackend implements Backend {
     this.#stepPages = options.stepPages ?? 64;
     this.#commitWait = new PrefetchWait(database, options.wake);
     this.#listingWait = new PrefetchWait(database, options.wake);
+    this.#defragRequests = new DefragRequests(database, options);
     const { view } = database;
     this.#buffer = { active: new Batch(), committing: undefined, view, epoch: 0 };
     this.#pace = new CommitPace(this.#buffer, this.#schedule, this.#stepPages);
@@ -131,8 +136,8 @@ export class FileBackend implements Backend {
     return this.#database.size;
   }
   /**
-   * What the quota counts. During a defragmentation that is the size in use, which the file is about
-   * to have. etcd has the same effect, because its writes wait for the new file.
+   * The size that is compared with the quota. During a defragmentation it is the size in use, to which
+   * the file is about to shrink. etcd behaves the same, because its writes wait for the new file.
    */
   get chargedBytes(): number {
     if (!this.isDefragmenting) return this.sizeBytes();
@@ -150,11 +155,11 @@ export class FileBackend implements Backend {
   get knowsInUseBytes(): boolean {
     return this.#database.knowsSizeInUse;
   }
-  /** The checksum of the only index checkpoint that is known to be of this database's history. */
+  /** The checksum of the one index checkpoint that is known to match this database's history. */
   get checkpointSum(): number | undefined {
     return this.#checkpointSum;
   }
-  /** Names a new checkpoint, from the commit on that holds all writes so far. */
+  /** Requests a commit of all writes so far. It and later commits carry this checkpoint's checksum. */
   adoptCheckpoint(sum: number): void {
     this.#newCheckpointSum = sum;
     this.commit(() => {});
@@ -163,11 +168,11 @@ export class FileBackend implements Backend {
   get stampedTxid(): number {
     return this.#database.stampedTxid;
   }
-  /** Commits since it was opened. */
+  /** The number of commits since the backend was opened. */
   get commits(): number {
     return this.#commits;
   }
-  /** Snapshots and checks that pin a state. */
+  /** The number of snapshots and checks that keep a committed state pinned. */
   get openReaders(): number {
     return this.#database.openReaders;
   }
@@ -183,7 +188,7 @@ export class FileBackend implements Backend {
     return this.#waitingBytes > backlogBytesMax;
   }
 
-  /** Whether three quarters of that backlog are used. */
+  /** True if the waiting batch has reached three quarters of the size at which writers must wait. */
   get isNearBacklog(): boolean {
     return this.#waitingBytes > 0.75 * backlogBytesMax;
   }
@@ -196,17 +201,15 @@ export class FileBackend implements Backend {
   get fullError(): Error | undefined {
     return this.#fullError;
   }
-  /** Whether the commits that were asked for need no further step, and wait only for the disk. */
+  /** True if the last requested commit needs no more steps, and only waits for its sync. */
   get isSyncingLastCommit(): boolean {
-    return this.#waiting.length === 0 && this.#database.stage.startsWith("syncing");
+    return !this.#waiters.needsNextCommit && this.#database.stage.startsWith("syncing");
   }
   /** Whether the running commit is long, and nothing waits for it. */
   get mayPause(): boolean {
-    const isWanted = this.#isAwaited || this.isDefragmenting || !this.#database.hasListedFreePages;
+    const isWanted =
+      !this.#waiters.isEmpty || this.isDefragmenting || !this.#database.hasListedFreePages;
     return this.#database.stage === "building" && !isWanted && this.#pace.hasTime;
-  }
-  get #isAwaited(): boolean {
-    return this.#committingFor.length + this.#waiting.length > 0;
   }
   get isDefragmenting(): boolean {
     return this.#defragmentation !== undefined;
@@ -273,15 +276,15 @@ export class FileBackend implements Backend {
   }
 
   /**
-   * Whether to commit before the free pages are known, at the file's end. A few writes wait in memory
-   * instead, unless a caller waits for them and the file is large. Near the quota all wait, because the
-   * growth could raise NOSPACE.
+   * Returns true if the commit should append to the file instead of waiting for the freelist. It does
+   * so if writes are piling up in memory, or if a caller waits and the file is so large that the list
+   * takes long. Near the quota it always waits, because a larger file could raise NOSPACE.
    */
   #mayGrow(): boolean {
     const { quotaBytes = 0 } = this.#options;
     const grownBytes = this.#database.size + 2 * this.#buffer.committing!.bytes;
     if (quotaBytes > 0 && grownBytes > quotaBytes * (1 - quotaShareKept)) return false;
-    return this.#pace.isBehind || (this.#isAwaited && this.#database.prefetches);
+    return this.#pace.isBehind || (!this.#waiters.isEmpty && this.#database.prefetches);
   }
 
   /** etcd publishes writes to readers in a separate step. This mirrors the failpoint that delays it. */
@@ -292,7 +295,7 @@ export class FileBackend implements Backend {
     if (operationCount > 0) failpoint("beforeWritebackBuf");
   }
 
-  /** Continues the walk that finds the free pages. It reads the whole file, beside any commits. */
+  /** Takes a step of the walk that builds the freelist. Commits may run while it reads the file. */
   #listFreePages(): boolean {
     const wait = this.#listingWait;
     if (this.#database.hasListedFreePages || wait.isWaiting) return false;
@@ -303,8 +306,7 @@ export class FileBackend implements Backend {
       if (!(error instanceof CorruptFileError || error instanceof DiskError)) throw error;
       this.#damage = error;
       this.#defragmentation?.fail(error);
-      this.#committingFor.push(...this.#waiting.splice(0));
-      this.#notify(error);
+      this.#waiters.failAll(error);
       this.#options.onFailure(error);
       return false;
     }
@@ -314,7 +316,7 @@ export class FileBackend implements Backend {
   commit(done: Done): void {
     if (this.#isClosed) return done(closedError());
     if (this.#damage !== undefined) return done(this.#damage);
-    this.#waiting.push(done);
+    this.#waiters.add(done);
     this.#isForced = true;
     this.#options.wake?.();
   }
@@ -335,32 +337,12 @@ export class FileBackend implements Backend {
   /** Shrinks the file while it stays in use. A call during a defragmentation joins the running one. */
   defragment(done: Defragmented): void {
     if (this.#isClosed) return done(closedError());
-    if (this.#defragmentation !== undefined) {
-      this.#defragmentingFor.push(done);
-      return this.#defragmentation.joined();
-    }
-    const failpoint = this.#options.failpoint;
-    // We create no file here, but these failpoints must fail the call as they do in etcd.
-    const failed = failpoint?.("defragOpenFileError") ?? failpoint?.("defragdbFail");
-    if (failed !== undefined) {
-      done(new Error(failed));
-      return;
-    }
-    failpoint?.("defragBeforeCopy");
-    this.#defragmentingFor = [done];
-    const { meter } = this.#options;
-    const startedMs = meter?.nowMs() ?? 0;
-    meter?.defragmenting();
-    const wake = (): void => this.#options.wake?.();
-    const ended: Defragmented = (error, shortfall) => {
-      const callbacks = this.#defragmentingFor;
-      this.#defragmentingFor = [];
-      this.#defragmentation = undefined;
-      meter?.defragmented((meter.nowMs() - startedMs) / 1000);
-      for (const one of callbacks) one(error, shortfall);
-    };
-    this.#defragmentation = new Defragmentation(this.#database, ended, wake);
-    wake();
+    const running = this.#defragmentation;
+    if (running !== undefined) return this.#defragRequests.join(running, done);
+    const started = this.#defragRequests.start(done, () => (this.#defragmentation = undefined));
+    if (started === undefined) return;
+    this.#defragmentation = started;
+    this.#options.wake?.();
   }
 
   /** Lists the file's invariant violations, for tests and `ETCD_VERIFY=all`. */
@@ -383,7 +365,7 @@ export class FileBackend implements Backend {
     });
   }
 
-  /** To be called before another database is opened with the same `sumsPath`. */
+  /** Call this before another database is opened with the same `sumsPath`. */
   detachSums(): void {
     this.#database.detachSums();
   }
@@ -394,8 +376,7 @@ export class FileBackend implements Backend {
     this.#isClosed = true;
     this.#defragmentation?.fail(closedError());
     this.#database.close();
-    this.#committingFor.push(...this.#waiting.splice(0));
-    this.#notify(closedError());
+    this.#waiters.failAll(closedError());
   }
 
   #isTime(): boolean {
@@ -410,11 +391,10 @@ export class FileBackend implements Backend {
     failpoint?.("commitAfterPreCommitHook");
     this.#schedule.batchClosed(this.#nowMs);
     this.#isForced = false;
-    this.#committingFor = this.#waiting;
-    this.#waiting = [];
+    this.#waiters.batchClosed();
     const { active } = this.#buffer;
     if (active.isEmpty && !isMoving && this.#newCheckpointSum === undefined) {
-      this.#notify(undefined);
+      this.#waiters.notify(undefined);
       return false;
     }
     this.#checkpointSum = this.#newCheckpointSum ?? this.#checkpointSum;
@@ -467,7 +447,7 @@ export class FileBackend implements Backend {
     failpoint?.("afterWritebackBuf");
     failpoint?.("afterCommit");
     this.#defragmentation?.committed(batch.bytes);
-    this.#notify(undefined);
+    this.#waiters.notify(undefined);
     if (this.#isTime() || this.#defragmentation !== undefined) this.#options.wake?.();
   }
 
@@ -481,14 +461,8 @@ export class FileBackend implements Backend {
       return;
     }
     this.#defragmentation?.fail(error);
-    this.#notify(error);
+    this.#waiters.notify(error);
     this.#options.onFailure(error);
-  }
-
-  #notify(error: Error | undefined): void {
-    const callbacks = this.#committingFor;
-    this.#committingFor = [];
-    for (const done of callbacks) done(error);
   }
 
   #defragment(defragmentation: Defragmentation, prefetch: Prefetch | undefined): boolean {
