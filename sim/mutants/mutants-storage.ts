@@ -69,7 +69,7 @@ const databaseMutants = mutantsOf("seeds", [
     "meta-before-pages",
     "a commit's meta page is written before its pages are synced",
     "io/bbolt/database.ts",
-    "    this.#syncPages((error) => this.#onPagesSynced(error));",
+    "    this.#sync.pages((error) => this.#onPagesSynced(error));",
     "    this.#onPagesSynced(undefined);",
   ],
   [

@@ -2,6 +2,7 @@ import { assert } from "../../base/index.ts";
 import { DiskError, type DiskFile, type DiskLock, type Synced } from "../host/index.ts";
 import type { Batch } from "./batch.ts";
 import { checkFile } from "./check.ts";
+import { CommitSync } from "./commit-sync.ts";
 import { Commit, type CommitOptions, type CommitStage, type Committed } from "./commit.ts";
 import type { DatabaseOptions } from "./database-options.ts";
 import { CorruptFileError } from "./errors.ts";
@@ -33,22 +34,23 @@ export class Database {
   readonly #pager: Pager;
   readonly #loader: PageLoader;
   readonly #sums: PageSums | undefined;
+  readonly #sync: CommitSync;
   #hasTrustedSums = false;
   #isStamped = false;
   readonly #options: DatabaseOptions;
   #view: DatabaseView;
-  /** Until the walk of `#unlisted` has ended, it knows only the pages that our commits have freed. */
+  /** While `#unlisted` is set, this contains only the pages that were freed since the file was opened. */
   readonly #freelist: Freelist;
   /**
-   * The meta page at the time of opening, until the freelist is built. Its pages are not reused
-   * meanwhile.
+   * The meta page from when the file was opened. It is set until a walk of its tree has found the free
+   * pages, and no page of that tree is reused meanwhile.
    */
   #unlisted: Meta | undefined;
   /** The freelist stored in the file. It is used for statistics and checks, never for writing. */
   readonly #storedFreelist: Freelist | undefined;
   #listing: Generator<void, number> | undefined;
   #usedPagesAtOpening: number | undefined;
-  /** Pages that commits have allocated since, less those that they have freed. */
+  /** The number of pages allocated since the file was opened, minus the number freed. */
   #addedPages = 0;
   readonly #work: Work = { left: 0 };
   readonly #readers = new Readers();
@@ -65,6 +67,7 @@ export class Database {
     const meta = readMeta(file);
     const cacheBytesMax = options.cacheBytesMax ?? 64 * 1024 * 1024;
     this.#sums = this.#openSums(file, meta);
+    this.#sync = new CommitSync(file, this.#sums, options);
     const { onDamage } = options;
     const pagerOptions = { cacheBytesMax, sums: this.#sums, onDamage };
     this.#pager = new Pager(file, options.path, meta.pageBytes, pagerOptions);
@@ -132,7 +135,7 @@ export class Database {
   get knowsSizeInUse(): boolean {
     return this.#usedPages !== undefined;
   }
-  /** The bytes that the last commit uses. Undefined while they are unknown, or an image keeps older pages. */
+  /** The bytes that the last commit uses. Undefined if that is not known yet, or while an image pins older pages. */
   get measuredSizeInUse(): number | undefined {
     const used = this.#openImages > 0 ? undefined : this.#usedPages;
     return used && used * this.meta.pageBytes;
@@ -143,7 +146,7 @@ export class Database {
   get freePages(): number {
     return (this.#completeFreelist ?? this.#freelist).freeCount;
   }
-  /** Pages freed that a reader or the older meta page may still see. */
+  /** The number of freed pages that a reader or the older meta page may still refer to. */
   get pendingPages(): number {
     return this.#freelist.pendingCount;
   }
@@ -160,11 +163,11 @@ export class Database {
   get hasTrustedSums(): boolean {
     return this.#hasTrustedSums;
   }
-  /** The last transaction, or 0 if another program than a member of ours has committed it. */
+  /** The ID of the last transaction if a Quorate member committed it, and otherwise 0. */
   get stampedTxid(): number {
     return this.#isStamped ? this.meta.txid : 0;
   }
-  /** This and the next method read what the last commit has stamped. Other programs stamp nothing. */
+  /** This method and the next read a stamp of the last commit. Other programs write no stamps. */
   readCheckpointSum(): number | undefined {
     return readStamp(this.#file, "checkpoint", this.meta);
   }
@@ -220,7 +223,10 @@ export class Database {
     return this.beginRead(() => this.#openImages--).image();
   }
 
-  /** Whether a page may belong to an open reader's state: neither free, nor cut off, nor newer. */
+  /**
+   * Returns true if the page may belong to the state that a reader has pinned at `txid`. It cannot if
+   * it is free, lies beyond the high-water mark, or was allocated by a later transaction.
+   */
   #isSeenBy(txid: number, id: number): boolean {
     this.listFreePages(Number.POSITIVE_INFINITY);
     const freelist = this.#freelist;
@@ -241,7 +247,7 @@ export class Database {
     this.#stage = "listing free pages";
   }
 
-  /** Lets a commit that waits for the list of free pages go on without it. The file may grow instead. */
+  /** Lets the commit continue without waiting for the freelist. It may then have to grow the file. */
   skipListing(): void {
     assert(this.#stage === "listing free pages", "a commit waits for the free pages");
     this.#stage = "building";
@@ -262,7 +268,7 @@ export class Database {
     if (!isBuilt) return true;
     if (this.#sums !== undefined && !this.#tryStep(() => this.#appendSums(running))) return false;
     this.#stage = "syncing pages";
-    this.#syncPages((error) => this.#onPagesSynced(error));
+    this.#sync.pages((error) => this.#onPagesSynced(error));
     return false;
   }
 
@@ -279,12 +285,9 @@ export class Database {
     }
     this.#stage = "broken";
     commit.appendSums();
-    if (this.#options.noSync !== true) {
-      this.#file.syncNow();
-      this.#sums?.syncNow();
-    } else this.#sums?.settle();
+    this.#sync.pagesNow();
     commit.writeMeta();
-    if (this.#options.noSync !== true) this.#file.syncNow();
+    this.#sync.metaNow();
     this.#stage = "idle";
     this.#adopt(commit);
   }
@@ -386,7 +389,7 @@ export class Database {
     return this.#freelist.freeAfter(skipped);
   }
 
-  /** Writes no more checksums: another database has taken this file's name and its sidecar. */
+  /** Stops writing checksums, because another database has replaced this file and now owns the sidecar. */
   detachSums(): void {
     this.#sums?.detach();
   }
@@ -432,33 +435,9 @@ export class Database {
     }
   }
 
-  #sync(done: Committed): void {
-    // Without syncs, the commit continues as soon as its pages are written.
-    if (this.#options.noSync === true) done(undefined);
-    else this.#file.sync(done);
-  }
-
   #appendSums({ commit }: Running): boolean {
     commit!.appendSums();
     return true;
-  }
-
-  /** Syncs pages and checksums in parallel. Both must be durable before the meta page is written. */
-  #syncPages(done: Committed): void {
-    const sums = this.#sums;
-    if (sums === undefined) return this.#sync(done);
-    if (this.#options.noSync === true) {
-      sums.settle();
-      return done(undefined);
-    }
-    let left = 2;
-    let failure: Error | undefined;
-    const one: Committed = (error) => {
-      failure ??= error;
-      if (--left === 0) done(failure);
-    };
-    this.#file.sync(one);
-    sums.sync(one);
   }
 
   #onPagesSynced(error: Error | undefined): void {
@@ -471,7 +450,7 @@ export class Database {
     }
     if (failure !== undefined) return this.#break(failure);
     this.#stage = "syncing meta";
-    this.#sync((synced) => this.#onMetaSynced(synced));
+    this.#sync.meta((synced) => this.#onMetaSynced(synced));
   }
 
   #onMetaSynced(error: Error | undefined): void {
