@@ -17,6 +17,11 @@ const changeMsMax = 30_000;
  */
 const temporaryRefusal = /unhealthy cluster|member not found/;
 
+/** Call this before each attempt to add the learner. */
+export function throwIfInterrupted(signal: AbortSignal): void {
+  if (signal.aborted) throw new OperationError("the trial was interrupted before it began");
+}
+
 export async function addLearner(
   etcd: Etcd,
   { members }: Pick<TrialPlan, "members">,
@@ -36,7 +41,7 @@ export async function addLearner(
       const text = escapeForTerminal(errorText(error));
       const mayRetry = temporaryRefusal.test(text) && performance.now() <= endMs;
       for (let poll = 0; mayRetry && poll < 10; poll++) await nextPoll();
-      if (signal.aborted) throw new OperationError("the trial was interrupted before it began");
+      throwIfInterrupted(signal);
       if (!mayRetry)
         throw new OperationError(`could not add a learner to the cluster: ${text}${advice}`);
     }

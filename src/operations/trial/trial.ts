@@ -3,11 +3,11 @@ import { errorText, escapeForTerminal, formatDuration } from "../../base/index.t
 import type { Etcd } from "../../client/index.ts";
 import { nodeClock } from "../../io/host/node/index.ts";
 import type { RunningMember } from "../../server/embed/index.ts";
-import { connectWith, OperationError } from "../connection/index.ts";
+import { connectWith } from "../connection/index.ts";
 import { nextPoll } from "../members/index.ts";
 import { compare, type Comparison } from "./compare.ts";
 import { learnerName, startLearner } from "./learner.ts";
-import { addLearner, removeLearner } from "./membership.ts";
+import { addLearner, removeLearner, throwIfInterrupted } from "./membership.ts";
 import { cannotRunHere, checkTrial, type TrialOptions, type TrialPlan } from "./plan.ts";
 import { openWorkFolder } from "./work-folder.ts";
 import {
@@ -48,7 +48,7 @@ export async function runTrial(
   // endpoint stops.
   await using etcd = connectWith({ ...options.access, endpoints: voterEndpoints(plan) });
   const flags = await checkFlags(plan.members, options.access);
-  if (hooks.signal.aborted) throw new OperationError("the trial was interrupted before it began");
+  throwIfInterrupted(hooks.signal);
   const run = new TrialRun(etcd, plan, options, hooks);
   let problem: string | undefined;
   try {
