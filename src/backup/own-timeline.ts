@@ -5,13 +5,12 @@ import { withOpenEnd } from "./archive/copies.ts";
 import { copiesOf, type TimelineReport } from "./inspect.ts";
 import {
   compare,
+  comparedTimelinesMax,
   type ComparisonContext,
   liveMarkOf,
   readStored,
   type Verdict,
 } from "./record/comparison.ts";
-
-const comparedTimelinesMax = 8;
 
 /**
  * Returns the reports as they apply to the running cluster with this ID. The timeline that it writes is not

@@ -26,6 +26,7 @@ import { sleep } from "../waiting.ts";
 import {
   compare,
   compareChanges,
+  comparedTimelinesMax,
   compareHash,
   type Comparison,
   liveMarkOf,
@@ -42,8 +43,6 @@ import { reportFailure } from "./status.ts";
 /** Writers that begin a timeline at the same moment back off and retry, at most this many times. */
 const foundingAttemptsMax = 6;
 const foundingPauseMsMax = 500;
-/** A writer compares its cluster with at most this many timelines that have the same cluster ID. */
-const comparedTimelinesMax = 8;
 
 export interface Beginning {
   readonly run: Run;
