@@ -2,6 +2,13 @@
 // it reads all prefixes at one revision. A name or value that cannot arrive unchanged is refused by its key.
 export { formatOfFile, renderFormats, renderLayers, type RenderOptions } from "./formats.ts";
 export { keepCurrent, type RenderHost, type RenderStatus } from "./keep-current.ts";
-export { type KeysVersion, NoKeysError, readLayers, type Source, watchSource } from "./layers.ts";
+export {
+  type KeysVersion,
+  lacksSeparator,
+  NoKeysError,
+  readLayers,
+  type Source,
+  watchSource,
+} from "./layers.ts";
 export { type RenderResult, type StaleCode, staleCodes } from "./schedule.ts";
 export { type VariableOptions, variablesOf, whyUnsafe } from "./variables.ts";

@@ -36,6 +36,9 @@ const keysMax = 100_000;
 const bytesMax = 64 * 1024 * 1024;
 const slash = 0x2f;
 
+/** Returns true if the prefix ends in a letter or digit. "prod" is refused, because it also matches "prod2/". */
+export const lacksSeparator = (prefix: string): boolean => /[\p{L}\p{N}]$/u.test(prefix);
+
 const targetOf = ({ kind, key }: Source): Target => (kind === "prefix" ? { prefix: key } : key);
 
 /** Consul and some editors store a folder as an empty key whose name ends in a slash. */

@@ -1,7 +1,12 @@
 // The file that `quorate render` would write, without the values that look like secrets.
 import { errorText } from "../../../base/index.ts";
 import { OperationError } from "../../../operations/connection/index.ts";
-import { readLayers, renderLayers, type RenderOptions } from "../../../operations/render/index.ts";
+import {
+  lacksSeparator,
+  readLayers,
+  renderLayers,
+  type RenderOptions,
+} from "../../../operations/render/index.ts";
 import { escapeBytes, render, textOf, unescaped } from "../../../operations/values/index.ts";
 import type { Context } from "../context.ts";
 import { commandsFor } from "../recipes.ts";
@@ -74,8 +79,7 @@ function renderWithoutSecrets(layers: Layers, options: RenderOptions) {
 function prefixText(escaped: string): string {
   const prefix = textOf(unescaped(escaped));
   if (prefix === undefined) throw new Error(`The prefix ${escaped} is not UTF-8 text.`);
-  // The command refuses these too, because "prod" would also match "prod2/".
-  if (/^$|[\p{L}\p{N}]$/u.test(prefix))
+  if (prefix === "" || lacksSeparator(prefix))
     throw new Error(`End the prefix with a separator, as in ${escaped}/`);
   return prefix;
 }

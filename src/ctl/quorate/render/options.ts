@@ -4,6 +4,7 @@ import { escapeForTerminal } from "../../../base/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import {
   formatOfFile,
+  lacksSeparator,
   renderFormats,
   type RenderOptions,
   type Source,
@@ -25,7 +26,7 @@ export function sourcesOf(call: Call, keys: readonly string[], kind: Source["kin
     );
   // An unset shell variable must not select every key of the cluster.
   if (keys.includes("")) wrongUsage(`a ${kind} cannot be an empty string`);
-  const open = keys.find((key) => /[\p{L}\p{N}]$/u.test(key));
+  const open = keys.find(lacksSeparator);
   if (kind === "prefix" && open !== undefined) {
     const name = escapeForTerminal(open);
     wrongUsage(
