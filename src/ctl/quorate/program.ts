@@ -1,6 +1,7 @@
 // The arguments and flags of the commands.
 import { storeFlagSpecs } from "../backup/index.ts";
 import { atLeast, between, type CommandSpec, exactly, flags } from "../../io/command-line/index.ts";
+import type { ImportFormat } from "../../operations/transfer/index.ts";
 import { render, run } from "./render/commands.ts";
 
 const { bool, int64, string } = flags;
@@ -183,36 +184,34 @@ const exportKeys: CommandSpec = {
   run: async (call) => (await import("./run/transfer.ts")).exportKeys(call),
 };
 
+/** Only the type is imported, so that printing help does not load the parsers. */
+const importFormats: Record<ImportFormat, string> = {
+  list: '{"key":"app/color","value":"green"} on each line, or a list of these in JSON or YAML',
+  etcdctl: "the output of etcdctl get -w json",
+  consul: "the output of consul kv export",
+  nested: '{"app":{"color":"green"}} or {"app/color":"green"}, in JSON or YAML',
+  env: "COLOR=green",
+  properties: "Java's properties; detected by the extension .properties",
+  csv: "the CSV of quorate export and of the console, with its escapes",
+  "plain-csv": "a table with the columns key and value",
+  toml: "TOML; detected by the extension .toml",
+};
+const importFormatLines = Object.entries(importFormats).map(
+  ([name, text]) => `  ${name.padEnd(10)} ${text}`,
+);
+
 const importKeys: CommandSpec = {
   use: "import [options] <file>...",
   short: "Import keys from files, or from standard input with -",
   long: `Import keys from files, or from standard input with -. An import never deletes keys.
 The format is detected from the file's extension and content:
 
-  list       {"key":"app/color","value":"green"} on each line, or a list of these in JSON or YAML
-  etcdctl    the output of etcdctl get -w json
-  consul     the output of consul kv export
-  nested     {"app":{"color":"green"}} or {"app/color":"green"}, in JSON or YAML
-  env        COLOR=green
-  properties Java's properties; detected by the extension .properties
-  csv        the CSV of quorate export and of the console, with its escapes
-  plain-csv  a table with the columns key and value
-  toml       TOML; detected by the extension .toml
+${importFormatLines.join("\n")}
 
 A directory is imported with one value for each file.`,
   flags: [
     string("format", "the file format, if it cannot be detected", {
-      completions: [
-        "list",
-        "etcdctl",
-        "consul",
-        "nested",
-        "env",
-        "properties",
-        "csv",
-        "plain-csv",
-        "toml",
-      ],
+      completions: Object.keys(importFormats),
     }),
     string(
       "encoding",
