@@ -2,6 +2,7 @@
 // and never replace a data directory.
 import type { TimelineReport } from "../../backup/index.ts";
 import type { Call } from "../../io/command-line/index.ts";
+import type { Settings } from "../etcdctl/cluster/index.ts";
 import type { StoredMoment } from "./named-store.ts";
 import type * as workspace from "./workspace.ts";
 
@@ -11,9 +12,10 @@ export { commands, store as storeFlagSpecs } from "./program.ts";
 /** Reports on the backup storage that `storeFlagSpecs` and their variables name. */
 export const inspectNamedStore = async (
   call: Call,
+  settings: Settings,
   clusterId?: string,
 ): Promise<readonly TimelineReport[]> =>
-  (await import("./named-store.ts")).inspectNamedStore(call, clusterId);
+  (await import("./named-store.ts")).inspectNamedStore(call, settings, clusterId);
 
 /** Reads the selected keys as of `--to`, from the same backup storage and its `--timeline`. */
 export const readNamedStore = async (

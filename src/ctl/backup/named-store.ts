@@ -12,22 +12,24 @@ import {
 } from "../../backup/index.ts";
 import { errorText } from "../../base/index.ts";
 import type { Call } from "../../io/command-line/index.ts";
+import type { Settings } from "../etcdctl/cluster/index.ts";
 import { ProgressLine } from "../printing/index.ts";
-import { clusterOf, momentOf, withWorkspace } from "./workspace.ts";
+import { clusterAt, momentOf, withWorkspace } from "./workspace.ts";
 
 /**
- * Reports on each timeline in the backup storage. With the ID of the cluster that the flags name,
+ * Reports on each timeline in the backup storage. With the ID of the cluster that `settings` name,
  * it distinguishes that cluster's timeline from those of its copies. A failed request is not
  * retried.
  */
 export const inspectNamedStore = (
   call: Call,
+  settings: Settings,
   clusterId?: string,
 ): Promise<readonly TimelineReport[]> =>
   withWorkspace(call, "restore", async ({ archiveWithoutRetries: archive, host }) => {
     const reports = await inspectStore(archive);
     if (clusterId === undefined) return reports;
-    const { connect, timeoutMs } = await clusterOf(call);
+    const { connect, timeoutMs } = await clusterAt(settings);
     await using wire = connect();
     return await relateToCluster(reports, clusterId, async () => {
       const source = await Source.open(wire, timeoutMs);

@@ -19,7 +19,12 @@ import { failureText, nodeHost, nodeLog } from "../../io/host/node/index.ts";
 import { type Call, ExitError } from "../../io/command-line/index.ts";
 import type { ClusterAccess } from "../../operations/connection/index.ts";
 import { momentForms, parseMoment } from "../../operations/history/index.ts";
-import { loadTls, pause, readSettings } from "../etcdctl/cluster/index.ts";
+import {
+  loadTls,
+  pause,
+  readSettings,
+  type Settings as ConnectionSettings,
+} from "../etcdctl/cluster/index.ts";
 
 /**
  * A command that does not run continuously gives up after this many transient failures of one
@@ -101,11 +106,14 @@ function flagText({ flags, environment }: Call, name: string): string {
   return flag.text;
 }
 
+type Cluster = Pick<BackupOptions, "connect" | "timeoutMs"> & { access: ClusterAccess };
+
 /** The cluster that etcdctl's flags and variables name. */
-export async function clusterOf(
-  call: Call,
-): Promise<Pick<BackupOptions, "connect" | "timeoutMs"> & { access: ClusterAccess }> {
-  const settings = await readSettings(call);
+export const clusterOf = async (call: Call): Promise<Cluster> =>
+  clusterAt(await readSettings(call));
+
+/** Like `clusterOf`, for a command that has already read its connection settings. */
+export async function clusterAt(settings: ConnectionSettings): Promise<Cluster> {
   const { endpoints, login, keepalive, dialTimeoutMs, commandTimeoutMs } = settings;
   const tls = await loadTls(settings);
   const connect = (): Wire =>

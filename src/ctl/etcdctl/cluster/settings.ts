@@ -35,19 +35,11 @@ export interface Settings {
 
 const watchVariables = ["ETCDCTL_WATCH_KEY", "ETCDCTL_WATCH_RANGE_END"];
 
-const settingsByCall = new WeakMap<Call, Promise<Settings>>();
-
 /**
- * Reads the settings once for each command. A second reading would mistake the flags that variables have set for
- * flags on the command line, and would ask for the password again.
+ * Call this only once for each command, and pass the result on. A second call would mistake the flags that
+ * variables have set for flags on the command line, and would ask for the password again.
  */
-export function readSettings(call: Call): Promise<Settings> {
-  const settings = settingsByCall.get(call) ?? readSettingsOnce(call);
-  settingsByCall.set(call, settings);
-  return settings;
-}
-
-async function readSettingsOnce(call: Call): Promise<Settings> {
+export async function readSettings(call: Call): Promise<Settings> {
   readVariables(call);
   const { flags } = call;
   const givenEndpoints = await endpointsOf(call);

@@ -17,7 +17,7 @@ const exitCodes = { critical: 2, warning: 1, note: 0 } as const;
 export const doctor = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd, access) => {
     const readStore = namesStore(call)
-      ? (clusterId?: string) => inspectNamedStore(call, clusterId)
+      ? (clusterId?: string) => inspectNamedStore(call, access, clusterId)
       : undefined;
     const report = await examine(etcd, { access, readStore, skip: skippedChecks(call) });
     const { findings, checks } = report;
