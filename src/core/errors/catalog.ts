@@ -5,7 +5,7 @@ import { EtcdError, statusText } from "./etcd-error.ts";
 
 const defined: EtcdError[] = [];
 
-/** Defines one shared error. Creating it for each throw would capture a stack for nothing. */
+/** Defines one shared error. Creating one for each throw would capture a stack that nobody reads. */
 function row(code: Code, message: string): () => EtcdError {
   const error = Object.freeze(new EtcdError(code, message));
   defined.push(error);
@@ -30,7 +30,7 @@ export const errors = {
   watchCanceled: row(Code.Canceled, "etcdserver: watch canceled"),
   memberExist: row(Code.FailedPrecondition, "etcdserver: member ID already exist"),
   peerURLExist: row(Code.FailedPrecondition, "etcdserver: Peer URLs already exists"),
-  // The server maps it to a client-side type, so its code is lost: Unknown goes over the wire.
+  // etcd's server converts this error to a client-side type, which loses its code, so clients see Unknown.
   memberNotEnoughStarted: row(
     Code.Unknown,
     "etcdserver: re-configuration failed due to not enough started members",
@@ -114,7 +114,7 @@ export const errors = {
     Code.FailedPrecondition,
     "quorate: a member is running an older etcd, or is not responding to its peers",
   ),
-  // Cancelled by the server itself; a cancelled call gives contextCanceled.
+  // The server itself has cancelled the request. If the client cancels, the error is contextCanceled.
   canceled: row(Code.Canceled, "etcdserver: request canceled"),
   deadlineExceeded: row(Code.DeadlineExceeded, "etcdserver: context deadline exceeded"),
 
@@ -123,14 +123,14 @@ export const errors = {
   contextDeadlineExceeded: row(Code.DeadlineExceeded, "context deadline exceeded"),
   unknownService: row(Code.NotFound, "unknown service"),
 
-  // RangeStream refuses what it cannot stream (server/etcdserver/api/v3rpc/key.go).
+  // RangeStream rejects the options that it cannot stream (server/etcdserver/api/v3rpc/key.go).
   rangeStreamSortOrder: row(Code.Unimplemented, "RangeStream does not support custom sort orders"),
   rangeStreamRevisionFilters: row(
     Code.Unimplemented,
     "RangeStream does not support revision filters",
   ),
 
-  // Errors etcd maps to no code.
+  // etcd assigns no gRPC code to these errors.
   timeoutLeaderTransfer: row(
     Code.Unknown,
     "etcdserver: request timed out, leader transfer took too long",
@@ -150,7 +150,7 @@ export const errors = {
   lostWatcher: row(Code.Unknown, "lost watcher waiting for delete"),
   invalidDowngradeTarget: row(Code.Unknown, "invalid downgrade target"),
 
-  // Errors for an invalid --auth-token, which stop the member's start.
+  // Errors for an invalid --auth-token, which prevent the member from starting.
   invalidAuthOptions: row(Code.Unknown, "auth: invalid auth options"),
   invalidAuthMethod: row(Code.Unknown, "auth: invalid auth signature method"),
   missingAuthKey: row(Code.Unknown, "auth: missing key data"),
@@ -178,11 +178,11 @@ const byMessage = new Map<string, EtcdError>(
 /** Returns the error with this status message, or undefined if there is none. */
 export const errorByMessage = (message: string): EtcdError | undefined => byMessage.get(message);
 
-/** Why a watch was refused or ended, word for word (WatchResponse.cancel_reason). */
+/** etcd's exact texts for a rejected or cancelled watch (WatchResponse.cancel_reason). */
 export const watchCancelReasons = {
   emptyRange: "mvcc: watcher range is empty",
   duplicateId: "mvcc: duplicate watch ID provided on the WatchStream",
-  /** Reason for a negative start revision. A compacted one is reported only by compact_revision. */
+  /** The reason for a negative start revision. A compacted revision is reported only in compact_revision. */
   negativeStart: errors.compacted().message,
   permissionDenied: statusText(errors.permissionDenied()),
   invalidAuthToken: statusText(errors.invalidAuthToken()),

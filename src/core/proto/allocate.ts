@@ -1,6 +1,6 @@
 // Allocates memory for one encoded message. V8 keeps small byte arrays on its own heap, but asks the
 // system for each larger one, which costs more than encoding does (docs/adr/0006). Sizes between the
-// two limits are therefore cut from slabs, as Node cuts its Buffers.
+// two limits are therefore sliced from shared slabs, like Node's small Buffers.
 
 /** V8 allocates arrays up to this size on its heap. */
 const heapBytesMax = 64;

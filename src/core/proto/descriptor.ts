@@ -1,7 +1,7 @@
 // Message descriptors, used for JSON, for printing, and for finding the oldest etcd that can read a
 // log.
 
-/** How a value is carried: `id64` is a bigint, `raw` an encoded sub-message, `enum` a number. */
+/** How a value is represented: `id64` is a bigint, `raw` is an encoded sub-message, and `enum` is a number. */
 export type FieldKind =
   | "bytes"
   | "string"
@@ -24,7 +24,7 @@ export interface FieldDescriptor {
   readonly property: string;
   readonly number: number;
   readonly kind: FieldKind;
-  /** The full name of the message or enum, otherwise the scalar: `int64`. */
+  /** The full name of the message or enum, or the name of the scalar type, such as `int64`. */
   readonly type: string;
   readonly repeated: boolean;
   /** The property of the oneof the field belongs to, or "". */

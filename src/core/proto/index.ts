@@ -5,7 +5,7 @@
 // - Decoded byte fields are views of the input.
 // - The caller owns the result of encodeFoo, but its `.buffer` may be shared. Never transfer it.
 // - The compiler refuses to decode or send the bytes of one message as another (`Encoded`).
-// - Values are not validated: unknown enum numbers and empty keys pass.
+// - Values are not validated: unknown enum numbers and empty keys are accepted.
 export type {
   EnumDescriptor,
   FieldDescriptor,

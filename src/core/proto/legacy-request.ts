@@ -12,7 +12,7 @@ export interface LegacyRequest {
   readonly id: bigint;
   readonly method: string;
   readonly path: string;
-  /** Empty for the keys of clients, whose values need not be UTF-8. */
+  /** Left empty for a v2 client's key, because its value may not be UTF-8. */
   readonly value: string;
 }
 

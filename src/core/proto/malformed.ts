@@ -1,6 +1,6 @@
 // The errors that decoders throw for invalid bytes.
 
-/** Thrown by every decoder, and by nothing else: the bytes are not the message they claim to be. */
+/** The bytes are not a valid encoding of the expected message. Only decoders throw this. */
 export class MalformedError extends Error {
   override readonly name: string = "MalformedError";
 }
@@ -10,7 +10,7 @@ export class TooDeepError extends MalformedError {
   override readonly name = "TooDeepError";
 }
 
-/** The wire format is broken: cut short, overlong, unbalanced or too deep. Texts are Go's. */
+/** The error for truncated input, an overlong varint, or groups that are unbalanced or too deep. The text is Go's. */
 export const malformed = (): MalformedError => new MalformedError(brokenText);
 
 /** A message is nested too deeply. */

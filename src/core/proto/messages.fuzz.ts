@@ -38,7 +38,7 @@ function groupOf(fullName: string): string {
   return groupPatterns.find(([, pattern]) => pattern.test(fullName))![0];
 }
 
-/** A message of the group as its schema shapes it, one time in three with changed bytes. */
+/** Generates a message of the group from its schema. One in three then has its bytes mutated. */
 export function groupInput(
   random: RandomSource,
   group: readonly MessageDescriptor[],
@@ -78,7 +78,7 @@ export function decoded(descriptor: MessageDescriptor, bytes: Uint8Array): objec
   }
 }
 
-/** Bytes that look like fields more often than chance would have it. */
+/** Generates random bytes that are biased towards looking like fields. */
 export function randomInput(random: RandomSource): Uint8Array {
   const bytes = [random.below(descriptors.length)];
   const fields = random.below(8);

@@ -1,4 +1,4 @@
-// What the compiler knows of a method from its path, such as `/etcdserverpb.KV/Range`.
+// The types that are derived from a method's path, such as `/etcdserverpb.KV/Range`.
 import type { MessageTypes, MethodTypes } from "./descriptors.ts";
 import type { Encoded } from "./encoded.ts";
 

@@ -1,5 +1,5 @@
-// Says which zero fields of a raft message etcd writes. In proto2 an absent scalar and an explicit zero
-// have different bytes, though readers treat them alike.
+// Determines which fields of a Raft message etcd writes even when they are zero. In proto2, an absent
+// scalar and an explicit zero are encoded differently, although readers treat them alike.
 import type { Message } from "./messages.ts";
 
 const logTerm = 1 << 5;

@@ -2,7 +2,7 @@
 import { concatBytes, emptyBytes, encodeVarint, id64Signed, varintEnd } from "../../base/index.ts";
 import { longTag, readId64, skipField, viewAt } from "./wire-read.ts";
 
-/** The values of each field number: a varint as a signed number, anything else as a view of its bytes. */
+/** Returns the values by field number. A varint is a signed bigint, and any other value is a view of its bytes. */
 export function rawFields(bytes: Uint8Array): Map<number, (bigint | Uint8Array)[]> {
   const fields = new Map<number, (bigint | Uint8Array)[]>();
   const end = bytes.length;
@@ -29,8 +29,8 @@ export function exactWatchId(request: Uint8Array): bigint {
 const watchIdTag = Uint8Array.of(0x10);
 
 /**
- * Encodes all 64 bits of a WatchResponse's watch_id; the generated codec would lose ids beyond 2^53. Id 0
- * has no bytes, as proto3 has it.
+ * Encodes all 64 bits of a WatchResponse's watch_id, because the generated codec cannot represent IDs
+ * above 2^53. As usual in proto3, the value 0 is omitted.
  */
 export const watchIdField = (id: number | bigint): Uint8Array =>
   id === 0 || id === 0n ? emptyBytes : concatBytes([watchIdTag, encodeVarint(id)]);

@@ -1,18 +1,18 @@
-// Reading the protobuf wire format: varints, lengths, and unknown fields. A reader takes (bytes, at, end),
+// Reads the protobuf wire format: varints, lengths, and unknown fields. A reader takes (bytes, at, end),
 // checks the value and returns it. `varintEnd` then gives the next position, so that reading a message
 // allocates nothing but the message (docs/adr/0006).
 import { concatBytes, decodeUtf8, varintEnd } from "../../base/index.ts";
 import { highHalf, lowHalf, scratch32, scratch64 } from "./id-halves.ts";
 import { invalidText, malformed, tooDeep } from "./malformed.ts";
 
-// The two halves of the last varint, kept as int32: a larger number would be boxed for each store.
-// Each reader uses them before it returns.
+// The two halves of the last varint, kept as int32 because V8 would allocate for each larger number.
+// They can be shared, because each reader is done with them before it returns.
 let low = 0;
 let high = 0;
 
 const two32 = 4_294_967_296;
 
-/** Reads one varint into `low` and `high`; at most 10 bytes, as Go does. Returns the position after it. */
+/** Reads one varint into `low` and `high`, and returns the position after it. Like Go, it allows 10 bytes. */
 function readVarint(bytes: Uint8Array, start: number, end: number): number {
   let at = start;
   let shift = 0;
@@ -109,7 +109,7 @@ export function readId64(bytes: Uint8Array, at: number, end: number): bigint {
   return scratch64[0]!;
 }
 
-/** The end of a length-delimited value whose length stands at `at`. */
+/** Returns the end of the length-delimited value whose length prefix is at `at`. */
 export function readLength(bytes: Uint8Array, at: number, end: number): number {
   if (at < end) {
     const byte = bytes[at]!;
@@ -124,7 +124,7 @@ export function readLength(bytes: Uint8Array, at: number, end: number): number {
   return to;
 }
 
-/** A view of the value whose length stands at `at`, and for which `readLength` has returned `to`. */
+/** Returns a view of the value whose length prefix is at `at`. `to` is the result of `readLength`. */
 export const viewAt = (bytes: Uint8Array, at: number, to: number): Uint8Array =>
   bytes.subarray(varintEnd(bytes, at), to);
 
@@ -177,7 +177,10 @@ function skipGroup(bytes: Uint8Array, start: number, end: number, number: number
   return at;
 }
 
-/** Merges the occurrences of one sub-message. Each must be whole, or the next would complete its last field. */
+/**
+ * Merges the occurrences of one sub-message by concatenating them. Each is checked first, because a
+ * truncated last field would otherwise be completed by the bytes of the next occurrence.
+ */
 export function mergeEncoded(parts: readonly Uint8Array[]): Uint8Array {
   for (const part of parts) {
     for (let at = 0; at < part.length;) {

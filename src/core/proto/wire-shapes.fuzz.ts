@@ -115,7 +115,7 @@ class ShapeWriter {
   }
 }
 
-/** A message of the descriptor's shape, well formed four times in five. */
+/** Generates a message from its descriptor. Four in five are well formed. */
 export function shapedBytes(random: RandomSource, descriptor: MessageDescriptor): Uint8Array {
   const writer = new ShapeWriter(random);
   writer.message(descriptor, 0);

@@ -39,7 +39,7 @@ export const sizeUint32 = sizeLow;
 
 export { writeUint32 };
 
-/** Enums and int32: a negative one takes ten bytes. */
+/** The size of an enum or int32. A negative value takes ten bytes. */
 export const sizeInt32 = (value: number): number => (value < 0 ? 10 : sizeLow(value));
 
 export function writeInt32(value: number, target: Uint8Array, at: number): number {
@@ -47,7 +47,7 @@ export function writeInt32(value: number, target: Uint8Array, at: number): numbe
   return writeHalves(value >>> 0, 0xffff_ffff, target, at);
 }
 
-/** A signed counter; ±Infinity stands for the int64 limits. */
+/** The size of a signed counter. ±Infinity stands for the int64 limits. */
 export function sizeInt64(value: number): number {
   if (value < 0) return 10;
   if (value < two32) return sizeLow(value);
@@ -61,7 +61,7 @@ export function writeInt64(value: number, target: Uint8Array, at: number): numbe
   return writeHalves(value >>> 0, Math.floor(value / two32) >>> 0, target, at);
 }
 
-/** An unsigned counter; Infinity stands for the uint64 limit. */
+/** The size of an unsigned counter. Infinity stands for the uint64 limit. */
 export function sizeUint64(value: number): number {
   if (value < two32) return sizeLow(value);
   return value === Infinity ? 10 : sizeHalves(0, Math.floor(value / two32));
@@ -84,7 +84,7 @@ export function writeId64(value: bigint, target: Uint8Array, at: number): number
   return writeHalves(scratch32[lowHalf]!, scratch32[highHalf]!, target, at);
 }
 
-/** A value of `length` bytes together with its length. */
+/** The size of a value of `length` bytes, including its length prefix. */
 export const sizeDelimited = (length: number): number => sizeLow(length) + length;
 
 export function writeBytes(value: Uint8Array, target: Uint8Array, start: number): number {

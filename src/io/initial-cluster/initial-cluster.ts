@@ -1,4 +1,4 @@
-// The first members of a cluster and their ids, as etcd derives them: the same flags give the same ids.
+// Derives a cluster's initial members and their IDs as etcd does, so that the same flags give the same IDs.
 import { compareId64, encodeUtf8, type Id64, printedUrl, urlProblem } from "../../base/index.ts";
 import type { Member } from "../../core/membership/index.ts";
 import { differenceOfUrls, type ResolveHost } from "./same-urls.ts";
@@ -6,7 +6,7 @@ import { differenceOfUrls, type ResolveHost } from "./same-urls.ts";
 /** SHA-1, from the host. */
 export type Sha1 = (bytes: Uint8Array) => Uint8Array;
 
-/** `name=url,name=url`: a name may stand several times, once for each of its URLs. */
+/** Parses `name=url,name=url`. A name may appear several times, once for each of its URLs. */
 export function parseInitialCluster(text: string): Map<string, string[]> {
   const cluster = new Map<string, string[]>();
   for (const pair of text.split(",")) {
@@ -26,7 +26,7 @@ export function memberIdOf(peerUrls: readonly string[], token: string, sha1: Sha
   return firstEightBytes(sha1(encodeUtf8([...peerUrls].toSorted().join("") + token)));
 }
 
-/** First eight bytes of SHA-1 over the members' ids, ascending, eight bytes each. */
+/** First eight bytes of SHA-1 over the member IDs, sorted in ascending order and written as eight bytes each. */
 export function clusterIdOf(memberIds: readonly Id64[], sha1: Sha1): Id64 {
   const bytes = new Uint8Array(8 * memberIds.length);
   const view = new DataView(bytes.buffer);
@@ -74,7 +74,7 @@ export function namedMembers(
   return { members, local };
 }
 
-/** The founding members and the cluster id, which is derived from their ids. */
+/** Returns the initial members, and the cluster ID that is derived from their IDs. */
 export function initialMembers(options: InitialOptions, sha1: Sha1): InitialMembers {
   const { members, local } = namedMembers(options, sha1);
   return {
@@ -87,7 +87,7 @@ export function initialMembers(options: InitialOptions, sha1: Sha1): InitialMemb
   };
 }
 
-/** Checks that a founder is in its own list with its own URLs (ServerConfig.VerifyBootstrap). */
+/** Checks that --initial-cluster lists this member with its advertised URLs (ServerConfig.VerifyBootstrap). */
 export async function checkAdvertised(
   { name, peerUrls }: { readonly name: string; readonly peerUrls: readonly string[] },
   listed: readonly string[],

@@ -2,7 +2,7 @@
 // URLStringsEqual).
 import { errorText } from "../../base/index.ts";
 
-/** The address of a URL's host; rejects when there is none. */
+/** Resolves a URL's host to an address. Rejects if it has none. */
 export type ResolveHost = (host: string, url: string) => Promise<string>;
 
 /** Describes the difference, or returns undefined. Names are resolved only if the texts differ. */
@@ -44,7 +44,7 @@ function normalized(url: string): string {
 
 async function resolved(url: string, resolve: ResolveHost): Promise<string> {
   const [, scheme = "", host = "", port = ""] = hostAndPort.exec(url) ?? [];
-  // etcd leaves localhost as it is; sockets of a file system have no address.
+  // etcd does not resolve localhost, and a Unix socket has no host to resolve.
   if (host === "" || host === "localhost" || host.startsWith("[")) return url;
   try {
     const address = await resolve(host, url);

@@ -38,7 +38,7 @@ export function badCertificateRecord(
   const key = expandLabel(hash, secret, "key", keyBytes);
   const nonce = Uint8Array.from(expandLabel(hash, secret, "iv", nonceBytes));
   nonce[nonceBytes - 1]! ^= sequence;
-  // RFC 8446 §6: fatal, and the description; then the type of the inner record (§5.2).
+  // The level "fatal" and the description (RFC 8446 §6), followed by the inner content type (§5.2).
   const alert = Uint8Array.of(2, description, 21);
   const header = Uint8Array.of(23, 3, 3, 0, alert.length + tagBytes);
   const sealed = createCipheriv(cipher as "aes-128-gcm", key, nonce, { authTagLength: tagBytes });
@@ -48,8 +48,8 @@ export function badCertificateRecord(
 }
 
 /**
- * The number of records that OpenSSL has sent with these keys by the end of the handshake: the session
- * tickets.
+ * The number of records that OpenSSL has sent with these keys by the end of the handshake. They are
+ * the session tickets.
  */
 const recordsSent = (socket: TLSSocket): number => (socket.isSessionReused() ? 1 : 2);
 
@@ -57,8 +57,8 @@ const recordsSent = (socket: TLSSocket): number => (socket.isSessionReused() ? 1
 const lingerMs = 1000;
 
 /**
- * Call this before the handshake, and the returned function right after it. That sends an alert, if the
- * protocol allows it, and closes.
+ * Call this before the handshake. To reject the client, call the returned function right after the
+ * handshake. It sends an alert if the protocol allows that, and closes the connection.
  */
 export function prepareAlert(socket: TLSSocket, raw: Socket): (description: number) => void {
   let secret: Uint8Array | undefined;

@@ -1,27 +1,30 @@
-// Sees that a peer reads while our socket is full. The system takes more only when a third of the socket's
-// buffer is free, which can take half a minute on a narrow link, and Node cannot ask how full that is.
-// Linux lists it for each socket in /proc/net. With 10,000 sockets, one read of those lists takes about 40 ms
+// Detects that a peer is still reading while our socket is full. The kernel accepts more bytes only when a
+// third of the send buffer is free, which can take half a minute on a slow link, and Node cannot query the
+// buffer. Linux lists the length of each socket's send queue in /proc/net.
+//
+// With 10,000 sockets, one read of those lists takes about 40 ms
 // of processor time, 7 ms of it on the main thread. The addon could ask a single socket (SIOCOUTQ), but a
-// bundled server and other processors have no addon, so the lists would have to stay as a second way.
+// bundled server and other processors have no addon, so the lists would still be needed as a fallback.
 import { fstatSync } from "node:fs";
 import { promises as files } from "node:fs";
 import type { Duplex } from "node:stream";
 import { descriptorOf } from "./descriptor.ts";
 
-/** The lists are read only when somebody asks, and with this pause between two reads. */
+/** The lists are read only on demand, with at least this pause between two reads. */
 const readPauseMs = 250;
-/** A shorter queue comes and goes even if only the peer's system is alive. */
+/** Shorter queues are ignored, because the peer's kernel drains them even if its program does not read. */
 const queuedBytesMin = 16 * 1024;
 /** A socket whose send queue is not empty, with that queue's length in hex and its inode. */
 const queueLine = /^ *\d+: \S+ \S+ \w\w (?!0{8})(\w{8}):\S+ \S+ \S+ +\d+ +\d+ (\d+)/gm;
 
-/** By inode: the bytes that the peer has not acknowledged, and how often they were found to be fewer. */
+/** For each socket's inode, the bytes that the peer has not acknowledged, and how often that number has dropped. */
 let queues = new Map<number, { readonly bytes: number; readonly shrinks: number }>();
 let nextReadMs = 0;
 
 /**
- * Returns a count that changes when the peer has taken bytes from a long queue. It tells of the time between
- * earlier calls, so ask repeatedly. Without Linux or Node's internals it is always 0.
+ * Returns a count that changes when the peer has read from a long send queue. The count comes from samples
+ * that earlier calls have triggered, so call it repeatedly.
+ * Without Linux or Node's internals it is always 0.
  */
 export function sendProgressOf(socket: Duplex): number {
   if (process.platform !== "linux") return 0;

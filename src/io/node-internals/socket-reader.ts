@@ -10,7 +10,7 @@ let shared: Uint8Array | undefined;
 const tlsRecordBytesMax = 16 * 1024;
 let sharedDecrypted: Uint8Array | undefined;
 
-/** Receives bytes[0, length), borrowed until it returns. */
+/** Receives the first `length` bytes of `bytes`. They are valid only until it returns. */
 type OnBytes = (bytes: Uint8Array, length: number) => void;
 
 /** What node:net keeps in a socket: its handle, and the server that counts it. */
@@ -24,8 +24,8 @@ interface TlsHandle {
 }
 
 /**
- * Begins to read. Returns the stream to write to and to close: the same one, or for a plain socket
- * that nobody has read from, a new one on its handle.
+ * Starts reading, and returns the stream that the caller must write to and close from now on. A plain
+ * socket that nobody has read from is replaced by a new one on the same handle. Other streams are kept.
  */
 export function beginReading(duplex: Duplex, onBytes: OnBytes): Duplex {
   const adopted = adoptSocket(duplex, onBytes);
@@ -37,8 +37,9 @@ export function beginReading(duplex: Duplex, onBytes: OnBytes): Duplex {
 }
 
 /**
- * Gives a TLS socket the `onread` option, which node:tls offers only to sockets that it dials. Returns false,
- * and leaves it to its `data` events, if bytes wait in its stream, or if Node keeps the option elsewhere.
+ * Gives a TLS socket the `onread` option, which node:tls offers only for outgoing connections. Returns
+ * false if the stream has buffered bytes, or if this version of Node stores the option differently. The socket
+ * then continues to emit `data` events.
  */
 export function decryptIntoShared(duplex: Duplex, onBytes: OnBytes): boolean {
   if (!usesNodeInternals() || !("encrypted" in duplex) || duplex.readableLength > 0) return false;
@@ -57,7 +58,7 @@ export function decryptIntoShared(duplex: Duplex, onBytes: OnBytes): boolean {
   return true;
 }
 
-/** Moves the connection to a new socket, if it can. The old one is left without it. */
+/** Moves the connection's handle to a new socket that reads into the shared buffer. Returns undefined if it cannot. */
 export function adoptSocket(duplex: Duplex, onBytes: OnBytes): Socket | undefined {
   if (!usesNodeInternals()) return undefined;
   // A TLSSocket is a Socket too, but its bytes come from its own decoder.
@@ -76,7 +77,7 @@ export function adoptSocket(duplex: Duplex, onBytes: OnBytes): Socket | undefine
       return true;
     },
   };
-  // `handle` is how node:net itself makes accepted sockets; its types leave it out.
+  // node:net itself creates accepted sockets with the `handle` option, but its types do not declare it.
   const options: object = { handle, readable: true, writable: true, onread };
   const socket = new Socket(options);
   (socket as unknown as HandleOwner)._server = server;
@@ -84,5 +85,5 @@ export function adoptSocket(duplex: Duplex, onBytes: OnBytes): Socket | undefine
   return socket;
 }
 
-/** Whether a finished write leaves the bytes it was given to their owner. */
+/** Returns true if the stream keeps no reference to written bytes once the write has finished. */
 export const copiesOnWrite = (duplex: Duplex): boolean => duplex instanceof Socket;

@@ -14,7 +14,7 @@ interface Runtime {
 
 /** Returns the reason to leave this runtime's internals alone, or "" if there is none. */
 export function objectionTo({ variable = "", versions, socket }: Runtime): string {
-  // Whoever sets the variable wants them off, so a misspelt value counts too.
+  // Someone who sets the variable probably wants the internals off, so a misspelt value turns them off too.
   if (variable !== "" && variable !== "on") return `QUORATE_NODE_INTERNALS is ${variable}`;
   // Bun and Deno report a version of Node too.
   if ("bun" in versions || "deno" in versions) return "this runtime is not Node";
@@ -29,7 +29,7 @@ export function objectionTo({ variable = "", versions, socket }: Runtime): strin
 
 let objection: string | undefined;
 
-/** Returns "" while they are on. */
+/** Returns the reason why Node's internals are not used, or "" if they are. */
 export function whyInternalsAreOff(): string {
   const { env, versions } = process;
   objection ??= objectionTo({

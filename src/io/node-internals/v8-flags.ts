@@ -1,12 +1,13 @@
-// The server's V8 flags. On the command line they would slow the start: Node ships its modules as
-// bytecode that fits only V8's default flags.
+// Sets the server's V8 flags at run time. On the command line they would slow down the start, because
+// Node ships its modules as bytecode that V8 accepts only with its default flags.
 import { setFlagsFromString } from "node:v8";
 import type { Worker } from "node:worker_threads";
 import { usesNodeInternals } from "./switch.ts";
 
 /**
- * Every server needs these, so they are loaded while their bytecode still fits. It does not need "fs/promises",
- * which loads readline too: its modules import `promises` from "fs", which the bundle reads on first use.
+ * Every server needs these modules, so they are loaded before the flags change, while V8 still accepts their
+ * bytecode. "fs/promises" is left out, because it also loads readline. The server imports `promises` from "fs"
+ * instead, which the bundle reads only on first use.
  */
 const nodeModules = [
   "child_process",
@@ -22,20 +23,20 @@ const nodeModules = [
   "worker_threads",
 ];
 
-/** Call it before the server starts. Node warns against changing flags in a VM that is at work. */
+/** Call it before the server starts. Node warns against changing flags in a running VM. */
 export function setV8Flags(): void {
   if (!usesNodeInternals()) return;
   for (const name of nodeModules) process.getBuiltinModule(name);
   // Helper threads for young collections cost more processor time than they save: 7 % of a put.
   setFlagsFromString("--no-parallel-scavenge");
-  // Where V8 guesses that a request's objects will live long, dead requests keep their successors alive.
-  // Without that guess a request of the JSON gateway takes 40 % less processor time.
+  // If V8 allocates a request's objects in the old generation, finished requests keep later ones alive.
+  // Without this pretenuring, a request of the JSON gateway takes 40 % less processor time.
   setFlagsFromString("--no-allocation-site-pretenuring");
   // A full collection between two requests frees the hidden classes of their objects, and with them the
   // optimized code of the whole write path. At an ordinary load it would be compiled again and again.
   setFlagsFromString("--retain-maps-for-n-gc=1000");
-  // At 100 writes a second, V8 would take many minutes to optimize a write's path. A third of its threshold
-  // saves 12 % meanwhile. Node 20 lacks this flag.
+  // At 100 writes a second, V8 would take many minutes to optimize a write's path. Lowering the threshold
+  // to a third saves 12 % during that time. Node 20 lacks this flag.
   if (!process.versions.node.startsWith("20.")) {
     setFlagsFromString("--invocation-count-for-turbofan=1000");
   }
@@ -47,7 +48,7 @@ export function setV8Flags(): void {
 }
 
 /**
- * Sets by how much the heap may grow between two full collections. With 0, V8 decides. V8 reads this number anew
+ * Sets by how much the heap may grow between two full collections. With 0, V8 decides. V8 reads this number again
  * after each collection, so it can change at run time. While it is not 0, V8 rejects our cached bytecode.
  */
 export function setHeapGrowth(percent: number): void {
@@ -56,7 +57,7 @@ export function setHeapGrowth(percent: number): void {
 
 /**
  * Starts a worker whose young generation stays small. The launcher's `--max-semi-space-size` applies to every
- * thread and overrides `resourceLimits`, but a heap reads it only when it is made.
+ * thread and overrides `resourceLimits`, but a heap reads it only when it is created.
  */
 export function withSmallYoungGeneration(start: () => Worker): Worker {
   if (!usesNodeInternals()) return start();

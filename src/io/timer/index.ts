@@ -1,7 +1,7 @@
 // io/timer: timers for delays of any length. Node's are limited to about 25 days, but Go's are not,
 // so etcd's flags and deadlines can be longer.
 
-/** Ends a wait; harmless when it already ended. */
+/** Cancels a timer. It does nothing if the timer has already fired or was cancelled. */
 export type Cancel = () => void;
 
 /** Calls `fn` once, after at least `ms`. The timer keeps the process alive unless `ref` is false. */

@@ -9,7 +9,7 @@ export interface ConsoleAddress {
 export interface Sharing {
   /** What people type into their browsers, such as `https://config.example.com`. */
   readonly origin: string;
-  /** Undefined if a proxy does the TLS. */
+  /** Undefined if a proxy terminates TLS. */
   readonly tls: { readonly certFile: string; readonly keyFile: string } | undefined;
   /** Addresses and subnets. If there are any, nobody else may connect. */
   readonly trustedProxies: readonly string[];
@@ -48,7 +48,8 @@ function originOf(text: string, flag: string): string {
 }
 
 /**
- * Undefined if nothing asks for a shared console. `flags` has the name of each setting.
+ * Reads the settings of a shared console, or returns undefined if none is configured. `given` has each
+ * setting's value, and `flags` has the name of its flag, for error messages.
  *
  * @throws Error that names the flag which is wrong or missing.
  */
