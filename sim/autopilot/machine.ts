@@ -126,7 +126,7 @@ export class Machine {
         ...host,
         ...names,
         ...files,
-        mayFound: true,
+        mayBootstrap: true,
         forceNewCluster,
         movedFrom,
       },

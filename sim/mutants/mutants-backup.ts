@@ -55,7 +55,7 @@ export const backupMutants: readonly Mutant[] = mutantsOf("backup sequences", [
     "backup-takes-newest-cluster",
     "a copy that began later counts as production's successor",
     "backup/candidates.ts",
-    "!areSideBySide(earlier, next) &&",
+    "!wereWrittenConcurrently(earlier, next) &&",
     "",
   ],
   [

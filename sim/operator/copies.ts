@@ -103,7 +103,7 @@ async function startElsewhere(
       const list = copy.settings!.list.map((one) =>
         one.name === copy.name ? { ...one, peerUrls: [copy.url] } : one,
       );
-      copy.settings = { list, mayFound: true };
+      copy.settings = { list, mayBootstrap: true };
     }
     if (world.oneIn(2)) await recoverOnCopy(world, staging, copy);
     const install = () => {

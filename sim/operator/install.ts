@@ -27,7 +27,7 @@ function settingsOf(variables: Variables): Settings {
   const list = [...membersOf(variables)].map(([name, peerUrls]) => ({ name, peerUrls }));
   return {
     list: list.toSorted((a, b) => a.name.localeCompare(b.name)),
-    mayFound: variables["ETCD_INITIAL_CLUSTER_STATE"] !== "existing",
+    mayBootstrap: variables["ETCD_INITIAL_CLUSTER_STATE"] !== "existing",
     // The unit does not let the member write a log file.
     crashesAtStart: variables["ETCD_LOG_OUTPUTS"] !== undefined,
   };

@@ -46,7 +46,7 @@ export interface Data {
 export interface Settings {
   readonly list: readonly Listed[];
   /** False with --initial-cluster-state=existing. */
-  readonly mayFound: boolean;
+  readonly mayBootstrap: boolean;
   readonly crashesAtStart?: boolean;
 }
 

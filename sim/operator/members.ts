@@ -120,7 +120,7 @@ export function commit(machines: readonly Machine[], leader: Machine, change: Pa
 export function poll(site: Site, machine: Machine): boolean {
   const { process, data } = machine;
   if (process === undefined) return false;
-  const { mayFound } = process.settings;
+  const { mayBootstrap } = process.settings;
   const rules = {
     voters: 0,
     deadAfterMs: 30_000,
@@ -128,7 +128,7 @@ export function poll(site: Site, machine: Machine): boolean {
     stopTimeoutMs: 0,
     electionMs: 1000,
     maxLearners: 1,
-    mayFound,
+    mayBootstrap,
   };
   const view = { self: reportOf(machine), answers: answersFor(machine, site.machines), rules };
   process.waits = [];

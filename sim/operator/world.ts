@@ -57,7 +57,7 @@ export class World implements Site {
   bootstrap(size: number): void {
     const founders = this.machines.slice(0, size);
     const list = founders.map(({ name, url }) => ({ name, peerUrls: [url] }));
-    for (const machine of founders) machine.settings = { list, mayFound: true };
+    for (const machine of founders) machine.settings = { list, mayBootstrap: true };
     for (const machine of founders) this.start(machine);
     this.settle();
     this.write();

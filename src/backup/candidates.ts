@@ -30,7 +30,7 @@ export const beganMs = ({ id, firstWriteMs }: TimelineReport): number =>
  * Returns true if two timelines were written concurrently, according to their timestamps or to what
  * one of their writers saw.
  */
-export const areSideBySide = (one: TimelineReport, other: TimelineReport): boolean =>
+export const wereWrittenConcurrently = (one: TimelineReport, other: TimelineReport): boolean =>
   (one.lastWriteMs > beganMs(other) + jitterMs && other.lastWriteMs > beganMs(one) + jitterMs) ||
   one.beside?.includes(other.id) === true ||
   other.beside?.includes(one.id) === true;
@@ -54,7 +54,7 @@ export function candidatesOf(
     // time.
     const isOnlyOne = last.length === 1 && last[0]!.endsMisdated !== true;
     const isSucceeded = (earlier: TimelineReport): boolean =>
-      !areSideBySide(earlier, next) &&
+      !wereWrittenConcurrently(earlier, next) &&
       (isOnlyOne ||
         hasPeerUrl(earlier, next.peerUrls) ||
         (earlier.clusterId !== undefined && earlier.clusterId === next.clusterId));

@@ -20,7 +20,7 @@ export {
   timelineText,
 } from "./inspect.ts";
 export {
-  areSideBySide,
+  wereWrittenConcurrently,
   candidatesOf,
   candidateText,
   findCandidates,

@@ -81,7 +81,7 @@ export class Retries {
   }
 
   /** Records a failure. Returns true if the work should be retried. */
-  allow(error: unknown): error is CallError {
+  shouldRetry(error: unknown): error is CallError {
     if (!(error instanceof CallError) || isClosed(error)) return false;
     const isOutage = this.#wire.isOutage(error);
     if (!this.hasStarted && !isOutage && isMistake(error)) return false;
@@ -115,7 +115,7 @@ export class Retries {
       } catch (error) {
         if (signal?.aborted === true) throw error;
         if (error instanceof CallError && isHandled?.(error) === true) throw error;
-        if (!this.allow(error)) throw error;
+        if (!this.shouldRetry(error)) throw error;
       }
       using pause = abortScope(host, [signal, closed]);
       await sleep(host, this.pauseMs(failures), pause.signal);

@@ -116,7 +116,7 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
       // A credentials function that throws has the code of an outage, but at the first login it is
       // treated as a mistake.
       await abortable(session.wire.logIn(), opening.signal).catch((error: unknown) => {
-        if (session.wire.isOutage(error) || !view.#retries.allow(error)) throw error;
+        if (session.wire.isOutage(error) || !view.#retries.shouldRetry(error)) throw error;
       });
       await abortable(view.#reload(), opening.signal);
     } catch (error) {

@@ -95,7 +95,7 @@ export class TestMember {
 
   /** Subtracts this time from every lease. A negative time extends them, as after a stall. */
   ageLeases(ms: number): void {
-    this.#running?.member.lessor.stoodStill(-ms);
+    this.#running?.member.lessor.excludeStall(-ms);
   }
 
   /** True if no proposal of this member is pending. */

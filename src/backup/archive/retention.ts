@@ -124,7 +124,8 @@ export async function prune(
     const expired = new Set(page.filter(isExpired));
     await removeEach(store, expired);
     for (const object of page) {
-      if (!isLabel(object)) (expired.has(object) ? emptiedRuns : runsWithData).add(object.run.id);
+      if (!isManifestOrHead(object))
+        (expired.has(object) ? emptiedRuns : runsWithData).add(object.run.id);
       else if (byPoint(object, oldest) < 0) labels.push(object);
     }
     // Count each object twice, because the timeline has been listed twice.
@@ -174,16 +175,16 @@ export const keepsAll = ({ count, ageMs }: Retention): boolean =>
  * Returns true for a head or a snapshot's mark. They imply that other objects exist, so they must
  * be removed first.
  */
-export const isPromise = ({ kind, ending }: Stored): boolean =>
+export const impliesOtherObjects = ({ kind, ending }: Stored): boolean =>
   kind === "head" || (kind === "snapshot" && ending === "");
 
 export async function removeTimeline(store: ObjectStore, id: string): Promise<void> {
   for await (const page of storedPages(store, `${id}/`))
-    await removeEach(store, page.filter(isPromise));
+    await removeEach(store, page.filter(impliesOtherObjects));
   for await (const page of storedPages(store, `${id}/`)) await removeEach(store, page);
 }
 
-const isLabel = ({ kind }: Stored): boolean => kind === "manifest" || kind === "head";
+const isManifestOrHead = ({ kind }: Stored): boolean => kind === "manifest" || kind === "head";
 
 const removeEach = (store: ObjectStore, objects: Iterable<Stored>): Promise<void> =>
   forEachConcurrently(objects, parallelRequests, ({ name }) => store.remove(name));

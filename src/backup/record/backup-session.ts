@@ -138,7 +138,7 @@ export class BackupSession {
       journal.add(changes);
       for (const { lease } of changes) if (lease !== zeroId) this.#leases.use(lease);
       this.#auth.checkLocal();
-      if (journal.isFull) await journal.makeRoom();
+      if (journal.isFull) await journal.flushWhilePaused();
     }
   }
 

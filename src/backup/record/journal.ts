@@ -174,7 +174,7 @@ export class Journal {
   }
 
   /** Like `flush`, but records that the watch is paused until the upload ends. */
-  makeRoom(): Promise<void> {
+  flushWhilePaused(): Promise<void> {
     return this.#lags.pauseFor(this.flush());
   }
 

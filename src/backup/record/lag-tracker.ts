@@ -114,7 +114,8 @@ export class LagTracker {
   #keep(lag: Lag): void {
     const before = this.#lags.at(-1);
     const isIdle = before !== undefined && before.from.revision === lag.last;
-    if (isIdle && touch(before, lag)) this.#lags[this.#lags.length - 1] = joined(before, lag);
+    if (isIdle && overlapOrAdjoin(before, lag))
+      this.#lags[this.#lags.length - 1] = joined(before, lag);
     else this.#lags.push(lag);
     if (this.#lags.length < lagsMax) return;
     this.#lags = this.#lags.flatMap((each, at, all) =>
@@ -123,7 +124,7 @@ export class LagTracker {
   }
 }
 
-const touch = (first: Lag, second: Lag): boolean =>
+const overlapOrAdjoin = (first: Lag, second: Lag): boolean =>
   first.from.timeMs <= second.from.timeMs && second.from.timeMs <= first.untilMs + 1;
 
 const joined = ({ from }: Lag, second: Lag): Lag => ({ ...second, from });

@@ -41,8 +41,8 @@ import type { Members, Position } from "./source.ts";
 import { reportFailure } from "./status.ts";
 
 /** Writers that begin a timeline at the same moment back off and retry, at most this many times. */
-const foundingAttemptsMax = 6;
-const foundingPauseMsMax = 500;
+const newTimelineAttemptsMax = 6;
+const newTimelinePauseMsMax = 500;
 
 export interface Beginning {
   readonly run: Run;
@@ -79,12 +79,12 @@ export async function findBeginning(
     const ids = await archive.store.call("listTimelines");
     const beginning = await chooseBeginning(context, ids, intervalMs, sharedTimeline);
     const name = await writeManifest(context, beginning.run, beginning.manifest);
-    if (beginning.hasData || attempts === foundingAttemptsMax) return beginning;
+    if (beginning.hasData || attempts === newTimelineAttemptsMax) return beginning;
     // Check for a concurrent writer. If two each write and then list, at least one sees the other.
     const known = new Set([beginning.run.timeline, ...ids]);
     if ((await archive.store.call("listTimelines")).every((id) => known.has(id))) return beginning;
     await archive.remove(name).catch(() => {});
-    await sleep(host.clock, host.random.below(foundingPauseMsMax));
+    await sleep(host.clock, host.random.below(newTimelinePauseMsMax));
   }
 }
 

@@ -34,11 +34,11 @@ export class Neighbours {
    * The timelines that other clusters are writing. They are found by comparing two listings, so the
    * result does not depend on another machine's clock.
    */
-  get living(): string[] {
+  get activeTimelines(): string[] {
     return [...this.#grewAtMs.keys()];
   }
 
-  async look(): Promise<void> {
+  async refresh(): Promise<void> {
     const { archive, host, status } = this.#context;
     const others = (ids: string[]): string[] =>
       ids.filter((id) => id !== this.#own.timeline && timelineStartMs(id) !== undefined);

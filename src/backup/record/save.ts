@@ -1,7 +1,12 @@
 // Saves a single snapshot on demand.
 import type { Archive } from "../archive/archive.ts";
 import { headName, onDemand, type Snapshot } from "../archive/names.ts";
-import { expiredOnDemand, isPromise, type Retention, type Rules } from "../archive/retention.ts";
+import {
+  expiredOnDemand,
+  impliesOtherObjects,
+  type Retention,
+  type Rules,
+} from "../archive/retention.ts";
 import { follows, inspectTimelines } from "../inspect.ts";
 import { Scratch } from "../scratch.ts";
 import { forEachConcurrently, parallelRequests } from "../waiting.ts";
@@ -57,6 +62,9 @@ export async function pruneSaved(archive: Archive, current: string, rules: Rules
     timelines.filter(({ id }) => history.has(id)),
     rules,
   );
-  for (const group of [expired.filter(isPromise), expired.filter((object) => !isPromise(object))])
+  for (const group of [
+    expired.filter(impliesOtherObjects),
+    expired.filter((object) => !impliesOtherObjects(object)),
+  ])
     await forEachConcurrently(group, parallelRequests, ({ name }) => archive.remove(name));
 }

@@ -30,7 +30,7 @@ const reviewMs = 60_000;
  * After the wall clock jumps by more than a minute, snapshots and pruning pause for this long, in
  * case it jumps back.
  */
-const leapPauseMs = 10_000;
+const clockJumpPauseMs = 10_000;
 const comparedRuns = 8;
 const besideMax = 16;
 const agreedPairsMax = 10_000;
@@ -165,7 +165,7 @@ export class SnapshotKeeper {
   async lookForNeighbours(): Promise<void> {
     if (this.base === undefined || this.#context.host.clock.nowMs() < this.#lookAtMs) return;
     this.#lookAtMs = this.#context.host.clock.nowMs() + reviewMs;
-    await this.#neighbours.look();
+    await this.#neighbours.refresh();
   }
 
   /**
@@ -191,7 +191,7 @@ export class SnapshotKeeper {
     const offsetMs = clock.wallMs() - clock.nowMs();
     if (Math.abs(offsetMs - this.#clockOffsetMs) > 60_000) this.#leaptAtMs = clock.nowMs();
     this.#clockOffsetMs = offsetMs;
-    return clock.nowMs() - this.#leaptAtMs < leapPauseMs;
+    return clock.nowMs() - this.#leaptAtMs < clockJumpPauseMs;
   }
 
   /** Whether a snapshot is due. It also updates the snapshot times in the status. */
@@ -292,7 +292,9 @@ export class SnapshotKeeper {
   async #renewManifest(timeline: Timeline | undefined, holes: number[]): Promise<void> {
     const { source, status } = this.#context;
     const { run } = this.#journal;
-    const beside = [...new Set([...(this.#manifest.beside ?? []), ...this.#neighbours.living])];
+    const beside = [
+      ...new Set([...(this.#manifest.beside ?? []), ...this.#neighbours.activeTimelines]),
+    ];
     const manifest = {
       ...this.#manifest,
       ...(await source.members()),

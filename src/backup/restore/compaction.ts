@@ -21,7 +21,7 @@ const uncompactedBytesMin = 64 << 20;
 const spareBytes = 256 << 20;
 
 /** What is known in advance about the result of a replay. */
-export interface Outlook {
+export interface ReplayForecast {
   /** The cluster's last compaction before the moment; 0 when none was recorded. */
   compacted: number;
   /** The size of the changes after that compaction. */
@@ -35,8 +35,8 @@ export async function readOutlook(
   steps: readonly Step[],
   read: (step: Step) => Promise<Batch[]>,
   { target, withHash }: { target: Point; withHash: boolean },
-): Promise<Outlook> {
-  const outlook: Outlook = { compacted: 0, keptBytes: 0, hash: undefined };
+): Promise<ReplayForecast> {
+  const forecast: ReplayForecast = { compacted: 0, keptBytes: 0, hash: undefined };
   const needed = steps.filter(
     (_, at) => at === 0 || steps[at - 1]!.changes.revision <= target.revision,
   );
@@ -49,13 +49,13 @@ export async function readOutlook(
   for await (const batches of mapConcurrently(needed.toReversed(), parallelRequests, readWhole)) {
     for (const { head, events } of batches.toReversed()) {
       if (byPoint(head, target) > 0) continue;
-      outlook.compacted ||= head.compacted ?? 0;
-      if (withHash) outlook.hash ??= head.hash;
-      if (head.revision > outlook.compacted) outlook.keptBytes += events.length;
-      else if (!withHash || outlook.hash !== undefined) return outlook;
+      forecast.compacted ||= head.compacted ?? 0;
+      if (withHash) forecast.hash ??= head.hash;
+      if (head.revision > forecast.compacted) forecast.keptBytes += events.length;
+      else if (!withHash || forecast.hash !== undefined) return forecast;
     }
   }
-  return outlook;
+  return forecast;
 }
 
 export const isCompactionDue = (backend: FileBackend, appendedBytes: number): boolean =>
@@ -82,7 +82,7 @@ export async function compact(
  * Returns the error for too little disk space. The result is at most the snapshot plus the kept
  * changes, and it is copied once, so twice that is needed.
  */
-export function lackOfRoom(folder: string, freeBytes: number, resultBytesMax: number): Error {
+export function noSpaceError(folder: string, freeBytes: number, resultBytesMax: number): Error {
   const neededBytes = Math.max(2 * resultBytesMax, freeBytes) + spareBytes;
   return new Error(
     `the restore needs up to ${humanSize(neededBytes)} in ${folder}, ` +

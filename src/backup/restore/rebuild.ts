@@ -30,7 +30,7 @@ import { mapConcurrently, parallelRequests } from "../waiting.ts";
 import type { UsersChoice } from "./auth-replay.ts";
 import type { Plan } from "./plan.ts";
 import { Replay } from "./replay.ts";
-import { type Outlook, readOutlook, isCompactionDue, compact } from "./compaction.ts";
+import { type ReplayForecast, readOutlook, isCompactionDue, compact } from "./compaction.ts";
 
 const uncommittedBytesMax = 16 << 20;
 
@@ -110,14 +110,14 @@ async function rebuildFrom(
   const steps = stepsOf(span);
   const read = (step: Step): Promise<Batch[]> => readStep(context, snapshot, step);
   context.progress?.("reading the newest changes");
-  const outlook = await readOutlook(steps, read, {
+  const forecast = await readOutlook(steps, read, {
     target: plan.target,
     withHash: context.compareHashes !== undefined,
   });
   const { partBytes } = defaultSizes;
   context.expect?.(
-    Math.max((snapshot.parts - 1) * partBytes, outlook.keptBytes),
-    snapshot.parts * partBytes + outlook.keptBytes,
+    Math.max((snapshot.parts - 1) * partBytes, forecast.keptBytes),
+    snapshot.parts * partBytes + forecast.keptBytes,
   );
   await fetchSnapshot(context, snapshot, path);
   const backend = await openBackend({ disk: context.host.disk, path, noSync: true });
@@ -129,7 +129,7 @@ async function rebuildFrom(
     const hashes = (): KeyValueHash[] =>
       [mark.hash, replay.hash].filter((hash) => hash !== undefined);
     const objects = mapConcurrently(steps, parallelRequests, read);
-    await replayAll(context, objects, replay, backend, outlook, hashes).catch((error: unknown) => {
+    await replayAll(context, objects, replay, backend, forecast, hashes).catch((error: unknown) => {
       if (!(error instanceof DamagedObjectError)) throw error;
       // Damage after the wanted moment does not matter.
       if (replay.isPast || replay.revision === plan.at.revision) return;
@@ -144,7 +144,7 @@ async function rebuildFrom(
     // Alarms name members of the old cluster.
     clearBucket(backend, "alarm");
     await commitAll(backend);
-    replay.compacted = Math.max(replay.compacted, outlook.compacted);
+    replay.compacted = Math.max(replay.compacted, forecast.compacted);
     const { revision, changes, compacted } = replay;
     return {
       revision,
@@ -226,7 +226,7 @@ async function replayAll(
   objects: AsyncIterable<Batch[]>,
   replay: Replay,
   backend: FileBackend,
-  outlook: Outlook,
+  forecast: ReplayForecast,
   hashes: () => KeyValueHash[],
 ): Promise<void> {
   let [bytes, committedBytes, compactedBytes] = [0, 0, 0];
@@ -242,11 +242,11 @@ async function replayAll(
     committedBytes = bytes;
     // Do not compact beyond a hash that is still to be compared, because it needs the history that
     // the cluster had at the time.
-    const { hash } = outlook;
+    const { hash } = forecast;
     const isAwaited = hash !== undefined && hash.revision > (hashes().at(-1)?.revision ?? 0);
     const revision = Math.min(
       replay.revision,
-      outlook.compacted,
+      forecast.compacted,
       isAwaited ? hash.compactRevision : Infinity,
     );
     if (

@@ -5,7 +5,7 @@ import { checkRestore, defragmentFile, openBackend, restoreSnapshot } from "../.
 import { Scratch } from "../scratch.ts";
 import type { Plan } from "./plan.ts";
 import { rebuild, type Rebuilt, type RestoreContext } from "./rebuild.ts";
-import { compact, lackOfRoom } from "./compaction.ts";
+import { compact, noSpaceError } from "./compaction.ts";
 
 export interface NewMember {
   readonly name: string;
@@ -76,7 +76,7 @@ export async function inScratch<Result>(
   // does not fit, and keep the error in case the disk fills up later. The error names the upper
   // bound, which is sure to be enough.
   const expect = (bytesMin: number, bytesMax: number): void => {
-    lack = lackOfRoom(folder, freeBytes, bytesMax);
+    lack = noSpaceError(folder, freeBytes, bytesMax);
     if (freeBytes < bytesMin) throw lack;
   };
   try {

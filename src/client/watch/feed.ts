@@ -186,13 +186,13 @@ export class Feed implements Watcher, Disposable {
     if (this.#onInterruption === "fail") this.end(new CallError(Code.Unavailable, interruptedText));
   }
 
-  outlasts(error: CallError): boolean {
-    return this.#retries.allow(error);
+  retriesAfter(error: CallError): boolean {
+    return this.#retries.shouldRetry(error);
   }
 
   /** After the client is closed, neither events nor errors are delivered. */
   onFailed(error: CallError, response?: WatchResponse): void {
-    if (!this.#isVerdict(error, response) && this.outlasts(error)) {
+    if (!this.#isFinal(error, response) && this.retriesAfter(error)) {
       const pauseMs = this.#retries.pauseMs(this.#refusals++);
       const unsubscribe = onAbort(this.#hub.wire.closed, () => this.onFailed(closedError()));
       const cancel = this.#hub.host.after(pauseMs, () => {
@@ -214,7 +214,7 @@ export class Feed implements Watcher, Disposable {
    * True if the failure is final: the events are gone, or the server has cancelled a watch that
    * follows clientv3's rules.
    */
-  #isVerdict(error: CallError, response: WatchResponse | undefined): boolean {
+  #isFinal(error: CallError, response: WatchResponse | undefined): boolean {
     if (isRolledBack(error)) return true;
     if (response === undefined) return false;
     return (

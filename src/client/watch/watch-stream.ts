@@ -171,7 +171,7 @@ export class WatchStream {
     const failure = isStaleToken(error.message) ? await this.#logIn(error) : error;
     if (failure === undefined) return;
     this.#fail(
-      [...this.#watchers].filter((watcher) => !watcher.outlasts(failure)),
+      [...this.#watchers].filter((watcher) => !watcher.retriesAfter(failure)),
       failure,
     );
   }

@@ -20,7 +20,7 @@ export interface Watcher {
    * Called when the stream was rejected or broke with this error. Returns false if the watcher
    * gives up.
    */
-  outlasts(error: CallError): boolean;
+  retriesAfter(error: CallError): boolean;
   /**
    * Called after the watcher was removed, which may add itself again. `response` is set if the
    * server cancelled the watch.

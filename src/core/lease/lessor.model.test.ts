@@ -144,7 +144,7 @@ class History {
   /** The member learns of a stall afterwards, so the leases may have seemed expired meanwhile. */
   #stall(ms: number): void {
     if (this.#random.below(2) === 0) this.#nowMs += ms;
-    this.#lessor.stoodStill(ms);
+    this.#lessor.excludeStall(ms);
     for (const timing of this.#timings?.values() ?? []) {
       timing.expiryMs += ms;
       if (timing.proposedMs !== undefined) timing.proposedMs += ms;

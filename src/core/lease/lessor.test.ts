@@ -148,7 +148,7 @@ test("a new leader promotes very many leases in steps, and none is lost or expir
 test("time during which the member was stalled does not count against a lease", () => {
   const lessor = primary();
   lessor.grant(1n, 5, 0);
-  lessor.stoodStill(60_000);
+  lessor.excludeStall(60_000);
   assert.equal(lessor.view(1n, 61_000)?.remainingSeconds, 4);
   assert.deepEqual(lessor.expired(64_999, 10, 500), []);
   assert.deepEqual(lessor.renew(1n, 64_999), { ttl: 5 });

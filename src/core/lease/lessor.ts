@@ -143,7 +143,7 @@ export class Lessor {
     if (ttl > leaseTtlMax) throw errors.leaseTTLTooLarge();
     if (this.#leases.has(id)) throw errors.leaseExist();
     const lease = this.#add({ id, ttl: Math.max(ttl, this.#minTtl), remainingTtl: 0 });
-    if (this.#primary) this.#begin(lease, this.#own(nowMs), lease.ttl * 1000);
+    if (this.#primary) this.#begin(lease, this.#leaseTime(nowMs), lease.ttl * 1000);
     this.counts.granted++;
     this.counts.ttlSeconds.observe(lease.ttl);
     return { id, ttl: lease.ttl, remainingTtl: 0 };
@@ -242,7 +242,7 @@ export class Lessor {
   status(id: Id64, nowMs: number): LeaseStatus {
     const lease = this.#leases.get(id);
     if (lease === undefined) return "unknown";
-    if (this.#isExpired(lease, this.#own(nowMs))) return "expired";
+    if (this.#isExpired(lease, this.#leaseTime(nowMs))) return "expired";
     const isCheckpointed = this.#checkpointIntervalMs !== undefined && lease.remainingTtl > 0;
     return isCheckpointed ? "checkpointed" : "alive";
   }
@@ -252,7 +252,7 @@ export class Lessor {
    */
   renew(id: Id64, nowMs: number): { readonly ttl: number } | undefined {
     const lease = this.#leases.get(id);
-    const now = this.#own(nowMs);
+    const now = this.#leaseTime(nowMs);
     if (lease === undefined || !this.#primary || this.#isExpired(lease, now)) return undefined;
     // A lease that the promotion has not reached yet gets its deadline and checkpoint now.
     if (lease.expiryMs === Infinity) this.#begin(lease, now, lease.ttl * 1000);
@@ -271,13 +271,13 @@ export class Lessor {
     const lease = this.#leases.get(id);
     if (lease === undefined) return undefined;
     lease.remainingTtl = remainingTtl;
-    if (this.#primary) this.#scheduleCheckpoint(lease, this.#own(nowMs));
+    if (this.#primary) this.#scheduleCheckpoint(lease, this.#leaseTime(nowMs));
     return { id, ttl: lease.ttl, remainingTtl };
   }
 
   /** Returns up to `limit` leases that are due for a checkpoint. */
   checkpointsDue(nowMs: number, limit: number): LeaseCheckpointed[] {
-    const now = this.#own(nowMs);
+    const now = this.#leaseTime(nowMs);
     const due: LeaseCheckpointed[] = [];
     while (due.length < limit) {
       const first = this.#checkpoints.peek();
@@ -296,7 +296,7 @@ export class Lessor {
     const lease = this.#leases.get(id);
     if (lease === undefined) return undefined;
     const left =
-      lease.expiryMs === Infinity ? lease.ttl : (lease.expiryMs - this.#own(nowMs)) / 1000;
+      lease.expiryMs === Infinity ? lease.ttl : (lease.expiryMs - this.#leaseTime(nowMs)) / 1000;
     return {
       id,
       grantedTtl: lease.ttl,
@@ -344,7 +344,7 @@ export class Lessor {
     this.#primary = true;
     this.#forgetTimes();
     for (const lease of this.#leases.values()) lease.expiryMs = Infinity;
-    this.#promotion = new Promotion(this.#own(nowMs) + extendMs, this.#leases);
+    this.#promotion = new Promotion(this.#leaseTime(nowMs) + extendMs, this.#leases);
     this.promoteMore(promotedAtOnce);
   }
 
@@ -377,7 +377,7 @@ export class Lessor {
   }
 
   /** Excludes a stall of the member from every lease's time. */
-  stoodStill(ms: number): void {
+  excludeStall(ms: number): void {
     this.#standstillMs += ms;
   }
 
@@ -385,7 +385,7 @@ export class Lessor {
   hasDue(nowMs: number): boolean {
     const expiryMs = this.#expiries.peek()?.atMs ?? Infinity;
     const checkpointMs = this.#checkpoints.peek()?.atMs ?? Infinity;
-    return Math.min(expiryMs, checkpointMs) <= this.#own(nowMs);
+    return Math.min(expiryMs, checkpointMs) <= this.#leaseTime(nowMs);
   }
 
   /**
@@ -393,7 +393,7 @@ export class Lessor {
    * `retryMs`.
    */
   expired(nowMs: number, limit: number, retryMs: number): Id64[] {
-    const now = this.#own(nowMs);
+    const now = this.#leaseTime(nowMs);
     const due: Id64[] = [];
     while (due.length < limit) {
       const first = this.#expiries.peek();
@@ -420,7 +420,7 @@ export class Lessor {
   /**
    * Converts the host's time to lease time, which excludes stalls. All deadlines use lease time.
    */
-  #own(nowMs: number): number {
+  #leaseTime(nowMs: number): number {
     return nowMs - this.#standstillMs;
   }
 

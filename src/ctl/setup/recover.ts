@@ -17,7 +17,7 @@ import {
   rehearse,
   type Request,
   type RestoreOptions,
-  type WithStore,
+  type WithBackupStorage,
 } from "../../operations/recovery/index.ts";
 import { loadWorkspace } from "../backup/index.ts";
 import { ProgressLine } from "../printing/index.ts";
@@ -76,7 +76,7 @@ const namesStore = ({ flags }: Call): boolean =>
  * Returns the backup storage of the member's settings, which flags may override. If the member has
  * none, the shell's variables are used.
  */
-function storeOf(call: Call, member: LocalMember | undefined): WithStore {
+function storeOf(call: Call, member: LocalMember | undefined): WithBackupStorage {
   const own = member?.config.backup;
   const variables: Record<string, string | undefined> = {};
   for (const { name } of storeFlags)

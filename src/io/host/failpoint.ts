@@ -10,7 +10,7 @@ import type { Clock } from "./clock.ts";
 export type Failpoint = (name: string, sleep?: (ms: number) => void) => string | undefined | void;
 
 /** Passes a failpoint whose sleep delays only one request, then continues. */
-export function behind(
+export function afterFailpoint(
   failpoint: Failpoint | undefined,
   name: string,
   clock: Clock,

@@ -19,7 +19,7 @@ export {
 } from "./disk.ts";
 export { DiskError, isOutOfSpace, isDiskError } from "./disk-error.ts";
 export { drive, finished, sleep } from "./drive.ts";
-export { behind, type Failpoint } from "./failpoint.ts";
+export { afterFailpoint, type Failpoint } from "./failpoint.ts";
 export { Fence } from "./fence.ts";
 export type { Host } from "./host.ts";
 export { type Log, type LogFields, type LogLevel, silentLog } from "./log.ts";

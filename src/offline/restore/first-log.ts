@@ -18,7 +18,7 @@ import type { InitialMembers } from "../../io/initial-cluster/index.ts";
 export interface FirstLogOptions extends Host {
   readonly walDirectory: string;
   readonly snapDirectory: string;
-  readonly founders: InitialMembers;
+  readonly initial: InitialMembers;
 }
 
 /** The term of the bootstrap entries. Their count is the database's consistent index. */
@@ -27,7 +27,7 @@ export const firstTerm = 1;
 /** Writes both durably. */
 export async function writeFirstLog(options: FirstLogOptions): Promise<void> {
   const { disk, clock, random, snapDirectory, walDirectory } = options;
-  const { members, local, clusterId } = options.founders;
+  const { members, local, clusterId } = options.initial;
   const index = members.length;
   const confState = makeConfState({ voters: members.map(({ id }) => id) });
   const data = encodeV2Store({ members, removed: [], clusterVersion: undefined });

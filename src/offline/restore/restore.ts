@@ -9,9 +9,9 @@ import { copySnapshot } from "./copy-snapshot.ts";
 import { writeFirstLog } from "./first-log.ts";
 import { Staging } from "./staging.ts";
 import { writeInitialMembers } from "./restored-database.ts";
-import { type FounderOptions, foundersOf } from "./founders.ts";
+import { checkedInitialMembers, type InitialMemberOptions } from "./initial-members.ts";
 
-export interface RestoreOptions extends FounderOptions, Host {
+export interface RestoreOptions extends InitialMemberOptions, Host {
   readonly log: Log;
   readonly snapshotPath: string;
   /** Must be missing or empty. */
@@ -34,7 +34,7 @@ export interface RestoreOptions extends FounderOptions, Host {
  */
 export async function restoreSnapshot(options: RestoreOptions): Promise<void> {
   const { disk, log, snapshotPath, dataDirectory } = options;
-  const founders = await foundersOf(options);
+  const initial = await checkedInitialMembers(options);
   const walDirectory = options.walDirectory ?? `${dataDirectory}/member/wal`;
   checkFileType(disk, snapshotPath, "open");
   const staging = new Staging({ disk, dataDirectory, walDirectory });
@@ -47,15 +47,15 @@ export async function restoreSnapshot(options: RestoreOptions): Promise<void> {
   };
   try {
     log.info("restoring snapshot", fields);
-    await restoreInto(staging, options, founders);
+    await restoreInto(staging, options, initial);
     staging.commit();
   } catch (error) {
     staging.discard();
     throw error;
   }
-  for (const { id, peerUrls, isLearner } of founders.members) {
+  for (const { id, peerUrls, isLearner } of initial.members) {
     log.info("added member", {
-      "cluster-id": id64Hex(founders.clusterId),
+      "cluster-id": id64Hex(initial.clusterId),
       "local-member-id": "0",
       "added-peer-id": id64Hex(id),
       "added-peer-peer-urls": peerUrls.map(redactLogins),
@@ -70,17 +70,17 @@ export async function restoreSnapshot(options: RestoreOptions): Promise<void> {
  * snapshot.
  */
 export async function checkRestore(
-  options: FounderOptions & Pick<RestoreOptions, "disk" | "dataDirectory" | "walDirectory">,
+  options: InitialMemberOptions & Pick<RestoreOptions, "disk" | "dataDirectory" | "walDirectory">,
 ): Promise<void> {
   const { disk, dataDirectory, walDirectory = `${dataDirectory}/member/wal` } = options;
-  await foundersOf(options);
+  await checkedInitialMembers(options);
   new Staging({ disk, dataDirectory, walDirectory }).discard();
 }
 
 async function restoreInto(
   { snapDirectory, walDirectory }: Staging,
   options: RestoreOptions,
-  founders: InitialMembers,
+  initial: InitialMembers,
 ): Promise<void> {
   const { disk, snapshotPath, skipHashCheck = false } = options;
   // Open the snapshot before gigabytes are copied. Its first pages show whether it is truncated.
@@ -89,6 +89,6 @@ async function restoreInto(
   const { progress } = options;
   await copySnapshot({ disk, from: snapshotPath, to: path, skipHashCheck, progress });
   if (skipHashCheck) await assertSound({ disk, path, name: snapshotPath });
-  await writeInitialMembers(options, path, founders);
-  await writeFirstLog({ ...options, founders, snapDirectory, walDirectory });
+  await writeInitialMembers(options, path, initial);
+  await writeFirstLog({ ...options, initial, snapDirectory, walDirectory });
 }

@@ -18,7 +18,7 @@ interface RewriteOptions extends Pick<Host, "disk"> {
 export async function writeInitialMembers(
   { disk, log, revisionBump = 0 }: RewriteOptions,
   path: string,
-  founders: InitialMembers,
+  initial: InitialMembers,
 ): Promise<void> {
   const newest = revisionBump > 0 ? await newestRevision(disk, path) : 0;
   const backend = await openBackend({ disk, path, onlyGrows: true });
@@ -27,8 +27,8 @@ export async function writeInitialMembers(
     for (const bucket of ["members", "members_removed"] as const) clearBucket(backend, bucket);
     if (revisionBump > 0) bump(backend, newest, revisionBump, log);
     const records = new ClusterRecords(backend);
-    for (const member of founders.members) records.saveMember(member);
-    records.saveConsistentIndex(founders.members.length, firstTerm);
+    for (const member of initial.members) records.saveMember(member);
+    records.saveConsistentIndex(initial.members.length, firstTerm);
     await commitAll(backend);
   } finally {
     backend.close();

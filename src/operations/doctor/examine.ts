@@ -30,12 +30,17 @@ import { type MemberMetrics, readMetrics, releaseOf } from "./pages.ts";
 import { readMembers } from "./readings.ts";
 import { type CheckName, checkNames, type Report, reportOf } from "./report.ts";
 import { fileFindings, restartOutcome } from "./restart-findings.ts";
-import { checkStore, deferStarts, describeStore, type ReadStore } from "./store-findings.ts";
+import {
+  checkStore,
+  deferStarts,
+  describeStore,
+  type ReadBackupStorage,
+} from "./store-findings.ts";
 
 export interface ExamineOptions {
   readonly access: ClusterAccess;
   /** Without it, the backup storage is not examined. */
-  readonly readStore?: ReadStore | undefined;
+  readonly readStore?: ReadBackupStorage | undefined;
   readonly skip?: readonly CheckName[];
 }
 

@@ -1,6 +1,6 @@
 // Compares the backup storage with the cluster. It reads listings and manifests, but no snapshots.
 import {
-  areSideBySide,
+  wereWrittenConcurrently,
   candidatesOf,
   candidateText,
   hasPeerUrl,
@@ -19,7 +19,7 @@ import type { CheckName } from "./report.ts";
  * Reports on every timeline; the one written last comes last. With the ID of the running cluster, the reports
  * also say which timelines were written by its copies.
  */
-export type ReadStore = (clusterId?: string) => Promise<readonly TimelineReport[]>;
+export type ReadBackupStorage = (clusterId?: string) => Promise<readonly TimelineReport[]>;
 
 /** An idle writer stores an empty batch this often. */
 const heartbeatSeconds = 60;
@@ -76,7 +76,7 @@ const ownTimelines = (timelines: readonly TimelineReport[], clusterId: string): 
 export async function checkStore(
   etcd: Etcd,
   members: readonly SeenMember[],
-  { readStore, timeoutMs }: { readStore: ReadStore; timeoutMs: number },
+  { readStore, timeoutMs }: { readStore: ReadBackupStorage; timeoutMs: number },
 ): Promise<Outcome> {
   const voter = answering(members).find(({ member }) => !member.isLearner);
   const clusterId = id64Hex(await etcd.cluster.id({ endpoint: voter?.endpoint }));
@@ -241,7 +241,7 @@ export function deferStarts(outcomes: Map<CheckName, Outcome>): Map<CheckName, O
 const neighbourFindings = (own: TimelineReport, { timelines, nowMs }: StoreFacts): Finding[] =>
   candidatesOf(timelines)
     .filter(({ clusterId }) => clusterId !== undefined && clusterId !== own.clusterId)
-    .filter((other) => areSideBySide(own, other))
+    .filter((other) => wereWrittenConcurrently(own, other))
     .map((other) => ({
       severity: latenessOf(other, other.lastWriteMs, nowMs) === undefined ? "warning" : "note",
       what: `another cluster has backed up into the same folder: timeline ${candidateText(other)}`,
@@ -279,7 +279,7 @@ function judgeLoss(timeline: TimelineReport): Finding {
  * Describes what a restore would give, for when there is no running cluster to compare the backup
  * with.
  */
-export async function describeStore(readStore: ReadStore): Promise<Finding[]> {
+export async function describeStore(readStore: ReadBackupStorage): Promise<Finding[]> {
   const timelines = await readStore();
   const last = timelines.at(-1);
   const candidates = candidatesOf(timelines);

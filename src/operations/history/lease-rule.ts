@@ -17,7 +17,7 @@ export function isClaimKey(key: Uint8Array, lease: bigint): boolean {
 export interface LeasedChange {
   readonly isClaim: boolean;
   /** The lease of the wanted version has expired or was revoked, so the key would never expire. */
-  readonly hasEnded: boolean;
+  readonly isLeaseGone: boolean;
   /**
    * The key is absent, and would be restored as part of a range, without the user having named it.
    */
@@ -26,12 +26,12 @@ export interface LeasedChange {
 
 /** Returns why the key is left out, or undefined if it may change. */
 export function leaseReasonOf(
-  { isClaim, hasEnded, returnsUnnamed }: LeasedChange,
+  { isClaim, isLeaseGone, returnsUnnamed }: LeasedChange,
   includeLeased: boolean | "live",
 ): LeaseReason | undefined {
   // A lock or election key whose owner has released it would never be released again if it came
   // back, even while its lease is alive.
-  if (isClaim) return includeLeased !== true || hasEnded || returnsUnnamed ? "claim" : undefined;
-  if (hasEnded) return includeLeased === true ? undefined : "expired";
+  if (isClaim) return includeLeased !== true || isLeaseGone || returnsUnnamed ? "claim" : undefined;
+  if (isLeaseGone) return includeLeased === true ? undefined : "expired";
   return includeLeased === false ? "leased" : undefined;
 }

@@ -65,12 +65,15 @@ export class PlanBuilder {
     if (this.#skipsEqual(key, current, value && { value, lease })) return;
     if (this.#isExcluded(key)) return this.leaveOut(key, "excluded");
     const askedLease = value === undefined ? 0n : (asked.lease ?? 0n);
-    const hasEnded = askedLease !== 0n && !(await this.#isLive(askedLease));
-    if (lease !== 0n && this.#leavesOutLeased(key, lease, { hasEnded, exists: pair !== undefined }))
+    const isLeaseGone = askedLease !== 0n && !(await this.#isLive(askedLease));
+    if (
+      lease !== 0n &&
+      this.#leavesOutLeased(key, lease, { isLeaseGone, exists: pair !== undefined })
+    )
       return;
-    const wanted = value && { value, lease: hasEnded ? 0n : askedLease };
+    const wanted = value && { value, lease: isLeaseGone ? 0n : askedLease };
     if (this.#skipsEqual(key, current, wanted)) return;
-    const endedLease = hasEnded ? askedLease : undefined;
+    const endedLease = isLeaseGone ? askedLease : undefined;
     this.changes.push({ key, current, wanted, endedLease, isChangedSince, origin });
     this.#count(key.length + (value?.length ?? 0) + (current?.value.length ?? 0));
   }
@@ -114,10 +117,10 @@ export class PlanBuilder {
   #leavesOutLeased(
     key: Uint8Array,
     lease: bigint,
-    { hasEnded, exists }: { hasEnded: boolean; exists: boolean },
+    { isLeaseGone, exists }: { isLeaseGone: boolean; exists: boolean },
   ): boolean {
     const returnsUnnamed = this.#isRange && !exists;
-    const change = { isClaim: isClaimKey(key, lease), hasEnded, returnsUnnamed };
+    const change = { isClaim: isClaimKey(key, lease), isLeaseGone, returnsUnnamed };
     const reason = leaseReasonOf(change, this.#includesLeased);
     if (reason !== undefined) this.leaveOut(key, reason, { exists });
     return reason !== undefined;

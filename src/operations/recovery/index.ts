@@ -4,6 +4,6 @@
 export type { Request } from "./facts.ts";
 export { LocalHost } from "./local-host.ts";
 export { type LocalMember, readLocalMember } from "./local-member.ts";
-export type { WithStore } from "./observe-backup.ts";
+export type { WithBackupStorage } from "./observe-backup.ts";
 export { recover } from "./recover.ts";
 export { rehearse, type RestoreOptions } from "./rehearse.ts";

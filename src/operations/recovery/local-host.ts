@@ -9,7 +9,7 @@ import type { Backup, Facts, Request } from "./facts.ts";
 import { type LocalMember, ownUrlsOf } from "./local-member.ts";
 import {
   asideText,
-  beside,
+  siblingDirectories,
   clearStaging,
   copyAside,
   memberOf,
@@ -19,7 +19,7 @@ import {
   stagingOf,
 } from "./member-data.ts";
 import { isStarting, observe, observePeers, pollSelf, unknown } from "./observe.ts";
-import { readBackup, type WithStore } from "./observe-backup.ts";
+import { readBackup, type WithBackupStorage } from "./observe-backup.ts";
 import { hasAddedFlags, removeFlags, settingsFileOf, withFlags } from "./one-start.ts";
 import { dateText, hasLeader, type Plan, type Step } from "./plan.ts";
 import {
@@ -36,7 +36,7 @@ import type { RecoveryHost } from "./recover.ts";
 interface Options {
   readonly nowMs: number;
   /** Undefined if the member has no backup. */
-  readonly withStore: WithStore | undefined;
+  readonly withStore: WithBackupStorage | undefined;
   readonly users?: UsersChoice | undefined;
   readonly say: (line: string) => void;
 }
@@ -199,7 +199,7 @@ export class LocalHost implements RecoveryHost {
       members: [{ name, peerUrls, ...staged }],
       revisionBump: choice.bump,
     };
-    const scratchFolder = beside(member, "scratch.tmp").dataDirectory;
+    const scratchFolder = siblingDirectories(member, "scratch.tmp").dataDirectory;
     const restored = await withStore!({ scratchFolder }, async (store) => {
       const plan = await resolveMoment(store, await store.archive.timelines(), choice);
       if (plan.target.revision !== choice.revision)

@@ -30,7 +30,7 @@ export const databaseOf = (directories: Directories): string =>
  * Returns the directories with this name on the member's disks, such as /var/lib/etcd/aside.1 and
  * /mnt/wal/log.aside.1.
  */
-export function beside(member: LocalMember, name: string): Directories {
+export function siblingDirectories(member: LocalMember, name: string): Directories {
   const { dataDirectory: own, walDirectory, isWalSeparate } = member;
   const deviceOf = (path: string) => statSync(path, { throwIfNoEntry: false })?.dev;
   const isShared =
@@ -55,7 +55,7 @@ const partsOf = (
 ];
 
 export function asideText(member: LocalMember, name: string): string {
-  const { dataDirectory, walDirectory } = beside(member, name);
+  const { dataDirectory, walDirectory } = siblingDirectories(member, name);
   return member.isWalSeparate ? `${dataDirectory} and ${walDirectory}` : dataDirectory;
 }
 
@@ -92,7 +92,9 @@ export function moveAside(member: LocalMember, name: string): void {
   requireStopped(member);
   for (const at of partsOf(member, member, member).keys()) {
     const partAt = (count: number) =>
-      partsOf(member, member, beside(member, count === 1 ? name : `${name}.${count}`))[at]!;
+      partsOf(member, member, siblingDirectories(member, count === 1 ? name : `${name}.${count}`))[
+        at
+      ]!;
     let count = 1;
     while (existsSync(partAt(count)[1])) count++;
     const [from, to] = partAt(count);
@@ -116,7 +118,7 @@ export async function copyAside(member: LocalMember, name: string): Promise<void
       await run("cp", "-aH", from, to);
       await run("sync", "-f", to);
     }
-    for (const [from, to] of partsOf(member, staged, beside(member, name))) {
+    for (const [from, to] of partsOf(member, staged, siblingDirectories(member, name))) {
       makeFolder(dirname(to));
       renameDurably(from, to);
     }
@@ -139,7 +141,8 @@ export async function prepareFolders({ config, service }: LocalMember): Promise<
 }
 
 /** Where a restore or a copy is built before it is put in place. */
-export const stagingOf = (member: LocalMember): Directories => beside(member, "restored.tmp");
+export const stagingOf = (member: LocalMember): Directories =>
+  siblingDirectories(member, "restored.tmp");
 
 /**
  * Deletes the staged files. That loses nothing: they are only a copy of the backup, or an
@@ -151,7 +154,7 @@ export function clearStaging(member: LocalMember): void {
     dataDirectory,
     walDirectory,
     `${walDirectory}.restoring`,
-    beside(member, "scratch.tmp").dataDirectory,
+    siblingDirectories(member, "scratch.tmp").dataDirectory,
   ])
     if (existsSync(path)) rmSync(path, { recursive: true });
 }

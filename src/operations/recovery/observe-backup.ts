@@ -21,7 +21,7 @@ import { formerUrls, requestedMoment } from "./restore-scope.ts";
 type Store = RestoreContext & { readonly archiveWithoutRetries: Archive };
 
 /** Runs `work` with the open backup storage. `scratchFolder` is used unless the operator has named one. */
-export type WithStore = <Result>(
+export type WithBackupStorage = <Result>(
   options: { scratchFolder?: string },
   work: (store: Store) => Promise<Result>,
 ) => Promise<Result>;

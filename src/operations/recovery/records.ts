@@ -5,7 +5,13 @@ import { dirname, join } from "node:path";
 import { readIfExists, removeFile, writeDurably } from "../machine/index.ts";
 import type { ForceRecord, OwnData, RestoreChoice } from "./facts.ts";
 import type { LocalMember } from "./local-member.ts";
-import { beside, clusterIdIn, databaseOf, type Directories, memberOf } from "./member-data.ts";
+import {
+  siblingDirectories,
+  clusterIdIn,
+  databaseOf,
+  type Directories,
+  memberOf,
+} from "./member-data.ts";
 
 /** The file `member/recovery`. */
 interface DataRecord {
@@ -30,7 +36,7 @@ export interface OldPlan {
 
 const recordFile = (directories: Directories): string => join(memberOf(directories), "recovery");
 const pendingFile = (member: LocalMember): string =>
-  beside(member, "pending-restore.json").dataDirectory;
+  siblingDirectories(member, "pending-restore.json").dataDirectory;
 
 /**
  * Reads a record, and ignores a damaged one. That is safe, because a run without its record starts

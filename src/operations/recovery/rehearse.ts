@@ -16,14 +16,14 @@ import { silentLog } from "../../io/host/index.ts";
 import { configFrom, loadStart, parseFlags } from "../../server/embed/index.ts";
 import { refuse } from "../machine/index.ts";
 import { listedUrlsOf, type LocalMember } from "./local-member.ts";
-import { momentText, type WithStore } from "./observe-backup.ts";
+import { momentText, type WithBackupStorage } from "./observe-backup.ts";
 
 export interface RestoreOptions {
   readonly at: Moment;
   /** Empty if the operator named none. */
   readonly timeline: string;
   readonly users: UsersChoice | undefined;
-  readonly withStore: WithStore;
+  readonly withStore: WithBackupStorage;
   readonly say: (line: string) => void;
 }
 

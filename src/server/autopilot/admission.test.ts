@@ -25,7 +25,7 @@ test("no cluster is bootstrapped while any member may have data", () => {
   assert.match(stepOf(answersOf([b, { ...c, isEmpty: false }])), /c has data/);
   assert.match(stepOf(answersOf([b, { ...c, hasOldData: true }])), /c has files/);
   assert.match(stepOf(answersOf([b, running("c", "abc", "c")])), /is waiting to be added/);
-  const existing = { rules: { ...rules, mayFound: false } };
+  const existing = { rules: { ...rules, mayBootstrap: false } };
   assert.match(stepOf(answersOf([b, c]), existing), /state is existing/);
 });
 

@@ -9,7 +9,7 @@ import { addedIdOf } from "./manual-changes.ts";
 import { type Rules, timeouts } from "./options.ts";
 import {
   type Fork,
-  type Founding,
+  type InitialCluster,
   hasMember,
   listsItself,
   listText,
@@ -22,13 +22,13 @@ import { leaderlessWait, type Objection, unlistedWait, wait, type Wait } from ".
 import { supersedingFork } from "./forks.ts";
 
 /** The cluster in which an empty member starts. */
-export interface Admission extends Founding {
+export interface Admission extends InitialCluster {
   readonly local: Member;
   /**
    * True if this member bootstraps the cluster, and so writes the first entries itself. Otherwise
    * it gets them from the leader.
    */
-  readonly isFounder: boolean;
+  readonly isBootstrapping: boolean;
 }
 
 /**
@@ -37,8 +37,8 @@ export interface Admission extends Founding {
  */
 export function bootstrapOptionsOf(
   admission: Admission | undefined,
-): Pick<BootstrapOptions, "initialClusterState" | "founders" | "joined"> {
-  if (admission?.isFounder) return { initialClusterState: "new", founders: admission };
+): Pick<BootstrapOptions, "initialClusterState" | "initial" | "joined"> {
+  if (admission?.isBootstrapping) return { initialClusterState: "new", initial: admission };
   const joined = admission && { ...admission, remotes: admission.members };
   return { initialClusterState: "existing", joined };
 }
@@ -46,10 +46,10 @@ export function bootstrapOptionsOf(
 export type EmptyStep =
   /** All members are empty, and this one chooses the first voters. */
   | { readonly kind: "propose"; readonly members: readonly Member[] }
-  | { readonly kind: "found"; readonly cluster: Founding }
+  | { readonly kind: "found"; readonly cluster: InitialCluster }
   | {
       readonly kind: "join";
-      readonly cluster: Founding;
+      readonly cluster: InitialCluster;
       readonly forks: readonly Fork[];
       readonly restore: Restore | undefined;
     }
@@ -105,7 +105,7 @@ export function decideEmpty(view: EmptyView): EmptyStep {
     ? (clusterWait(view, reports) ??
       dataWait(view) ??
       view.objection?.() ??
-      foundingWait(view, reports))
+      bootstrapWait(view, reports))
     : unlistedWait(self);
   if (obstacle !== undefined) return { kind: "wait", wait: obstacle };
   const members = self.list.slice(0, self.voters || undefined).map(({ name }): Member => {
@@ -165,14 +165,14 @@ function dataWait({ self, answers, rules, objection }: EmptyView): Wait | undefi
     const advice = "restore a backup, or empty that data directory to start without data";
     return unknown(`${former.name} has files from an earlier cluster in member/removed`, advice);
   }
-  if (rules.mayFound) return undefined;
+  if (rules.mayBootstrap) return undefined;
   // The bootstrap guard has better advice, because it knows which backup to restore.
   return (
     objection?.() ?? unknown("--initial-cluster-state is existing", "start a member that has data")
   );
 }
 
-function foundingWait(view: EmptyView, reports: readonly Report[]): Wait | undefined {
+function bootstrapWait(view: EmptyView, reports: readonly Report[]): Wait | undefined {
   const { self, answers, rules, listenedMs } = view;
   const all = [self, ...reports];
   for (const { name } of self.list) {

@@ -12,7 +12,7 @@ export const rules: Rules = {
   stopTimeoutMs: 0,
   electionMs: 1000,
   maxLearners: 1,
-  mayFound: true,
+  mayBootstrap: true,
 };
 
 export const urlOf = (name: string): string => `http://${name}:2380`;

@@ -7,7 +7,7 @@ import { RecordFile } from "../healing/index.ts";
 import type { Membership } from "./copies.ts";
 import { type Lineage, lastForceMs } from "./lineage.ts";
 import type { AutopilotOptions } from "./options.ts";
-import type { Claim, Fork, Founding, RecordedMember, Restore, Split } from "./report.ts";
+import type { Claim, Fork, InitialCluster, RecordedMember, Restore, Split } from "./report.ts";
 
 interface Content {
   /** The member whose log this file belongs to. Earlier versions did not record it. */
@@ -15,7 +15,7 @@ interface Content {
   /** An id that has sent no Raft message yet. */
   readonly id?: Id64 | undefined;
   /** Kept until the cluster serves, so that a crash cannot leave a bootstrap half done. */
-  readonly founding?: Founding | undefined;
+  readonly founding?: InitialCluster | undefined;
   /** The names of the last list. */
   readonly names?: readonly string[];
   readonly dropped?: readonly string[];
@@ -86,7 +86,7 @@ export class Memory {
   get id(): Id64 {
     return this.#content.id ?? zeroId;
   }
-  get founding(): Founding | undefined {
+  get founding(): InitialCluster | undefined {
     return this.#content.founding;
   }
   get dropped(): readonly string[] {

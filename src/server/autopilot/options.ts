@@ -19,7 +19,7 @@ export interface Rules extends AutopilotSettings {
   readonly electionMs: number;
   readonly maxLearners: number;
   /** False with --initial-cluster-state=existing. */
-  readonly mayFound: boolean;
+  readonly mayBootstrap: boolean;
 }
 
 export interface AutopilotOptions extends Host, Rules {

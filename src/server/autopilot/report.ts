@@ -26,7 +26,7 @@ export interface Listed {
 }
 
 /** The first voters of a new cluster. */
-export interface Founding {
+export interface InitialCluster {
   readonly clusterId: Id64;
   readonly members: readonly Member[];
 }
@@ -51,7 +51,7 @@ export interface Restore {
 }
 
 /** A cluster and its data. An earlier version and Go's etcd report no numbers. */
-export interface Side extends Founding {
+export interface Side extends InitialCluster {
   readonly revision?: number | undefined;
   readonly keyCount?: number | undefined;
 }
@@ -100,7 +100,7 @@ export interface Report {
   /** The member runs with a --force-new-cluster that its next start would ignore. */
   readonly isForceSpent?: boolean;
   /** Set until the cluster that this member helps to bootstrap has served. */
-  readonly founding?: Founding | undefined;
+  readonly founding?: InitialCluster | undefined;
   /** The forced starts in this member's lineage, oldest first. An earlier version reports none. */
   readonly forks?: readonly Fork[];
   /** The restore with which this member's cluster began. */
@@ -134,7 +134,7 @@ export const isListed = (list: readonly Listed[], name: string): boolean =>
 export const isListedAt = (list: readonly Listed[], { name, peerUrls: urls }: Listed): boolean =>
   list.some((one) => one.name === name && one.peerUrls.some((url) => urls.includes(url)));
 
-export const hasMember = (cluster: Founding | undefined, id: Id64): boolean =>
+export const hasMember = (cluster: InitialCluster | undefined, id: Id64): boolean =>
   cluster?.members.some((member) => member.id === id) === true;
 
 export const serves = ({ cluster }: Report): boolean =>

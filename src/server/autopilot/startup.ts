@@ -5,7 +5,7 @@ import { clusterIdOf } from "../../io/initial-cluster/index.ts";
 import { type Admission, decideEmpty } from "./admission.ts";
 import type { Memory } from "./memory.ts";
 import { type AutopilotOptions, timeouts } from "./options.ts";
-import { type Founding, isListed, type Report } from "./report.ts";
+import { type InitialCluster, isListed, type Report } from "./report.ts";
 import { currentSplit, isSplitOver } from "./standing.ts";
 import { type Answers, reportsOf, type Survey } from "./survey.ts";
 import type { Objection, Wait, WaitLog } from "./waits.ts";
@@ -55,7 +55,7 @@ export class Startup {
   /** Calls `done` when the member knows which cluster it belongs to, and may start in it. */
   awaitCluster(done: (admission: Admission | undefined) => void): void {
     const { clock, forceNewCluster } = this.#options;
-    const admit = (cluster: Founding, isFounder: boolean): void => {
+    const admit = (cluster: InitialCluster, isBootstrapping: boolean): void => {
       if (this.isEmpty) this.#memory.setForceSpent(forceNewCluster);
       this.isEmpty = false;
       this.#poller.stop();
@@ -64,10 +64,10 @@ export class Startup {
       const local = members.find(({ id }) => id === this.#memory.id)!;
       const fields = { "cluster-id": id64Hex(clusterId), members: members.map(({ name }) => name) };
       this.#options.log.info(
-        `autopilot is ${isFounder ? "bootstrapping" : "joining"} a cluster`,
+        `autopilot is ${isBootstrapping ? "bootstrapping" : "joining"} a cluster`,
         fields,
       );
-      done({ clusterId, members, local, isFounder });
+      done({ clusterId, members, local, isBootstrapping });
     };
     const { founding } = this.#memory;
     const resume = (): void => {
@@ -88,7 +88,10 @@ export class Startup {
     } else resumeUnlessSplit();
   }
 
-  #stepEmpty(listenedMs: number, admit: (cluster: Founding, isFounder: boolean) => void): void {
+  #stepEmpty(
+    listenedMs: number,
+    admit: (cluster: InitialCluster, isBootstrapping: boolean) => void,
+  ): void {
     const rules = this.#options;
     const step = decideEmpty({
       self: this.#poller.report(),
@@ -97,7 +100,7 @@ export class Startup {
       listenedMs,
       objection: this.#objection,
     });
-    const found = (founding: Founding): void => {
+    const bootstrap = (founding: InitialCluster): void => {
       this.#memory.update({ founding });
       admit(founding, true);
     };
@@ -112,10 +115,10 @@ export class Startup {
         this.#memory.update({ forks: step.forks, restore: step.restore });
         return admit(step.cluster, false);
       case "found":
-        return found(step.cluster);
+        return bootstrap(step.cluster);
       case "propose": {
         const ids = step.members.map(({ id }) => id);
-        return found({ clusterId: clusterIdOf(ids, rules.sha1), members: step.members });
+        return bootstrap({ clusterId: clusterIdOf(ids, rules.sha1), members: step.members });
       }
     }
   }

@@ -2,7 +2,7 @@
 import { peerUrls } from "../../base/index.ts";
 import { parseInitialCluster } from "../../io/initial-cluster/index.ts";
 import type { AutopilotSettings } from "../autopilot/index.ts";
-import { namesFounders } from "./config-cluster.ts";
+import { namesInitialMembers } from "./config-cluster.ts";
 import { type Flags, flagTable } from "./flag-table.ts";
 import type { FlagValues } from "./flags.ts";
 
@@ -14,7 +14,7 @@ export function readAutopilot(
   if (!flags.autopilot) return undefined;
   // The default list names this member alone, which would remove all others.
   const isListed =
-    namesFounders(given, text) || (given.has("initial-cluster") && flags.name === "default");
+    namesInitialMembers(given, text) || (given.has("initial-cluster") && flags.name === "default");
   const list = isListed ? flags.initialCluster : "";
   const members = parseInitialCluster(list);
   const urls = [...members.values()].flat();

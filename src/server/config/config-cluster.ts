@@ -5,7 +5,11 @@ import type { ListenUrl } from "./urls.ts";
 import { discovers, type DnsConfig, readDiscovery } from "./config-discovery.ts";
 
 /** Reads the initial members, or the way to discover them. */
-export function readFounding(flags: Flags, values: FlagValues, peerUrls: readonly ListenUrl[]) {
+export function readBootstrapFlags(
+  flags: Flags,
+  values: FlagValues,
+  peerUrls: readonly ListenUrl[],
+) {
   const discovery = readDiscovery(flags, values);
   const dns = { domain: flags.discoverySrv, serviceName: flags.discoverySrvName };
   const isFoundOut = discovers(discovery) || isByDns(dns);
@@ -24,8 +28,10 @@ const isByDns = ({ domain, serviceName }: DnsConfig): boolean =>
 const defaultCluster = "default=http://localhost:2380";
 
 /** Whether --initial-cluster was given, and is not its default spelled out, as in etcd's sample files. */
-export const namesFounders = (given: FlagValues["given"], text: FlagValues["text"]): boolean =>
-  given.has("initial-cluster") && text.get("initial-cluster") !== defaultCluster;
+export const namesInitialMembers = (
+  given: FlagValues["given"],
+  text: FlagValues["text"],
+): boolean => given.has("initial-cluster") && text.get("initial-cluster") !== defaultCluster;
 
 /** Without --initial-cluster: this member alone (embed.Config.InitialClusterFromName). */
 function initialCluster(
@@ -34,7 +40,7 @@ function initialCluster(
   isFoundOut: boolean,
 ): string {
   const { given, text, isFile } = values;
-  if (namesFounders(given, text)) return text.get("initial-cluster") ?? "";
+  if (namesInitialMembers(given, text)) return text.get("initial-cluster") ?? "";
   // On a command line, even the default conflicts with discovery.
   if (isFoundOut) return given.has("initial-cluster") && !isFile ? defaultCluster : "";
   const name = text.get("name") || "default";

@@ -3,7 +3,7 @@
 // reading that file.
 export type { Config } from "./config.ts";
 export { configFrom } from "./read-config.ts";
-export { namesFounders } from "./config-cluster.ts";
+export { namesInitialMembers } from "./config-cluster.ts";
 export { discovers, type DiscoveryConfig } from "./config-discovery.ts";
 export { configFileReader, loadYamlParser, readConfigFile, readConfigText } from "./config-file.ts";
 export { type FeatureGates, type GateName, gateStage } from "./feature-gates.ts";

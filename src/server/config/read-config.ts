@@ -1,6 +1,6 @@
 // Turns flag values into a checked Config, with etcd's defaults.
 import { errorText } from "../../base/index.ts";
-import { readFounding } from "./config-cluster.ts";
+import { readBootstrapFlags } from "./config-cluster.ts";
 import { readAudit, readBackup, readConsole, readTracing } from "./config-features.ts";
 import { readAutopilot } from "./config-autopilot.ts";
 import type { Config } from "./config.ts";
@@ -67,7 +67,7 @@ function readAddresses(flags: Flags, values: FlagValues) {
     listenMetricsUrls: urls(declared.listenMetricsUrls),
     advertisePeerUrls,
     advertiseClientUrls: urls(declared.advertiseClientUrls),
-    ...readFounding(flags, values, advertisePeerUrls),
+    ...readBootstrapFlags(flags, values, advertisePeerUrls),
   };
 }
 

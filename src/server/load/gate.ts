@@ -90,9 +90,9 @@ export class Gate {
   readonly #host: GateHost;
   readonly #queue: FairQueue<Queued>;
   /** The amount taken by calls that have overtaken the queue since it last advanced. */
-  #passed = 0;
+  #overtakingAmount = 0;
   /** The total ever taken. `drain` compares it before and after a step to find the step's cost. */
-  #taken = 0;
+  #takenTotal = 0;
 
   constructor({ limit, burstLimit }: GateLimits, host: GateHost) {
     this.#limit = limit;
@@ -109,7 +109,7 @@ export class Gate {
   }
   /** The total ever released. */
   get returned(): number {
-    return this.#taken - this.#used;
+    return this.#takenTotal - this.#used;
   }
   get waiting(): number {
     return this.#queue.size;
@@ -129,7 +129,7 @@ export class Gate {
    */
   admits({ usage = own }: Step["call"]): boolean {
     if (this.#queue.size === 0) return this.#used < this.#burstLimit;
-    return this.#passed < this.#limit && !this.#queue.has(usage.group);
+    return this.#overtakingAmount < this.#limit && !this.#queue.has(usage.group);
   }
 
   /** Waits in the queue if necessary, and returns a permit for `weight`. */
@@ -155,8 +155,8 @@ export class Gate {
 
   spend(amount: number): void {
     this.#used += amount;
-    this.#taken += amount;
-    if (this.#queue.size > 0) this.#passed += amount;
+    this.#takenTotal += amount;
+    if (this.#queue.size > 0) this.#overtakingAmount += amount;
   }
 
   reset(): void {
@@ -181,13 +181,13 @@ export class Gate {
   drain(nowMs: number): void {
     const run = ({ step, sinceMs }: Queued): number => {
       (step.call.usage ?? own).waitMs += Math.max(0, nowMs - sinceMs);
-      const before = this.#taken;
+      const before = this.#takenTotal;
       step.run();
-      return this.#taken - before;
+      return this.#takenTotal - before;
     };
     while (this.#queue.size > 0 && this.#used < this.#limit) {
       this.#queue.runNext(run);
-      this.#passed = 0;
+      this.#overtakingAmount = 0;
     }
   }
 }

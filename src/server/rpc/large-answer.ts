@@ -9,7 +9,7 @@ import type { MethodPath, ResponseBytes } from "../../core/proto/index.ts";
 import type { ServerCall } from "../../io/grpc/index.ts";
 import type { Job } from "../load/index.ts";
 import type { Settled } from "../member/index.ts";
-import { drained, loaded } from "./waits.ts";
+import { untilDrained, untilPagesLoaded } from "./waits.ts";
 import { headerOf, type RpcContext } from "./context.ts";
 import type { MethodCall } from "./service.ts";
 
@@ -70,7 +70,7 @@ export function* sendLarge(
   try {
     for (const wait of answer.rest ?? []) {
       held.charge();
-      yield wait ?? loaded(store);
+      yield wait ?? untilPagesLoaded(store);
     }
     const head = answer.head();
     const isShort = head.length + answer.body.length <= wholeBytes(context, call);
@@ -95,7 +95,7 @@ function* measureParts(call: ServerCall, held: HeldAnswer, head: Uint8Array): Jo
       yield;
       stepBytes = 0;
     }
-    while (!held.read(at)) yield loaded(held.store);
+    while (!held.read(at)) yield untilPagesLoaded(held.store);
     const piece = body.piece(at);
     call.measurePart!(piece);
     stepBytes += piece.length;
@@ -111,10 +111,10 @@ function* sendParts(call: ServerCall, held: HeldAnswer, head: Uint8Array): Job<b
   for (let at = 0, offset = 0; left > 0;) {
     if (!takesMore || stepBytes >= wholeBytesMax) {
       held.charge();
-      yield takesMore ? undefined : drained(call);
+      yield takesMore ? undefined : untilDrained(call);
       stepBytes = 0;
     }
-    while (!held.read(at)) yield loaded(held.store);
+    while (!held.read(at)) yield untilPagesLoaded(held.store);
     const piece = body.piece(at);
     const part = piece.subarray(offset, offset + Math.max(partBytesMin, call.room));
     takesMore = part.length === 0 || call.sendPart!(part);

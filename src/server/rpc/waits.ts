@@ -7,7 +7,7 @@ import type { Job, Suspension } from "../load/index.ts";
 import type { RpcContext } from "./context.ts";
 
 /** Ends the step. If the step needed a cold record, the job resumes once that record is loaded. */
-export const loaded =
+export const untilPagesLoaded =
   (store: Store): Suspension =>
   (task) =>
     whenLoaded(store, () => task.resume());
@@ -16,7 +16,7 @@ export const loaded =
  * Suspends the job until the transport has flushed its buffer. Use it only after a send has
  * returned false.
  */
-export const drained =
+export const untilDrained =
   (call: ServerCall): Suspension =>
   (task) => {
     call.onDrain = () => {
@@ -39,7 +39,7 @@ export const fits = (
  * Suspends the job until the memory budget has room for `bytes`. The job then resumes
  * synchronously, so that it reserves the bytes before the next waiting job is considered.
  */
-export const memory =
+export const untilBudgetHasRoom =
   (call: ServerCall, bytes: number): Suspension =>
   (task) =>
     call.holder!.wait(bytes, () => task.run());
@@ -47,7 +47,7 @@ export const memory =
 /** Waits until `bytes` fit into the budget, and charges them to the call. Call it before allocating. */
 export function* charge(context: RpcContext, call: ServerCall, bytes: number): Job {
   if (bytes === 0) return;
-  while (!fits(context, call, bytes)) yield memory(call, bytes);
+  while (!fits(context, call, bytes)) yield untilBudgetHasRoom(call, bytes);
   call.holder?.setHandlerBytes(bytes);
 }
 
@@ -82,6 +82,6 @@ export function* withRecords<Result>(
       ({ add }) => visitRecordsRead(store, operation(), add),
     );
     if (isRead) return result as Result;
-    yield loaded(store);
+    yield untilPagesLoaded(store);
   }
 }

@@ -28,14 +28,12 @@ export const restore = (call: Call): Promise<void> =>
     if (!isAutoBump && givenBump < Number(flags.bool("mark-compacted")))
       throw new Error("--bump-revision must be greater than 0");
     const token = flags.string("initial-cluster-token") || undefined;
-    const [founders, at, users] = [membersOf(call), momentOf(call), usersChoiceOf(call)];
+    const [listed, at, users] = [membersOf(call), momentOf(call), usersChoiceOf(call)];
     const stored = await workspace.archive.timelines();
     const hasUrls = ["initial-cluster", "initial-advertise-peer-urls"].some((name) =>
       flags.isChanged(name),
     );
-    const peerUrls = hasUrls
-      ? [...parseInitialCluster(founders.initialCluster).values()].flat()
-      : [];
+    const peerUrls = hasUrls ? [...parseInitialCluster(listed.initialCluster).values()].flat() : [];
     const plan = await resolveMoment(workspace, stored, {
       at,
       timeline: flags.string("timeline"),
@@ -45,7 +43,7 @@ export const restore = (call: Call): Promise<void> =>
     const revisionBump = isAutoBump
       ? chooseBump(stored, last, workspace.host.clock.wallMs())
       : givenBump;
-    const cluster = { ...founders, token, revisionBump };
+    const cluster = { ...listed, token, revisionBump };
     if (isAutoBump) {
       const timeline = flags.string("timeline") || plan.timeline.id;
       const moment = at.timeMs === undefined ? last : timeText(at.timeMs);
@@ -104,8 +102,8 @@ function membersOf({ flags }: Call): { initialCluster: string; members: NewMembe
     (url) => `${given[0] ?? "default"}=${url}`,
   );
   const initialCluster = flags.string("initial-cluster") || alone.join(",");
-  const founders = parseInitialCluster(initialCluster);
-  const names = given.length > 0 ? given : [...founders.keys()];
+  const listed = parseInitialCluster(initialCluster);
+  const names = given.length > 0 ? given : [...listed.keys()];
   const walDirectory = flags.string("wal-dir") || undefined;
   if (names.length === 0) throw new Error("--initial-cluster does not list any members");
   if (names.length > 1 && (walDirectory !== undefined || urls.length > 0)) {
@@ -116,12 +114,11 @@ function membersOf({ flags }: Call): { initialCluster: string; members: NewMembe
   const inFolder = (name: string): string => join(directory, `${encodeURIComponent(name)}.etcd`);
   // After an interruption, the folder holds the directories of the other members.
   const isFolder =
-    names.length > 1 ||
-    [...founders.keys()].some((name) => existsOn(nodeHost.disk, inFolder(name)));
+    names.length > 1 || [...listed.keys()].some((name) => existsOn(nodeHost.disk, inFolder(name)));
   const members = names.map((name) => ({
     name,
     walDirectory,
-    peerUrls: urls.length > 0 ? urls : (founders.get(name) ?? []),
+    peerUrls: urls.length > 0 ? urls : (listed.get(name) ?? []),
     dataDirectory: (!isFolder && directory) || inFolder(name),
   }));
   return { initialCluster, members };

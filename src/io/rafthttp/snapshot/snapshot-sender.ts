@@ -73,7 +73,7 @@ export class SnapshotSender {
     this.#picker = picker;
     this.#status = status;
     status.onStream = () => {
-      for (const sending of this.#sendings) sending.memberIsBack();
+      for (const sending of this.#sendings) sending.onReconnected();
     };
   }
 
@@ -206,7 +206,7 @@ class Sending {
    * Called when a stream to the member has reconnected. Aborts the transfer unless it makes
    * progress soon, because waiting for the full timeout would delay the member's recovery.
    */
-  memberIsBack(): void {
+  onReconnected(): void {
     this.#cancelStallTimer?.();
     const { clock } = this.#context.options;
     const backMs = clock.nowMs();

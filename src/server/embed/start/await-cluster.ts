@@ -130,7 +130,7 @@ function makeAutopilot(
     peerUrls: config.advertisePeerUrls.map(({ text }) => text).toSorted(),
     token: config.initialClusterToken,
     isInChart: process.env["QUORATE_HELM_CHART"] === "true",
-    mayFound: config.initialClusterState === "new",
+    mayBootstrap: config.initialClusterState === "new",
   };
   return new Autopilot(options, { ask: link.ask, restart: run.restart, fail: run.fail, objection });
 }

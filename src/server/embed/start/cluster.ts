@@ -153,8 +153,8 @@ async function begin(deps: BootDeps, ask: AskPeer): Promise<Booted> {
   const walDirectory = walDirectoryOf(config);
   const isNew = !walExists(host.disk, walDirectory);
   const startsByFlags = isNew && config.autopilot === undefined;
-  const founding = startsByFlags ? await foundersOf(config, log) : config;
-  const joined = startsByFlags ? await joinIfExisting(founding, log, ask) : undefined;
+  const withPeers = startsByFlags ? await withDiscoveredCluster(config, log) : config;
+  const joined = startsByFlags ? await joinIfExisting(withPeers, log, ask) : undefined;
   if (joined !== undefined && (await hasLostItsData(joined, ask))) healer.checkNewcomer(joined);
   if (!isNew && discovers(config.discovery)) {
     const warning =
@@ -178,7 +178,7 @@ async function begin(deps: BootDeps, ask: AskPeer): Promise<Booted> {
     walMeter,
     databaseTxid: () => backend.stampedTxid,
     name: config.name,
-    initialCluster: founding.initialCluster,
+    initialCluster: withPeers.initialCluster,
     initialClusterState: config.initialClusterState,
     token: config.initialClusterToken,
     unsafeNoFsync: config.unsafeNoFsync,
@@ -207,7 +207,7 @@ async function hasLostItsData({ local, remotes }: JoinedCluster, ask: AskPeer): 
 }
 
 /** With --discovery-endpoints the first members are those that register there. */
-async function foundersOf(config: Config, log: Log): Promise<Config> {
+async function withDiscoveredCluster(config: Config, log: Log): Promise<Config> {
   if (!discovers(config.discovery)) return config;
   if (config.initialClusterState === "existing") {
     throw new Error("discovery URL should not be set when joining existing initial cluster");

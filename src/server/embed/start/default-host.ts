@@ -8,7 +8,7 @@ import {
   discovers,
   flagTable,
   type ListenUrl,
-  namesFounders,
+  namesInitialMembers,
   parseUrls,
 } from "../../config/index.ts";
 
@@ -53,7 +53,7 @@ export function withDefaultHost(config: Config, log: Log, find = ownHost): Confi
   if (!isPeerOpen) return { ...config, ...clients };
   const urls = at(listenPeerUrls);
   const isAlone =
-    !namesFounders(config.given, config.settings) &&
+    !namesInitialMembers(config.given, config.settings) &&
     !discovers(config.discovery) &&
     config.dns.domain === "";
   const alone = `${config.name || "default"}=${urls[0]!.text}`;

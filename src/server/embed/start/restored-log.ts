@@ -94,11 +94,11 @@ function readDatabase(disk: Disk, path: string): Database {
     const records = new ClusterRecords(backend);
     const members = records.members();
     let hasKeys = false;
-    const isAtFounding =
+    const isAtBootstrap =
       records.term() === 1 &&
       records.consistentIndex() === members.length &&
       members.every(({ clientUrls }) => clientUrls.length === 0);
-    if (isAtFounding) backend.visit("key", emptyBytes, undefined, () => !(hasKeys = true));
+    if (isAtBootstrap) backend.visit("key", emptyBytes, undefined, () => !(hasKeys = true));
     const ids = members.map(({ id }) => id);
     return { ids, removedIds: records.removedIds(), isJustRestored: hasKeys };
   } finally {

@@ -89,7 +89,7 @@ function startFields(config: Config, disk: Disk): Record<string, unknown> {
     cors: config.cors.toSorted(),
     "host-whitelist": config.hostWhitelist.toSorted(),
     // A restarted member follows its log and ignores the flag.
-    "initial-cluster": wasInitialized ? "" : foundersText(config),
+    "initial-cluster": wasInitialized ? "" : initialClusterText(config),
     "initial-cluster-state": config.initialClusterState,
     "initial-cluster-token": wasInitialized ? "" : config.initialClusterToken,
     "quota-backend-bytes": config.quotaBackendBytes,
@@ -112,11 +112,16 @@ function startFields(config: Config, disk: Disk): Record<string, unknown> {
 }
 
 /** Name and URL of each first member, sorted. Discovered members are not known yet. */
-function foundersText({ discovery, name, advertisePeerUrls, initialCluster }: Config): string {
-  const founders = discovers(discovery)
+function initialClusterText({
+  discovery,
+  name,
+  advertisePeerUrls,
+  initialCluster,
+}: Config): string {
+  const listed = discovers(discovery)
     ? [[name, texts(advertisePeerUrls)] as const]
     : [...parseInitialCluster(initialCluster)];
-  const pairs = founders.flatMap(([each, urls]) => urls.map((url) => `${each}=${url}`));
+  const pairs = listed.flatMap(([each, urls]) => urls.map((url) => `${each}=${url}`));
   return pairs.toSorted().join(",");
 }
 

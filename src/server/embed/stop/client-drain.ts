@@ -52,7 +52,7 @@ export class ClientDrain {
     this.#parts = parts;
   }
 
-  get hasCrowd(): boolean {
+  get hasManyConnections(): boolean {
     return this.#parts.grpc.stats.openConnections > atOnceMax;
   }
 
@@ -78,7 +78,7 @@ export class ClientDrain {
         const left = Promise.all([closed, grpc.drain(Infinity)]);
         void left.then(() => served.openCalls.afterScripts(resolve));
       };
-      if (isQuick || !this.hasCrowd) drainAll();
+      if (isQuick || !this.hasManyConnections) drainAll();
       else this.#drainCrowd(drainAll);
     }));
   }

@@ -48,7 +48,7 @@ export async function stopMember(
     new Promise((done) => member.duties.leadership.handOver(done));
   // Transfer the leadership first. Many reconnecting clients can keep the other members so busy
   // that an election fails.
-  if (isOrderly && member.loop.isLeader && drain.hasCrowd) await handOver();
+  if (isOrderly && member.loop.isLeader && drain.hasManyConnections) await handOver();
   await (isOrderly ? drain.begin("the member is stopping") : drain.close());
   await backup?.stop();
   if (isOrderly) await handOver();

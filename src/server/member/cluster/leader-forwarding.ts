@@ -31,18 +31,18 @@ export class LeaderForwarding {
 
   /**
    * Sends the request to the leader, and repeats it until `read` accepts a response by returning an
-   * outcome. If `isOver` returns true, the caller has left, and `done` is not called.
+   * outcome. If `isAbandoned` returns true, the caller has left, and `done` is not called.
    */
   ask<Outcome>(
     question: LeaderQuestion,
     read: (answer: PeerAnswer) => Outcome | undefined,
     done: (outcome: Outcome | EtcdError) => void,
-    isOver: () => boolean = () => false,
+    isAbandoned: () => boolean = () => false,
   ): void {
     const { loop, cluster, clock, ask } = this.#deps;
     const endMs = clock.nowMs() + loop.settings.requestTimeoutMs;
     const round = (): void => {
-      if (isOver()) return;
+      if (isAbandoned()) return;
       if (loop.isStopped) return done(errors.stopped());
       const leader = cluster.member(loop.lead);
       if (clock.nowMs() >= endMs) {
@@ -67,14 +67,14 @@ export class LeaderForwarding {
         cancelPoll();
         const outcome = answer instanceof Error ? undefined : read(answer);
         if (outcome === undefined) next(urls, at + 1);
-        else if (!isOver()) done(outcome);
+        else if (!isAbandoned()) done(outcome);
       });
       // Abandon this attempt only if the leader changes or has another URL to try. A leader that is
       // merely slow is not sent the request twice.
       const nextUrlMs = at + 1 === urls.length ? Infinity : clock.nowMs() + attemptMs;
       const poll = (): void => {
         const isSame = loop.lead === lead && !loop.isStopped;
-        if (isSame && clock.nowMs() < nextUrlMs && !isOver()) {
+        if (isSame && clock.nowMs() < nextUrlMs && !isAbandoned()) {
           cancelPoll = clock.after(pollMs, poll);
           return;
         }

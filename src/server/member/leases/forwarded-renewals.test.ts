@@ -28,11 +28,11 @@ function leader(): { renewals: ForwardedRenewals; asked: bigint[]; answer: () =>
 test("waiting renewals of the same lease are merged into one request", () => {
   const { renewals, asked, answer } = leader();
   const answers: string[] = [];
-  const renew = (id: number, name: string, isOver = false): void =>
+  const renew = (id: number, name: string, isAbandoned = false): void =>
     renewals.renew(
       BigInt(id),
       (outcome) => void answers.push(`${name}: ${String(outcome)}`),
-      () => isOver,
+      () => isAbandoned,
     );
   const atOnce = 128;
   for (let id = 1; id <= atOnce; id++) renew(id, `${id}`);

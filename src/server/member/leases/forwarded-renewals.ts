@@ -16,7 +16,7 @@ const askedMax = 128;
 
 interface Waiting {
   readonly done: (outcome: number | EtcdError) => void;
-  readonly isOver: () => boolean;
+  readonly isAbandoned: () => boolean;
 }
 
 export class ForwardedRenewals {
@@ -37,11 +37,11 @@ export class ForwardedRenewals {
     return this.#asked;
   }
 
-  /** If `isOver` returns true, the caller has left and `done` may never be called. */
-  renew(id: Id64, done: Waiting["done"], isOver: Waiting["isOver"]): void {
+  /** If `isAbandoned` returns true, the caller has left and `done` may never be called. */
+  renew(id: Id64, done: Waiting["done"], isAbandoned: Waiting["isAbandoned"]): void {
     const others = this.#waiting.get(id);
-    if (others === undefined) this.#waiting.set(id, [{ done, isOver }]);
-    else others.push({ done, isOver });
+    if (others === undefined) this.#waiting.set(id, [{ done, isAbandoned }]);
+    else others.push({ done, isAbandoned });
     this.#askMore();
   }
 
@@ -59,7 +59,7 @@ export class ForwardedRenewals {
     const decode = (answer: Uint8Array): number => decodeLeaseKeepAliveResponse(answer).TTL;
     askAboutLease(this.#forwarding, { path: "/leases", body, decode, notFound: 0 }, (outcome) => {
       this.#asked--;
-      for (const one of waiting) if (!one.isOver()) one.done(outcome);
+      for (const one of waiting) if (!one.isAbandoned()) one.done(outcome);
       this.#askMore();
     });
   }

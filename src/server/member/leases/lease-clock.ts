@@ -101,7 +101,7 @@ export class LeaseClock {
     const standstillMs = nowMs - this.#lastMs - intervalMs;
     this.#lastMs = nowMs;
     this.#isRefused = false;
-    if (standstillMs > lateMs) this.#lessor.stoodStill(standstillMs);
+    if (standstillMs > lateMs) this.#lessor.excludeStall(standstillMs);
     if (!this.#lessor.isPrimary || this.#loop.isStopped) return;
     if (this.#lessor.isPromoting) drive(this.#clock, this.#promoting());
     if (!this.#lessor.hasDue(nowMs)) return;

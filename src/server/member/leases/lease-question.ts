@@ -16,14 +16,14 @@ interface LeaseRequest<Outcome> {
 const headers = { "Content-Type": "application/protobuf" };
 
 /**
- * Sends the request until the leader returns a valid response, it times out, or `isOver` returns
+ * Sends the request until the leader returns a valid response, it times out, or `isAbandoned` returns
  * true.
  */
 export function askAboutLease<Outcome>(
   forwarding: LeaderForwarding,
   { path, body, decode, notFound }: LeaseRequest<Outcome>,
   done: (outcome: Outcome | EtcdError) => void,
-  isOver?: () => boolean,
+  isAbandoned?: () => boolean,
 ): void {
   const read = (answer: PeerAnswer): Outcome | undefined => {
     if (answer.status === 404) return notFound;
@@ -35,5 +35,5 @@ export function askAboutLease<Outcome>(
       throw error;
     }
   };
-  forwarding.ask({ method: "POST", path, headers, body }, read, done, isOver);
+  forwarding.ask({ method: "POST", path, headers, body }, read, done, isAbandoned);
 }

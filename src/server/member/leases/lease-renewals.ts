@@ -27,7 +27,7 @@ export const applyTimeoutMs = 1000;
 interface Waiting {
   readonly id: Id64;
   readonly done: Renewed;
-  readonly isOver: () => boolean;
+  readonly isAbandoned: () => boolean;
   /** For an unknown lease: wait until this index is applied, or until `endMs`. */
   readonly index: number;
   readonly endMs: number;
@@ -69,13 +69,13 @@ export class LeaseRenewals {
 
   /**
    * Renews a lease. `done` gets `notPrimaryLessor` if the request should go to another member. If
-   * `isOver` returns true, the caller has left, and `done` may never be called.
+   * `isAbandoned` returns true, the caller has left, and `done` may never be called.
    */
-  renew(id: Id64, done: Renewed, isOver: () => boolean): void {
+  renew(id: Id64, done: Renewed, isAbandoned: () => boolean): void {
     if (!this.#lessor.isPrimary) return done(errors.notPrimaryLessor());
     this.#poll();
-    if (!this.#isDoubtful) return this.#renewHere(id, done, isOver);
-    this.#confirmLead((error) => (error ? done(error) : this.#renewHere(id, done, isOver)));
+    if (!this.#isDoubtful) return this.#renewHere(id, done, isAbandoned);
+    this.#confirmLead((error) => (error ? done(error) : this.#renewHere(id, done, isAbandoned)));
   }
 
   /**
@@ -117,7 +117,7 @@ export class LeaseRenewals {
     return this.#lessor.renew(id, nowMs)?.ttl ?? 0;
   }
 
-  #renewHere(id: Id64, done: Renewed, isOver: () => boolean): void {
+  #renewHere(id: Id64, done: Renewed, isAbandoned: () => boolean): void {
     const nowMs = this.#clock.nowMs();
     if (!this.#lessor.isPrimary) return done(errors.notPrimaryLessor());
     switch (this.#lessor.status(id, nowMs)) {
@@ -127,7 +127,7 @@ export class LeaseRenewals {
         // Delay the response until a quorum has been heard from. Another member may be the leader,
         // and it allows for only one election timeout of our renewals. The lease was extended
         // anyway, so that it does not expire during the wait.
-        this.#waiting.push({ id, done, isOver, index: 0, endMs: nowMs });
+        this.#waiting.push({ id, done, isAbandoned, index: 0, endMs: nowMs });
         return;
       }
       case "checkpointed":
@@ -136,8 +136,8 @@ export class LeaseRenewals {
       case "unknown": {
         const { appliedIndex, committedIndex: index } = this.#loop;
         if (!this.#lessor.has(id) && appliedIndex >= index)
-          return this.#confirmUnknown(id, done, isOver);
-        this.#waiting.push({ id, done, isOver, index, endMs: nowMs + applyTimeoutMs });
+          return this.#confirmUnknown(id, done, isAbandoned);
+        this.#waiting.push({ id, done, isAbandoned, index, endMs: nowMs + applyTimeoutMs });
       }
     }
   }
@@ -146,10 +146,10 @@ export class LeaseRenewals {
    * Confirms the leadership before reporting a lease as unknown. A leader that was elected early
    * may have granted the lease, and a TTL of 0 would make its client give it up.
    */
-  #confirmUnknown(id: Id64, done: Renewed, isOver: () => boolean): void {
+  #confirmUnknown(id: Id64, done: Renewed, isAbandoned: () => boolean): void {
     this.#loop.readIndex((error) => {
       if (error !== undefined) done(errors.notPrimaryLessor());
-      else if (this.#lessor.has(id)) this.#renewHere(id, done, isOver);
+      else if (this.#lessor.has(id)) this.#renewHere(id, done, isAbandoned);
       else done(0);
     });
   }
@@ -181,18 +181,18 @@ export class LeaseRenewals {
   #pollWaiting(): void {
     const waiting = this.#waiting;
     this.#waiting = [];
-    for (const one of waiting) if (!one.isOver()) this.#check(one);
+    for (const one of waiting) if (!one.isAbandoned()) this.#check(one);
   }
 
   #check(one: Waiting): void {
-    const { id, done, isOver } = one;
+    const { id, done, isAbandoned } = one;
     const nowMs = this.#clock.nowMs();
     const isApplied = this.#loop.appliedIndex >= one.index;
     if (!this.#lessor.isPrimary) return done(errors.notPrimaryLessor());
     const status = this.#lessor.status(id, nowMs);
-    if (status === "unknown" && isApplied) return this.#confirmUnknown(id, done, isOver);
+    if (status === "unknown" && isApplied) return this.#confirmUnknown(id, done, isAbandoned);
     if (status === "alive" || status === "checkpointed") {
-      return this.#renewHere(id, done, isOver);
+      return this.#renewHere(id, done, isAbandoned);
     }
     if (status === "unknown" && nowMs >= one.endMs) {
       return done(errors.timeoutWaitAppliedIndex());

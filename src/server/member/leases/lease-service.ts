@@ -8,7 +8,7 @@ import {
   makeLeaseInternalRequest,
   makeLeaseTimeToLiveRequest,
 } from "../../../core/proto/index.ts";
-import { behind, type Failpoint } from "../../../io/host/index.ts";
+import { afterFailpoint, type Failpoint } from "../../../io/host/index.ts";
 import type { MemberState } from "../member-state.ts";
 import type { MemberDeps } from "../member-deps.ts";
 import { RenewalBatches } from "./renewal-batches.ts";
@@ -63,37 +63,39 @@ export class LeaseService {
     this.#expiry.stop();
   }
 
-  /** Renews a lease here or at the leader. If `isOver` returns true, the caller has left. */
-  renew(id: Id64, done: Renewed, isOver: () => boolean): void {
+  /** Renews a lease here or at the leader. If `isAbandoned` returns true, the caller has left. */
+  renew(id: Id64, done: Renewed, isAbandoned: () => boolean): void {
     const { lessor, forwarding } = this.#deps;
-    if (!lessor.isPrimary) return this.#renewThere(id, done, isOver);
+    if (!lessor.isPrimary) return this.#renewAtLeader(id, done, isAbandoned);
     const renewed: Renewed = (outcome) => {
       const isLost = outcome === errors.notPrimaryLessor() && !lessor.isPrimary;
-      if (isLost && forwarding !== undefined) this.#renewThere(id, done, isOver);
+      if (isLost && forwarding !== undefined) this.#renewAtLeader(id, done, isAbandoned);
       else done(outcome);
     };
-    this.#behind("beforeCheckpointInLeaseRenew", () => this.renewals.renew(id, renewed, isOver));
+    this.#afterFailpoint("beforeCheckpointInLeaseRenew", () =>
+      this.renewals.renew(id, renewed, isAbandoned),
+    );
   }
 
-  #renewThere(id: Id64, done: Renewed, isOver: () => boolean): void {
+  #renewAtLeader(id: Id64, done: Renewed, isAbandoned: () => boolean): void {
     if (this.#forwarded === undefined) return done(errors.noLeader());
-    this.#forwarded.renew(id, done, isOver);
+    this.#forwarded.renew(id, done, isAbandoned);
   }
 
   /** Renews a lease for another member. It fails unless this member is the primary lessor. */
-  renewHere(id: Id64, done: Renewed, isOver: () => boolean): void {
+  renewHere(id: Id64, done: Renewed, isAbandoned: () => boolean): void {
     const { lessor } = this.#deps;
     this.#whenKnown(id, (error) => {
       if (error !== undefined) return done(error);
-      this.#behind("beforeServeHTTPLeaseRenew", () => {
+      this.#afterFailpoint("beforeServeHTTPLeaseRenew", () => {
         if (!lessor.isPrimary) return done(errors.notPrimaryLessor());
-        this.renewals.renew(id, done, isOver);
+        this.renewals.renew(id, done, isAbandoned);
       });
     });
   }
 
-  #behind(name: string, resume: () => void): void {
-    behind(this.#deps.failpoint, name, this.#deps.clock, resume);
+  #afterFailpoint(name: string, resume: () => void): void {
+    afterFailpoint(this.#deps.failpoint, name, this.#deps.clock, resume);
   }
 
   /** Calls `done` once the lease exists here, or all entries known to be committed are applied. */
@@ -110,15 +112,20 @@ export class LeaseService {
     poll();
   }
 
-  timeToLive(id: Id64, options: { wantsKeys: boolean }, done: Timed, isOver: () => boolean): void {
+  timeToLive(
+    id: Id64,
+    options: { wantsKeys: boolean },
+    done: Timed,
+    isAbandoned: () => boolean,
+  ): void {
     const { forwarding, lessor, loop } = this.#deps;
     if (lessor.isPrimary || forwarding === undefined) {
       // Confirm the leadership first, because a deposed leader would report a stale time.
       loop.readIndex((error) => {
         if (error !== undefined) return done(error);
-        this.#behind("beforeLookupWhenLeaseTimeToLive", () => {
+        this.#afterFailpoint("beforeLookupWhenLeaseTimeToLive", () => {
           if (lessor.isPrimary || forwarding === undefined) done(this.#lookUp(id, options));
-          else this.timeToLive(id, options, done, isOver);
+          else this.timeToLive(id, options, done, isAbandoned);
         });
       });
       return;
@@ -131,7 +138,7 @@ export class LeaseService {
       forwarding,
       { path: "/leases/internal", body, decode: decodeTime, notFound: "none" },
       (outcome) => done(outcome === "none" ? undefined : outcome),
-      isOver,
+      isAbandoned,
     );
   }
 
@@ -139,7 +146,7 @@ export class LeaseService {
   timeHere(id: Id64, options: { wantsKeys: boolean }, done: Timed): void {
     this.#whenKnown(id, (error) => {
       if (error !== undefined) return done(error);
-      this.#behind("beforeLookupWhenForwardLeaseTimeToLive", () => {
+      this.#afterFailpoint("beforeLookupWhenForwardLeaseTimeToLive", () => {
         const time = this.#lookUp(id, options);
         // Only the primary lessor knows the remaining time.
         const isKnown = time === undefined || this.#deps.lessor.isPrimary;

@@ -52,7 +52,7 @@ const unsupported: Batch = new Map();
 export class RenewalBatches {
   readonly #forwarding: LeaderForwarding;
   readonly #singles: ForwardedRenewals;
-  readonly #waiting: { id: Id64; done: Renewed; isOver: () => boolean }[] = [];
+  readonly #waiting: { id: Id64; done: Renewed; isAbandoned: () => boolean }[] = [];
   #isAsking = false;
   /** The term whose leader does not support batches. */
   #unsupportedTerm = -1;
@@ -62,13 +62,13 @@ export class RenewalBatches {
     this.#singles = new ForwardedRenewals(forwarding);
   }
 
-  /** If `isOver` returns true, the caller has left and `done` may never be called. */
-  renew(id: Id64, done: Renewed, isOver: () => boolean): void {
+  /** If `isAbandoned` returns true, the caller has left and `done` may never be called. */
+  renew(id: Id64, done: Renewed, isAbandoned: () => boolean): void {
     const isBusy = this.#isAsking || this.#singles.asked >= busyRenewals;
     if (!isBusy || this.#forwarding.term === this.#unsupportedTerm) {
-      return this.#singles.renew(id, done, isOver);
+      return this.#singles.renew(id, done, isAbandoned);
     }
-    this.#waiting.push({ id, done, isOver });
+    this.#waiting.push({ id, done, isAbandoned });
     if (!this.#isAsking) this.#ask();
   }
 
@@ -80,10 +80,10 @@ export class RenewalBatches {
     const question = { path: renewalBatchPath, body, decode: decodeBatch, notFound: unsupported };
     askAboutLease(this.#forwarding, question, (answer) => {
       if (answer === unsupported) this.#unsupportedTerm = this.#forwarding.term;
-      for (const { id, done, isOver } of asked) {
-        if (isOver()) continue;
+      for (const { id, done, isAbandoned } of asked) {
+        if (isAbandoned()) continue;
         const outcome = answer instanceof EtcdError ? answer : (answer.get(id) ?? 0);
-        if (outcome === 0) this.#singles.renew(id, done, isOver);
+        if (outcome === 0) this.#singles.renew(id, done, isAbandoned);
         else done(outcome);
       }
       this.#ask();

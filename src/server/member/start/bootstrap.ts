@@ -47,7 +47,7 @@ export interface BootstrapOptions {
   /** The cluster being joined. Without it, `initialClusterState` must be "new". */
   readonly joined?: JoinedCluster | undefined;
   /** The initial members, if their IDs are not derived from `initialCluster`. */
-  readonly founders?: InitialMembers | undefined;
+  readonly initial?: InitialMembers | undefined;
   /**
    * Brings the database up to the log's start, and returns its consistent index. This installs a
    * database that was received with a snapshot just before a crash.
@@ -98,7 +98,7 @@ export function bootstrap(options: BootstrapOptions): Booted {
 }
 
 const firstMembers = (options: BootstrapOptions): InitialMembers =>
-  options.founders ?? initialMembers(options, options.sha1);
+  options.initial ?? initialMembers(options, options.sha1);
 
 function begin(options: BootstrapOptions, walOptions: WalOptions): Booted {
   const { joined } = options;
@@ -114,7 +114,7 @@ function begin(options: BootstrapOptions, walOptions: WalOptions): Booted {
     "cluster-id": id64Hex(clusterId),
   });
   // A joining member starts Raft without peers, and learns the membership from the leader's log.
-  const peers = joined === undefined ? foundersOf(members) : [];
+  const peers = joined === undefined ? raftPeersOf(members) : [];
   return {
     id: local.id,
     clusterId,
@@ -132,7 +132,7 @@ function begin(options: BootstrapOptions, walOptions: WalOptions): Booted {
  * entries, without which no election can succeed. Returns undefined if the flags describe a
  * different cluster.
  */
-function foundAgain(
+function repeatBootstrap(
   options: BootstrapOptions,
   wal: Wal,
   id: Id64,
@@ -143,10 +143,10 @@ function foundAgain(
   if (initial.local.id !== id || initial.clusterId !== clusterId) return undefined;
   const { members } = initial;
   const storage = new MemoryStorage();
-  return { id, clusterId, wal, storage, peers: foundersOf(members), snapshotIndex: 0, members };
+  return { id, clusterId, wal, storage, peers: raftPeersOf(members), snapshotIndex: 0, members };
 }
 
-const foundersOf = (members: readonly Member[]): Peer[] =>
+const raftPeersOf = (members: readonly Member[]): Peer[] =>
   members.map((member) => ({
     id: member.id,
     context: encodeConfChangeContext({ member, isPromote: false }),
@@ -175,8 +175,8 @@ function restart(options: BootstrapOptions, walOptions: WalOptions): Booted {
   assert(content.metadata !== undefined, "a log begins with its metadata");
   const { nodeID: id, clusterID: clusterId } = decodeMetadata(content.metadata);
   if (base.index === 0 && isEmptyHardState(content.hardState)) {
-    const founded = foundAgain(options, wal, id, clusterId);
-    if (founded !== undefined) return founded;
+    const bootstrapped = repeatBootstrap(options, wal, id, clusterId);
+    if (bootstrapped !== undefined) return bootstrapped;
   }
   const storage = new MemoryStorage();
   if (index > 0) {

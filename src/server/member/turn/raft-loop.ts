@@ -65,7 +65,7 @@ export class RaftLoop {
   #requests: ((raft: RawNode) => void)[] = [];
   #ticks = 0;
   /** Messages that are sent at the end of this turn. Most only announce a commit. */
-  #late: Message[] = [];
+  #deferredMessages: Message[] = [];
   #turnIsDue = false;
   #stopped = false;
   /** False once the member is removed or stopped. */
@@ -396,7 +396,7 @@ export class RaftLoop {
       if (ready.hardState !== undefined) this.#committedIndex = ready.hardState.commit;
       const local: Message[] = [];
       for (const message of ready.messages) {
-        (isForStorage(message) ? local : this.#late).push(message);
+        (isForStorage(message) ? local : this.#deferredMessages).push(message);
       }
       // Send new entries before saving them, so that the followers write in parallel with us. That
       // is not safe while our term is not on disk yet.
@@ -424,9 +424,9 @@ export class RaftLoop {
   }
 
   #sendLate(): void {
-    if (this.#late.length === 0) return;
-    const late = this.#late;
-    this.#late = [];
+    if (this.#deferredMessages.length === 0) return;
+    const late = this.#deferredMessages;
+    this.#deferredMessages = [];
     this.#terms.send(late);
   }
 

@@ -56,7 +56,7 @@ export class ReadIndex {
   readonly #round: ReadRound;
   readonly #timeoutMs: number;
   #forming: ReadDone[] = [];
-  #flying: Batch | undefined;
+  #inFlight: Batch | undefined;
   #requests: Request[] = [];
   /** Batches that know their index and wait for it to be applied. They are served in order. */
   #confirmed: Confirmed[] = [];
@@ -69,7 +69,7 @@ export class ReadIndex {
   }
 
   get waiting(): number {
-    return this.#forming.length + (this.#flying?.reads.length ?? 0);
+    return this.#forming.length + (this.#inFlight?.reads.length ?? 0);
   }
 
   /** True if no more reads may join the next batch. */
@@ -83,11 +83,11 @@ export class ReadIndex {
 
   /** Starts a round if reads are waiting and none is in progress. */
   start(): void {
-    if (this.#flying !== undefined || this.#forming.length === 0) return;
+    if (this.#inFlight !== undefined || this.#forming.length === 0) return;
     const now = this.#round.nowMs();
-    this.#flying = { reads: this.#forming, startedMs: now, askedMs: now };
+    this.#inFlight = { reads: this.#forming, startedMs: now, askedMs: now };
     this.#forming = [];
-    this.#ask(this.#flying);
+    this.#ask(this.#inFlight);
   }
 
   #ask(batch: Batch): void {
@@ -118,9 +118,9 @@ export class ReadIndex {
 
   /** Removes waiting reads. The current round ends when it has no reads left. */
   #takeOldest(count: number): ReadDone[] {
-    const reads = this.#flying?.reads ?? [];
+    const reads = this.#inFlight?.reads ?? [];
     if (count < reads.length) return reads.splice(0, count);
-    this.#flying = undefined;
+    this.#inFlight = undefined;
     if (count === reads.length) return reads;
     return reads.concat(this.#forming.splice(0, count - reads.length));
   }
@@ -135,7 +135,7 @@ export class ReadIndex {
 
   /** Repeats a slow request every `retryMs`, and fails the round after the request timeout. */
   tick(): void {
-    const batch = this.#flying;
+    const batch = this.#inFlight;
     if (batch === undefined) return;
     const now = this.#round.nowMs();
     if (now - batch.startedMs >= this.#timeoutMs) {
@@ -153,7 +153,7 @@ export class ReadIndex {
    * have been lost.
    */
   askAgain(): void {
-    if (this.#flying !== undefined) this.#ask(this.#flying);
+    if (this.#inFlight !== undefined) this.#ask(this.#inFlight);
   }
 
   /**
@@ -161,7 +161,7 @@ export class ReadIndex {
    * request.
    */
   leaderChanged(): void {
-    if (this.#flying !== undefined) this.#counts.failed++;
+    if (this.#inFlight !== undefined) this.#counts.failed++;
   }
 
   stop(): void {
@@ -173,8 +173,8 @@ export class ReadIndex {
   }
 
   #fail(error: EtcdError): void {
-    const reads = this.#flying?.reads ?? [];
-    this.#flying = undefined;
+    const reads = this.#inFlight?.reads ?? [];
+    this.#inFlight = undefined;
     this.#requests = [];
     for (const done of reads) done(error);
   }

@@ -37,7 +37,7 @@ export class FullDiskPolicy {
   /** Whether to refuse writes for lack of space. */
   refusesWrites(): boolean {
     if (!this.#isFull()) return false;
-    if (this.#hasNoSuccessor()) return true;
+    if (this.#hasNoWritablePeer()) return true;
     const nowMs = this.#deps.clock.nowMs();
     const waitedMs = nowMs - (this.#fullSinceMs ?? nowMs);
     return waitedMs >= graceMs && !this.#othersAreEnough(nowMs);
@@ -57,7 +57,7 @@ export class FullDiskPolicy {
       this.#fullSinceMs = undefined;
       return;
     }
-    if (!isBlocked || this.#hasNoSuccessor()) return;
+    if (!isBlocked || this.#hasNoWritablePeer()) return;
     const nowMs = clock.nowMs();
     this.#fullSinceMs ??= nowMs;
     const rank = cluster.members().filter(({ id }) => id < memberId).length;
@@ -73,7 +73,7 @@ export class FullDiskPolicy {
   }
 
   /** Whether no other member could take the writes either. */
-  #hasNoSuccessor(): boolean {
+  #hasNoWritablePeer(): boolean {
     const { cluster, alarms } = this.#deps;
     return cluster.members().length <= 1 || alarms.isRaised(AlarmType.NOSPACE);
   }

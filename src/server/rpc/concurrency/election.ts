@@ -18,7 +18,7 @@ import {
   type ResponseHeader,
 } from "../../../core/proto/index.ts";
 import type { Handlers } from "../service.ts";
-import { type ConcurrencyContext, scripted } from "./answer.ts";
+import { type ConcurrencyContext, scriptHandler } from "./handler.ts";
 import { ignoringFailure, leaveQueue, type QueueEntry } from "./leave-queue.ts";
 import { observe } from "./observe.ts";
 import type { Script } from "./script.ts";
@@ -40,11 +40,11 @@ import {
 export const electionHandlers = (
   context: ConcurrencyContext,
 ): Handlers<"v3electionpb.Election"> => ({
-  Campaign: scripted(context, campaign),
-  Proclaim: scripted(context, proclaim),
-  Leader: scripted(context, leader),
+  Campaign: scriptHandler(context, campaign),
+  Proclaim: scriptHandler(context, proclaim),
+  Leader: scriptHandler(context, leader),
   Observe: observe(context),
-  Resign: scripted(context, resign),
+  Resign: scriptHandler(context, resign),
 });
 
 function* campaign(
@@ -63,7 +63,7 @@ function* campaign(
   const revision = earlier?.createRevision ?? entered.header?.revision ?? 0;
   if (earlier !== undefined && !equalBytes(earlier.value, value)) {
     try {
-      yield* announce(caller, { key, revision, lease }, value);
+      yield* putLeaderValue(caller, { key, revision, lease }, value);
     } catch (error) {
       // As in etcd, this deletion is part of the client's call, so it is skipped if the client has
       // left.
@@ -99,7 +99,7 @@ function* untilElected(caller: Caller, entry: QueueEntry): Script<void> {
 const isGone = (error: unknown): boolean =>
   error === errors.contextCanceled() || error === errors.stopped();
 
-function* announce(
+function* putLeaderValue(
   caller: Caller,
   { key, revision, lease }: { key: Uint8Array; revision: number; lease: Id64 },
   value: Uint8Array,
@@ -117,7 +117,7 @@ function* proclaim(
   if (elected === undefined) throw errors.leaderFieldMissing();
   const lease = yield* sessionLease(caller, elected.lease);
   const { key, rev: revision } = elected;
-  const header = yield* announce(caller, { key, revision, lease }, request.value);
+  const header = yield* putLeaderValue(caller, { key, revision, lease }, request.value);
   return encodeProclaimResponse({ header });
 }
 

@@ -12,7 +12,7 @@ import {
   type UnlockRequest,
 } from "../../../core/proto/index.ts";
 import type { Handlers } from "../service.ts";
-import { type ConcurrencyContext, scripted } from "./answer.ts";
+import { type ConcurrencyContext, scriptHandler } from "./handler.ts";
 import { leaveQueue, type QueueEntry } from "./leave-queue.ts";
 import type { Script } from "./script.ts";
 import {
@@ -32,8 +32,8 @@ import {
 } from "./steps.ts";
 
 export const lockHandlers = (context: ConcurrencyContext): Handlers<"v3lockpb.Lock"> => ({
-  Lock: scripted(context, lock),
-  Unlock: scripted(context, unlock),
+  Lock: scriptHandler(context, lock),
+  Unlock: scriptHandler(context, unlock),
 });
 
 interface Queued extends QueueEntry {

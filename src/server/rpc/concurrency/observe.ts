@@ -12,9 +12,9 @@ import {
 } from "../../../core/proto/index.ts";
 import { fail } from "../context.ts";
 import type { Handlers } from "../service.ts";
-import { callerOf, type ConcurrencyContext, outward } from "./answer.ts";
+import { callerOf, type ConcurrencyContext, withoutEtcdCode } from "./handler.ts";
 import { runScript, type Script, type Step } from "./script.ts";
-import { type Caller, get, oldest, openWatch, prefixOf, refusalOf } from "./steps.ts";
+import { type Caller, get, oldest, openWatch, prefixOf, watchErrorOf } from "./steps.ts";
 
 export function observe(context: ConcurrencyContext): Handlers<"v3electionpb.Election">["Observe"] {
   return {
@@ -24,7 +24,7 @@ export function observe(context: ConcurrencyContext): Handlers<"v3electionpb.Ele
       leaderStreams.add(call);
       runScript(follow(callerOf(context, call), prefixOf(name)), (outcome) => {
         leaderStreams.remove(call);
-        if ("error" in outcome) fail(context, call, outward(outcome.error));
+        if ("error" in outcome) fail(context, call, withoutEtcdCode(outcome.error));
         // The watch was lost: etcd ends the stream without an error, and clients observe again.
         else call.end({ code: 0, message: "" });
       });
@@ -120,7 +120,7 @@ function watching(
     };
     const onResponse = (response: WatchResponse): boolean => {
       if (isOver) return true;
-      const taken = refusalOf(response) === undefined ? take(response) : "done";
+      const taken = watchErrorOf(response) === undefined ? take(response) : "done";
       if (taken === "done") finish();
       return taken !== "full";
     };

@@ -182,7 +182,7 @@ function* waitForDelete(caller: Caller, key: Uint8Array, revision: number): Scri
   yield (done) => {
     const onResponse = (response: WatchResponse): boolean => {
       const isGone = response.events.some(isDeletion);
-      const error = isGone ? undefined : refusalOf(response);
+      const error = isGone ? undefined : watchErrorOf(response);
       if (isGone || error !== undefined) {
         caller.soon(() => {
           watch.cancel();
@@ -204,7 +204,7 @@ function* waitForDelete(caller: Caller, key: Uint8Array, revision: number): Scri
 const isDeletion = (bytes: Uint8Array): boolean => decodeEvent(bytes).type === EventType.DELETE;
 
 /** Returns the error that a watch response reports, if any (like clientv3.WatchResponse.Err). */
-export function refusalOf(response: WatchResponse): EtcdError | undefined {
+export function watchErrorOf(response: WatchResponse): EtcdError | undefined {
   if (response.compactRevision !== 0) return errors.compacted();
   if (!response.canceled) return undefined;
   return response.cancelReason === ""

@@ -10,7 +10,7 @@ import type { Store } from "../../../core/mvcc/index.ts";
 import { type ServerCall, whenCancelled } from "../../../io/grpc/index.ts";
 import type { Job } from "../../load/index.ts";
 import type { Proposal, ProposalKind } from "../../member/index.ts";
-import { fits, memory, withRecords } from "../waits.ts";
+import { fits, untilBudgetHasRoom, withRecords } from "../waits.ts";
 import { fail, type RpcContext } from "../context.ts";
 import { replying } from "../large-answer.ts";
 
@@ -100,7 +100,7 @@ function* proposing<Request>(
       if (answerBytes === 0 || fits(context, call, answerBytes)) break;
       if (call.ended) return proposal.finish(errors.contextCanceled());
       proposal.releasePermit();
-      yield memory(call, answerBytes);
+      yield untilBudgetHasRoom(call, answerBytes);
     }
     submit(context, kind, write, proposal);
   } catch (error) {

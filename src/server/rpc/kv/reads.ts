@@ -16,7 +16,7 @@ import type { RangeRequest, TxnRequest } from "../../../core/proto/index.ts";
 import type { ServerCall } from "../../../io/grpc/index.ts";
 import { type Job, stepMs } from "../../load/index.ts";
 import type { AnswerSize } from "../../member/index.ts";
-import { charge, drained, loaded, withRecords } from "../waits.ts";
+import { charge, untilDrained, untilPagesLoaded, withRecords } from "../waits.ts";
 import type { RpcContext } from "../context.ts";
 import { requireRange, requireReadTxn } from "../auth/identity.ts";
 import { sortBytesOf } from "./answer-size.ts";
@@ -118,12 +118,12 @@ export function* streaming(
       checkUnchanged(auth, authRevision);
       const chunk = stream.nextLoaded();
       if (chunk === undefined) return call.end({ code: Code.OK, message: "" });
-      if (chunk === "cold") yield loaded(store);
+      if (chunk === "cold") yield untilPagesLoaded(store);
       else {
         const answer = { ...chunk, head: () => encodeChunkHead(chunk, header) };
         const send = (whole: Uint8Array): boolean => call.send(whole);
         const takesMore = yield* sendLarge(context, call, { store, answer }, send);
-        yield takesMore ? undefined : drained(call);
+        yield takesMore ? undefined : untilDrained(call);
       }
     }
   });

@@ -15,7 +15,7 @@ import {
   logDefragmenting,
   SnapshotPace,
 } from "../../member/index.ts";
-import { drained, fits, memory } from "../waits.ts";
+import { untilDrained, fits, untilBudgetHasRoom } from "../waits.ts";
 import { fail, type RpcContext } from "../context.ts";
 import { requireAdmin } from "../auth/identity.ts";
 import type { Handlers, MethodCall } from "../service.ts";
@@ -123,10 +123,11 @@ function* sendingSnapshot(
       yield (task) => {
         if (!copy.prefetch(() => task.resume())) task.resume();
       };
-      while (!fits(context, call, blobBytes)) yield memory(call, blobBytes);
+      while (!fits(context, call, blobBytes)) yield untilBudgetHasRoom(call, blobBytes);
       const blob = copy.next(call.measurePart === undefined ? blobBytes : jsonBlobBytes);
       digest.update(blob);
-      if (!sendBlob(call, blob, { remainingBytes: copy.remaining, version })) yield drained(call);
+      if (!sendBlob(call, blob, { remainingBytes: copy.remaining, version }))
+        yield untilDrained(call);
       const pauseMs = pace.pauseMs();
       if (pauseMs > 0) yield (task) => clock.after(pauseMs, () => task.resume());
     }

@@ -33,7 +33,7 @@ const invalidWatchId = -1;
 const streamBytesMax = 8 * 1024 * 1024;
 
 /** Requests of one stream that are handled before yielding. */
-const turnRequests = 128;
+const requestsPerStepMax = 128;
 
 const deadlineExceeded = { code: Code.DeadlineExceeded, message: "context deadline exceeded" };
 
@@ -50,7 +50,7 @@ class WatchCall implements WatchSink {
   #accounts: WatcherAccounts | undefined;
   /** Why the stream's watchers are paused, if they are. They catch up from history afterwards. */
   #waitsFor: "client" | "scheduler" | "memory" | undefined;
-  #requestsLeft = turnRequests;
+  #requestsLeft = requestsPerStepMax;
   #closed = false;
   readonly #resume = (): void => {
     if (this.#closed) return;
@@ -181,7 +181,7 @@ class WatchCall implements WatchSink {
   #yield(): void {
     this.call.pause();
     this.#options.scheduler.later(this.call, () => {
-      this.#requestsLeft = turnRequests;
+      this.#requestsLeft = requestsPerStepMax;
       this.#paceRequests();
     });
   }

@@ -9,7 +9,7 @@ import {
   type ResolveHost,
 } from "../../io/initial-cluster/index.ts";
 
-export interface FounderOptions {
+export interface InitialMemberOptions {
   /** Name of the member being restored. It must appear in `initialCluster`. */
   readonly name: string;
   /** `name=url,name=url` */
@@ -24,19 +24,25 @@ const sha1 = (bytes: Uint8Array): Uint8Array => createHash("sha1").update(bytes)
 const resolveHost: ResolveHost = async (host) => (await lookup(host)).address;
 
 /** Throws with etcd's text when the flags do not fit together. */
-export async function foundersOf(options: FounderOptions): Promise<InitialMembers> {
+export async function checkedInitialMembers(
+  options: InitialMemberOptions,
+): Promise<InitialMembers> {
   const { name } = options;
   const peerUrls = options.peerUrls.map((url) => url.trim());
   for (const url of peerUrls) {
     const problem = urlProblem(url);
     if (problem !== undefined) throw new Error(problem);
   }
-  const founders = membersOf(options);
-  await checkAdvertised({ name, peerUrls }, founders.local.peerUrls, resolveHost);
-  return founders;
+  const initial = membersOf(options);
+  await checkAdvertised({ name, peerUrls }, initial.local.peerUrls, resolveHost);
+  return initial;
 }
 
-function membersOf({ name, initialCluster, initialClusterToken }: FounderOptions): InitialMembers {
+function membersOf({
+  name,
+  initialCluster,
+  initialClusterToken,
+}: InitialMemberOptions): InitialMembers {
   try {
     return initialMembers({ name, initialCluster, token: initialClusterToken }, sha1);
   } catch (error) {

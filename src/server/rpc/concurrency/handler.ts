@@ -29,7 +29,7 @@ export const callerOf = ({ methods, member }: ConcurrencyContext, call: ServerCa
  * text. Other errors keep their code. So does "server stopped", because it tells the client to try
  * another member.
  */
-export const outward = (error: unknown): unknown =>
+export const withoutEtcdCode = (error: unknown): unknown =>
   error instanceof EtcdError &&
   error !== errors.stopped() &&
   errorByMessage(error.message) !== undefined
@@ -37,7 +37,7 @@ export const outward = (error: unknown): unknown =>
     : error;
 
 /** Creates a unary handler from a script that returns the response. */
-export const scripted = <Path extends MethodPath>(
+export const scriptHandler = <Path extends MethodPath>(
   context: ConcurrencyContext,
   script: (
     caller: Caller,
@@ -50,7 +50,7 @@ export const scripted = <Path extends MethodPath>(
     const caller = callerOf(context, call);
     runScript(script(caller, request), (outcome) => {
       context.openCalls.scriptEnded();
-      if ("error" in outcome) fail(context, call, outward(outcome.error));
+      if ("error" in outcome) fail(context, call, withoutEtcdCode(outcome.error));
       else call.reply(outcome.result);
     });
   },
