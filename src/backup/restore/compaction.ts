@@ -20,7 +20,10 @@ const uncompactedBytesMin = 64 << 20;
 /** Extra disk space for those bytes, and for the pages that a commit copies. */
 const spareBytes = 256 << 20;
 
-/** What is known in advance about the result of a replay. */
+/**
+ * What the newest changes tell us about the restored database, before the replay starts. It
+ * determines how far the replay may compact, and how much disk space it needs.
+ */
 export interface ReplayForecast {
   /** The cluster's last compaction before the moment; 0 when none was recorded. */
   compacted: number;
@@ -30,7 +33,10 @@ export interface ReplayForecast {
   hash: KeyValueHash | undefined;
 }
 
-/** Reads the changes backwards from `target`, as far back as the restored database will keep them. */
+/**
+ * Reads the batches backwards from `target` until it has passed the cluster's last compaction. With
+ * `withHash`, it continues until it has also found a recorded hash.
+ */
 export async function readOutlook(
   steps: readonly Step[],
   read: (step: Step) => Promise<Batch[]>,

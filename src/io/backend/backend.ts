@@ -40,11 +40,16 @@ const retryMs = 1000;
 const closedError = (): Error => new Error("the backend is closed");
 
 /**
- * mvcc's backend on a database file. Writes go to an in-memory batch and are readable at once.
- * When a commit is due, `maybeCommit` starts committing the batch in small steps.
+ * mvcc's backend on a database file.
+ *
+ * A write goes into the open batch in memory, and is readable at once. When a commit is due,
+ * `maybeCommit` closes that batch, opens a new one, and writes the closed one to the file in small
+ * steps. A read therefore looks at three layers, newest first: the open batch, the batch that is
+ * being committed, and the file (read-buffer.ts).
  *
  * Writes are atomic if they happen between two calls of `maybeCommit`, or while `isHeld`. The
- * `setBeforeCommit` hook adds the consistent index last, to the same batch as the data it describes.
+ * `setBeforeCommit` hook adds the consistent index last, to the same batch as the data it
+ * describes.
  */
 export class FileBackend implements Backend {
   readonly records: FileRecords;
@@ -61,6 +66,7 @@ export class FileBackend implements Backend {
   readonly #stepPages: number;
   #beforeCommit: () => void = () => {};
   readonly #waiters = new CommitWaiters();
+  /** Set when `commit` has asked for a commit before one is due. */
   #isForced = false;
   #nowMs = 0;
   readonly #timer = new CommitTimer(() => this.#options.meter?.nowMs() ?? 0);
@@ -259,6 +265,9 @@ export class FileBackend implements Backend {
     return (!wait.isWaiting && this.#step(wait.prefetch) && !wait.isWaiting) || isListing;
   }
 
+  /**
+   * Does one step: of the running commit, or else of a retry, a new commit or a defragmentation.
+   */
   #step(prefetch: Prefetch | undefined): boolean {
     const database = this.#database;
     if (database.stage === "listing free pages" && !database.hasListedFreePages) {
@@ -383,7 +392,10 @@ export class FileBackend implements Backend {
     return this.#isForced || this.#schedule.isDue(this.#buffer.active, this.#nowMs);
   }
 
-  /** Closes the batch and begins to commit it. */
+  /**
+   * Closes the batch and begins to commit it. With `isMoving`, even an empty batch is committed,
+   * because a defragmentation has pages to move.
+   */
   #begin(isMoving = false): boolean {
     const failpoint = this.#options.failpoint;
     failpoint?.("commitBeforePreCommitHook");

@@ -27,7 +27,20 @@ interface Running {
   commit: Commit | undefined;
 }
 
-/** One open file: one writer, any number of readers, all on one thread. */
+/**
+ * An open database file, with one writer and any number of readers, all on one thread.
+ *
+ * A commit must not block that thread, so it moves through stages. The caller drives the first two
+ * with `step`, and the disk drives the syncs:
+ *
+ * 1. "listing free pages": the tree is walked to find the free pages, once after opening.
+ * 2. "building": the changed nodes are written to pages that no committed state uses.
+ * 3. "syncing pages", then "syncing meta": the meta page is written between the two syncs.
+ *
+ * Readers see the old state until the last sync has finished. An error in the first two stages
+ * leaves that state intact, so the commit can be retried. After a later error, we cannot know what
+ * is on disk, so the database becomes "broken" and accepts no further commit.
+ */
 export class Database {
   readonly #file: DiskFile;
   readonly #lock: DiskLock | undefined;
@@ -36,6 +49,7 @@ export class Database {
   readonly #sums: PageSums | undefined;
   readonly #sync: CommitSync;
   #hasTrustedSums = false;
+  /** Whether the meta page has our "stamps": extra fields that bbolt ignores and does not write. */
   #isStamped = false;
   readonly #options: DatabaseOptions;
   #view: DatabaseView;
@@ -48,6 +62,7 @@ export class Database {
   #unlisted: Meta | undefined;
   /** The freelist stored in the file. It is used for statistics and checks, never for writing. */
   readonly #storedFreelist: Freelist | undefined;
+  /** The walk that finds the free pages, while it is paused between two steps. */
   #listing: Generator<void, number> | undefined;
   #usedPagesAtOpening: number | undefined;
   /** The number of pages allocated since the file was opened, minus the number freed. */
@@ -57,7 +72,10 @@ export class Database {
   #openImages = 0;
   #stage: CommitStage = "idle";
   #running: Running | undefined;
-  /** The high-water mark of the meta page before the current one. */
+  /**
+   * The high-water mark of the older meta page. Its pages are not truncated, because the file falls
+   * back to that state if the newer meta page is damaged.
+   */
   #previousHighWater: number;
 
   private constructor(file: DiskFile, lock: DiskLock | undefined, options: DatabaseOptions) {
@@ -369,6 +387,7 @@ export class Database {
     return isTruncating;
   }
 
+  /** The start of the unused tail: the first page beyond both meta pages and all readers. */
   #unusedFrom(): number {
     return Math.max(this.meta.highWater, this.#previousHighWater, this.#readers.highWater);
   }
@@ -470,6 +489,7 @@ export class Database {
     done(error);
   }
 
+  /** Makes a durable commit visible to readers. */
   #adopt(commit: Commit): void {
     this.#addedPages += commit.addedPages;
     this.#isStamped = this.#sums !== undefined;
