@@ -125,6 +125,9 @@ test("a copy of a machine that reaches the backup storage does not make its clus
   assert.doesNotMatch(findings, /^critical/m);
   assert.match(findings, new RegExp(`^warning: a copy of this cluster .* timeline ${copied}`, "m"));
   assert.match(findings, new RegExp(`--timeline ${timeline}`));
+  // The site sets ETCDCTL_ variables. The comparison would fail if it read them a second time.
+  const warning = new RegExp(`^warning: a copy of this cluster .* timeline ${copied}`, "m");
+  await site.refuses(warning, "doctor", `--endpoints=${server.endpoint}`);
   const verify = ["backup", "verify", `--endpoints=${server.endpoint}`];
   assert.match(await site.run(...verify), new RegExp(`timeline ${timeline}`));
 
