@@ -37,7 +37,7 @@ export interface ReplayForecast {
  * Reads the batches backwards from `target` until it has passed the cluster's last compaction. With
  * `withHash`, it continues until it has also found a recorded hash.
  */
-export async function readOutlook(
+export async function readForecast(
   steps: readonly Step[],
   read: (step: Step) => Promise<Batch[]>,
   { target, withHash }: { target: Point; withHash: boolean },

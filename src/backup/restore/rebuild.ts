@@ -30,7 +30,7 @@ import { mapConcurrently, parallelRequests } from "../waiting.ts";
 import type { UsersChoice } from "./auth-replay.ts";
 import type { Plan } from "./plan.ts";
 import { Replay } from "./replay.ts";
-import { type ReplayForecast, readOutlook, isCompactionDue, compact } from "./compaction.ts";
+import { type ReplayForecast, readForecast, isCompactionDue, compact } from "./compaction.ts";
 
 const uncommittedBytesMax = 16 << 20;
 
@@ -110,7 +110,7 @@ async function rebuildFrom(
   const steps = stepsOf(span);
   const read = (step: Step): Promise<Batch[]> => readStep(context, snapshot, step);
   context.progress?.("reading the newest changes");
-  const forecast = await readOutlook(steps, read, {
+  const forecast = await readForecast(steps, read, {
     target: plan.target,
     withHash: context.compareHashes !== undefined,
   });

@@ -70,21 +70,21 @@ export async function inScratch<Result>(
   const { disk, folder } = scratch;
   scratch.clear();
   const freeBytes = disk.freeBytes(folder);
-  let lack: Error | undefined;
+  let spaceError: Error | undefined;
   // The rebuild calls this with the bounds of the database's size. The size is not known exactly,
   // because it depends on how much a compaction frees. So fail early only if even the lower bound
   // does not fit, and keep the error in case the disk fills up later. The error names the upper
   // bound, which is sure to be enough.
   const expect = (bytesMin: number, bytesMax: number): void => {
-    lack = noSpaceError(folder, freeBytes, bytesMax);
-    if (freeBytes < bytesMin) throw lack;
+    spaceError = noSpaceError(folder, freeBytes, bytesMax);
+    if (freeBytes < bytesMin) throw spaceError;
   };
   try {
     return await work(folder, { ...context, expect });
   } catch (error) {
     // If the scratch disk has filled up, report how much space is needed instead.
     const isFull = /no space left on device|disk quota exceeded/.test(errorText(error));
-    throw isFull && errorText(error).includes(folder) ? (lack ?? error) : error;
+    throw isFull && errorText(error).includes(folder) ? (spaceError ?? error) : error;
   } finally {
     scratch.clear();
   }

@@ -71,7 +71,7 @@ export interface LinkDeps {
 export function peerLink(
   config: Config,
   tls: ClientTls,
-  { clock, log, dialer: between, onTlsError }: LinkDeps,
+  { clock, log, dialer: wrapDialer, onTlsError }: LinkDeps,
 ): PeerLink {
   const localAddress = localAddressOf(config, log);
   // etcd waits one second plus the election timeout.
@@ -81,19 +81,19 @@ export function peerLink(
   // such as forwarded lease renewals.
   const client = (settings: PeerClientOptions): PeerDialer => {
     const made = new PeerClient(settings);
-    return between?.(made) ?? made;
+    return wrapDialer?.(made) ?? made;
   };
   // Limit Raft's TLS handshakes by the read timeout, as etcd does. A handshake that began while the
   // network was down may never get a response, and its stream or snapshot cannot be retried until
   // it has failed.
   const raft = client({ ...options, handshakeTimeoutMs: config.raftReadTimeoutMs });
-  const questions = client(options);
+  const requests = client(options);
   const close = (): void => {
     raft.close();
-    questions.close();
+    requests.close();
   };
   const dialer: PeerDialer = { open: (request, events) => raft.open(request, events), close };
-  return { dialer, ask: peerAsker(questions, clock) };
+  return { dialer, ask: peerAsker(requests, clock) };
 }
 
 export const walDirectoryOf = (config: Config): string =>
@@ -265,8 +265,9 @@ function recoverDatabase(
   snapshotter: Snapshotter,
   logBegins: number,
 ): number {
-  const standsAt = (): number => new ClusterRecords(backend.host.backend).consistentIndex();
-  const consistentIndex = standsAt();
+  const readConsistentIndex = (): number =>
+    new ClusterRecords(backend.host.backend).consistentIndex();
+  const consistentIndex = readConsistentIndex();
   const fields = { "consistent-index": consistentIndex, "snapshot-index": logBegins };
   if (logBegins <= consistentIndex) {
     log.info("Skipping snapshot backend", fields);
@@ -284,7 +285,7 @@ function recoverDatabase(
     );
   }
   requireKnownStorage(backend, log);
-  return standsAt();
+  return readConsistentIndex();
 }
 
 /**
