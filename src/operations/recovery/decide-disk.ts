@@ -15,6 +15,7 @@ import { type DiskRequest, type Facts, ownData, ownLineage } from "./facts.ts";
 import {
   areTogether,
   checkNameIsFree,
+  checkOthersAreKnown,
   checkSelfIsKnown,
   commands,
   goBackPage,
@@ -138,6 +139,9 @@ function giveUpSide(request: DiskRequest, facts: Facts): Plan | Refusal {
 }
 
 function noSourceRefusal({ self, others, hasFiles }: Facts): Refusal {
+  // The members whose state is unknown may have a quorum.
+  const unknown = others.some(isDown) ? undefined : checkOthersAreKnown({ self, others });
+  if (unknown !== undefined) return unknown;
   const lines = [
     `the other members have no quorum, so ${self.name} could not copy the data from them, and its own data may still be needed.`,
   ];

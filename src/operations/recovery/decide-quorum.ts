@@ -28,6 +28,7 @@ import {
 import {
   checkLostNames,
   checkNameIsFree,
+  checkOthersAreKnown,
   commands,
   dateText,
   hasLeader,
@@ -312,6 +313,8 @@ function checkOthers(
   { self, others }: Peers,
   survivor: Survivor,
 ): Refusal | undefined {
+  const unknown = checkOthersAreKnown({ self, others });
+  if (unknown !== undefined) return unknown;
   const obstacle = others.find((peer) => isInTheWay(peer, self, lost));
   if (obstacle !== undefined)
     return refusal([

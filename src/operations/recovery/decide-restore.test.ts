@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { decideDisk } from "./decide-disk.ts";
+import { decideQuorum } from "./decide-quorum.ts";
 import { decideRestore } from "./decide-restore.ts";
 import type { Facts, RestoreRequest } from "./facts.ts";
 import type { Outcome, Step } from "./plan.ts";
@@ -57,8 +59,12 @@ function afterRestore({ hasStarted = true, at = {} } = {}): Partial<Facts> {
 
 test("no flag restores while a member may serve the old data", () => {
   const flags = { acceptsLoss: true, isAgain: true };
-  for (const other of [running("b"), split("b", "a"), peer("b", "unknown")])
+  for (const other of [running("b"), split("b", "a")])
     assert.match(textOf(decide(factsOf([stopped, other]), flags)), /^refused.*stop etcd on b/);
+  assert.match(
+    textOf(decide(factsOf([stopped, peer("b", "unknown")]), flags)),
+    /^refused the state of b is unknown/,
+  );
   assert.match(
     textOf(decide(factsOf([stopped]), { ...flags, lost: ["b"] })),
     /^refused c may still be serving/,
@@ -198,4 +204,16 @@ test("a restore on other machines warns that it does not stop the old members", 
   const elsewhere = decide(factsOf([peer("d", "empty")], {}, "de"), { lost: ["e"] });
   assert.match(textOf(elsewhere), /does not stop the members at https:\/\/a:2380, /);
   assert.doesNotMatch(textOf(decide(factsOf([stopped]))), /does not stop/);
+});
+
+test("on a copy whose certificate the members reject, no recovery advises stopping them", () => {
+  const facts = factsOf([running("a"), peer("b", "unknown"), peer("c", "unknown")]);
+  for (const outcome of [
+    decide(facts),
+    decideQuorum({ kind: "quorum", ...common, lost: ["b", "c"] }, facts),
+    decideDisk({ kind: "disk", ...common }, facts),
+  ]) {
+    assert.match(textOf(outcome), /^refused.*If this machine is a copy, leave b, c running/);
+    assert.doesNotMatch(textOf(outcome), /systemctl stop|no quorum/);
+  }
 });

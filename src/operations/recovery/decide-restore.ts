@@ -32,6 +32,7 @@ import {
 import {
   checkLostNames,
   checkNameIsFree,
+  checkOthersAreKnown,
   checkSelfIsKnown,
   commands,
   dateText,
@@ -139,6 +140,8 @@ export function checkOthersAreDown(
     const isRestoredThere = withData.some(
       (one) => hasLeader(one) && replaces(lineageAt(one), ownLineage(facts)),
     );
+    const unknown = isRestoredThere ? undefined : checkOthersAreKnown(facts);
+    if (unknown !== undefined) return unknown;
     return refusal(
       [
         ...withData.map((peer) => `${peerText(peer)}.`),

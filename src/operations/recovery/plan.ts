@@ -10,6 +10,7 @@ import {
   offerFlag,
   type Peer,
   type Peers,
+  peerText,
   refusal,
   type Refusal,
   type RunningPeer,
@@ -115,6 +116,23 @@ export function checkSelfIsKnown({ self }: Peers): Refusal | undefined {
     ],
     onEach([self], commands.stop),
   );
+}
+
+/**
+ * Refuses while members respond without saying what they have. That is also how a healthy cluster
+ * looks from a copy of one of its machines, whose certificate the members reject. So the refusal
+ * does not advise stopping them before the operator has looked at them.
+ */
+export function checkOthersAreKnown({ others }: Peers): Refusal | undefined {
+  const unknown = others.filter((one) => one.kind === "unknown" && one.isStarting !== true);
+  if (unknown.length === 0) return undefined;
+  const names = namesOf(unknown);
+  return refusal([
+    ...unknown.map((peer) => `${peerText(peer)}.`),
+    `${names} may be serving. Members reject a copy of a machine in this way, because its certificate is for another address.`,
+    `If this machine is a copy, leave ${names} running, and see ${stagingPage}.`,
+    "Otherwise run quorate doctor, and fix the network or the certificates. Stop a member only if it does not serve, or if you mean to give up its data. Then run this command again",
+  ]);
 }
 
 /**
