@@ -188,6 +188,17 @@ test("bad input is refused with its cause", async () => {
     await folder.refuses(line, reason);
 });
 
+test("a binary file that the settings name is left to the operator, and not copied as text", async () => {
+  const folder = newFolder();
+  await folder.run(three);
+  writeFileSync(join(folder.path, "revoked.crl"), Uint8Array.of(0x30, 0x82, 0x01, 0xff));
+  const setting = "ETCD_CLIENT_CRL_FILE=/etc/etcd/revoked.crl\n";
+  writeFileSync(join(folder.path, "etcd.conf"), folder.read("etcd.conf") + setting);
+  assert.match(await folder.run("init"), /carry only text, so they leave out revoked.crl\./);
+  const { files } = JSON.parse(folder.read("m1.setup")) as { files: object };
+  assert.deepEqual(["ca.crt" in files, "revoked.crl" in files], [true, false]);
+});
+
 test("a secret that the folder has lost is not made anew", async () => {
   const folder = newFolder();
   await folder.run(three);

@@ -15,6 +15,12 @@ import { versionsOf, markJoining, memberSettings, recordVersion } from "./folder
 
 type Content = Pick<MachineFile, "settings" | "files" | "retired" | "original">;
 
+/** The files that the settings name, but that a machine file cannot carry. */
+interface LeftOut {
+  readonly missing: Set<string>;
+  readonly binary: Set<string>;
+}
+
 const contentText = ({ settings, files, retired, original }: Content): string =>
   JSON.stringify([settings, files, retired, original]);
 
@@ -27,12 +33,12 @@ export function planMachineFiles(facts: FolderFacts): Decision<FolderStep> {
     const all = memberSettings(folder);
     recordVersion(folder, all);
     const origin = { pattern, history: versionsOf(folder) };
-    const missing = new Set<string>();
+    const leftOut: LeftOut = { missing: new Set(), binary: new Set() };
     const newMachines: string[] = [];
     const others: string[] = [];
     for (const [name, settings] of all) {
       if (name.includes("/")) refuse(`the member's name "${name}" cannot be a file name`);
-      const content = contentOf(folder, { name, settings }, missing);
+      const content = contentOf(folder, { name, settings }, leftOut);
       const before = parseMachineFile(folder.read(`${name}.setup`) ?? "");
       if (before !== undefined && contentText(before) === contentText(content)) continue;
       const writtenMs = Math.max(folder.nowMs, (before?.writtenMs ?? 0) + 1);
@@ -44,10 +50,7 @@ export function planMachineFiles(facts: FolderFacts): Decision<FolderStep> {
           : peerUrlsOf(before) !== peerUrlsOf(file);
       (isNew ? newMachines : others).push(name);
     }
-    if (missing.size > 0)
-      folder.notes.push(
-        `This folder lacks ${[...missing].join(", ")}. Existing machines keep their own copies. For a new machine, copy the missing files into /etc/etcd yourself.`,
-      );
+    folder.notes.push(...notesOf(leftOut));
     for (const name of [...newMachines, ...others])
       folder.advice.push(onMachine(name, "quorate", "install", `${name}.setup`));
     if (folder.advice.length > 0)
@@ -57,13 +60,26 @@ export function planMachineFiles(facts: FolderFacts): Decision<FolderStep> {
   });
 }
 
+function notesOf({ missing, binary }: LeftOut): string[] {
+  const notes: string[] = [];
+  if (missing.size > 0)
+    notes.push(
+      `This folder lacks ${[...missing].join(", ")}. Existing machines keep their own copies. For a new machine, copy the missing files into /etc/etcd yourself.`,
+    );
+  if (binary.size > 0)
+    notes.push(
+      `The .setup files carry only text, so they leave out ${[...binary].join(", ")}. Copy such files into /etc/etcd on each machine yourself, now and whenever they change.`,
+    );
+  return notes;
+}
+
 const peerUrlsOf = ({ settings }: MachineFile): string | undefined =>
   variablesIn(settings)["ETCD_INITIAL_ADVERTISE_PEER_URLS"];
 
 function contentOf(
   folder: Draft,
   member: { name: string; settings: string },
-  missing: Set<string>,
+  { missing, binary }: LeftOut,
 ): Content {
   const variables = variablesIn(member.settings);
   const files: Record<string, string> = {};
@@ -74,6 +90,11 @@ function contentOf(
     const text = folder.read(name);
     if (text === undefined) {
       missing.add(name);
+      continue;
+    }
+    // The file was read as UTF-8, which has replaced its other bytes.
+    if (text.includes("\uFFFD")) {
+      binary.add(name);
       continue;
     }
     if (text.trim() === "" && /\.(?:key|crt|password|credentials)$/.test(name))
