@@ -1,10 +1,11 @@
-// Copies of machines: clones that start while their originals run, a clone that cannot be told from a
-// move, and a move that the operator declares.
+// Copies of machines: clones that start while their originals run, a staging cluster that gains empty
+// machines, a clone that cannot be told from a move, and a move that the operator declares.
 import { encodeUtf8 } from "../../src/base/index.ts";
 import { EtcdError } from "../../src/core/errors/index.ts";
 import { encodePutRequest, makePutRequest } from "../../src/core/proto/index.ts";
 import { hold } from "../judge/violation.ts";
 import type { Fleet } from "./fleet.ts";
+import { quorumOf } from "./judge.ts";
 import type { Machine } from "./machine.ts";
 import { type Mishaps, namesOf } from "./mishaps.ts";
 
@@ -34,6 +35,7 @@ export class Copies {
     this.#settle();
     this.#cloneWhileRunning();
     this.#cloneWhileRunning();
+    this.#growStaging();
     if (this.#originals.length === 1) return;
     this.#declareMove();
     this.#moveWithShorterList();
@@ -75,7 +77,7 @@ export class Copies {
     const rest = this.#originals.filter(({ name }) => !namesOf(copies).includes(name));
     const lists = [this.#originals, copies, [...copies, ...rest]];
     const listed = lists[this.#fleet.random.below(lists.length)]!;
-    for (const copy of copies) copy.list = String(listed.map(({ name, url }) => `${name}=${url}`));
+    for (const copy of copies) copy.list = listOf(listed);
   }
 
   #cloneWhileRunning(): void {
@@ -104,6 +106,56 @@ export class Copies {
     }
     this.#holdUnharmed(members);
     for (const copy of copies) copy.kill({ power: true });
+  }
+
+  /**
+   * Copies and empty machines start in any order, as one staging cluster. At first the copies cannot
+   * reach their originals. So they run, as those of release 0.6 do, and tell the empty machines the
+   * originals' addresses.
+   */
+  #growStaging(): void {
+    const fleet = this.#fleet;
+    const copies = this.#clone(this.#someOriginals());
+    const members = this.#membership();
+    const spare = fleet.copies.filter((one) => !copies.includes(one));
+    const empty = this.#mishaps.shuffled(spare).slice(0, 2);
+    for (const machine of empty) {
+      machine.wipe();
+      machine.url = this.#newUrl();
+    }
+    const staging = [...copies, ...empty];
+    // Copies with a quorum must be seen, because a cluster that they have grown looks like a move.
+    const staysUnseen = copies.length < quorumOf(this.#originals) && this.#chance(2);
+    const rest = this.#originals.filter(({ name }) => !namesOf(staging).includes(name));
+    const listed = !staysUnseen && this.#chance(2) ? [...staging, ...rest] : staging;
+    for (const machine of staging) machine.list = listOf(listed);
+    if (this.#chance(3)) empty[0]!.list = listOf(empty);
+    fleet.note(`a staging cluster starts with ${listOf(listed)}; ${namesOf(empty)} are empty`);
+    const isolatedMs = 15_000;
+    for (const copy of copies) this.#isolate(copy, isolatedMs);
+    for (const machine of this.#mishaps.shuffled(staging)) {
+      machine.start();
+      fleet.pass(fleet.random.below(1000));
+    }
+    fleet.pass(seenMs);
+    if (staysUnseen) for (const copy of copies) copy.kill({ power: true });
+    fleet.pass(isolatedMs - seenMs);
+    this.#writeThroughAll(staging);
+    this.#holdUnharmed(members);
+    this.#restartOriginals(empty, { mayReclone: false });
+    this.#holdUnharmed(members);
+    this.#settle();
+    fleet.note("the staging cluster starts again without data");
+    for (const machine of staging) {
+      machine.wipe();
+      machine.list = listOf(staging);
+    }
+    for (const machine of staging) machine.start();
+    this.#writeThroughAll(staging);
+    const stopped = this.#originals.filter(({ isReady }) => !isReady);
+    hold(stopped.length === 0, "a staging cluster stops no member", () => namesOf(stopped));
+    this.#holdUnharmed(members);
+    for (const machine of staging) machine.kill({ power: true });
   }
 
   #isolate(copy: Machine, ms: number): void {
@@ -252,6 +304,9 @@ export class Copies {
     this.#holdUnharmed(members);
   }
 }
+
+const listOf = (machines: readonly Machine[]): string =>
+  String(machines.map(({ name, url }) => `${name}=${url}`));
 
 const membershipOf = (members: Fleet["judge"]["members"]): string =>
   members.map(({ id, name, peerUrls }) => `${name} (${id}) at ${String(peerUrls)}`).join(", ");

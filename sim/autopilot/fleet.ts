@@ -27,7 +27,10 @@ export class Fleet implements Site {
   readonly random: RandomSource;
   readonly settings: AutopilotSettings;
   readonly machines: readonly Machine[];
-  /** One spare machine for a copy of each of `machines`. The judge and the client do not know them. */
+  /**
+   * The machines of a staging cluster: one for a copy of each of `machines`, and two with other
+   * names. The judge and the client do not know them.
+   */
   readonly copies: readonly Machine[];
   readonly network: Network;
   readonly isNetworkFaultless: boolean;
@@ -42,8 +45,9 @@ export class Fleet implements Site {
     this.settings = settings;
     this.#trace = trace;
     this.machines = Array.from("abcde", (name, index) => new Machine(index, name, this));
-    this.copies = this.machines.map(
-      ({ name, index }) => new Machine(this.machines.length + index, name, this),
+    this.copies = Array.from(
+      "abcdexy",
+      (name, index) => new Machine(this.machines.length + index, name, this),
     );
     this.#all = [...this.machines, ...this.copies];
     this.network = new Network(this.loop, this.random, network, this.#all);

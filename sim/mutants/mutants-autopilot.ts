@@ -115,6 +115,27 @@ export const autopilotMutants: readonly Mutant[] = mutantsOf(
       "() => false",
     ],
     [
+      "autopilot-admits-any-caller",
+      "an empty machine of a copy's staging cluster is added",
+      "outsiders.ts",
+      "!overlap(own, namedBy(report))",
+      "!report.isEmpty && !overlap(own, namedBy(report))",
+    ],
+    [
+      "autopilot-yields-to-staging",
+      "a staging cluster with the same names outnumbers its original",
+      "outsiders.ts",
+      "!overlap(own, namedBy(report))",
+      "report.isEmpty && !overlap(own, namedBy(report))",
+    ],
+    [
+      "autopilot-admits-mixed-lists",
+      "an empty machine is added although it lists a copy beside the members",
+      "outsiders.ts",
+      "others.some(isMisplaced)",
+      "false",
+    ],
+    [
       "autopilot-forgets-copies",
       "a copy is forgotten when it goes silent",
       "copies.ts",

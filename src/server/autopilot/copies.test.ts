@@ -6,11 +6,13 @@ import {
   answersForEmpty,
   type CopyView,
   currentMembership,
+  excludedNewcomers,
   knownCopies,
   ownPlace,
   trustedAnswers,
 } from "./copies.ts";
 import { encodeReport, parseReport, type Report } from "./report.ts";
+import { standingOf } from "./standing.ts";
 import { type Answer, reportsOf } from "./survey.ts";
 
 const [a, b, c] = Array.from("abc", (name) =>
@@ -27,7 +29,7 @@ function viewOf(
   more: Partial<CopyView> = {},
 ): CopyView {
   const membership = { id: self.id, clusterId: 1n, members: self.cluster!.members };
-  return { self, answers, membership, copies: [], ...more };
+  return { self, answers, membership, copies: [], removed: [], ...more };
 }
 
 function timed(answers: Map<string, Answer>, name: string, times: Partial<Answer>): typeof answers {
@@ -110,6 +112,73 @@ test("a member that copies have added is ignored, and one that the cluster has a
   assert.ok(!isFollowed(viewOf(a, answersOf([b, foreign])), foreign));
   assert.ok(!admits(viewOf(a, answersOf([b])), from));
   assert.ok(admits(viewOf(a, answersOf([b])), { ...from, runId: undefined }));
+});
+
+/** An empty process at the address s. Its list has itself, and b at each of these addresses. */
+function newcomer(name: string, addresses: string): Report {
+  const own = { name, peerUrls: [urlOf("s")] };
+  const others = Array.from(addresses, (address) => ({ name: "b", peerUrls: [urlOf(address)] }));
+  return { ...empty(name, ""), ...own, list: [...others, own] };
+}
+
+test("an empty process counts only if it names a member's address, or the cluster names its own", () => {
+  const staging = newcomer("s", "x");
+  const inviting = { ...c, list: [...c.list, ...staging.list.slice(1)] };
+  const alias = answersOf([b]).get(urlOf("b"))!;
+  const cases: [string, Report, Map<string, Answer>, boolean][] = [
+    ["it lists a member", newcomer("s", "b"), answersOf([b]), true],
+    ["it lists a member that is down", newcomer("s", "b"), answersOf([], "b"), true],
+    ["it lists a member that has just moved", staging, answersOf([atX], "b"), true],
+    ["it lists a member's other address", staging, answersOf([b]).set(urlOf("x"), alias), true],
+    ["a member lists it", staging, answersOf([b, inviting]), true],
+    ["it has a member's address", empty("c", "c"), answersOf([b]), true],
+    ["it lists a running copy", staging, answersOf([b, atX]), false],
+    ["it lists a copy that was never seen", staging, answersOf([b]), false],
+    ["only a copy lists it", staging, answersOf([b, { ...atX, list: staging.list }]), false],
+    ["it has a silent member's name", newcomer("c", "x"), answersOf([b], "c"), false],
+    ["it lists only itself", newcomer("s", ""), answersOf([b]), false],
+  ];
+  for (const [name, report, others, expected] of cases) {
+    const view = viewOf(a, new Map([...others, ...answersOf([report])]));
+    assert.equal(isFollowed(view, report), expected, name);
+    const excluded = expected ? [] : [{ report, exclusion: "lists-no-member" }];
+    assert.deepEqual(excludedNewcomers(view), excluded, name);
+  }
+});
+
+test("a list with some of the members' addresses does not count if it also names a copy", () => {
+  const staging = newcomer("s", "x");
+  const mixed = { ...staging, list: [...staging.list, ...empty("a", "ac").list] };
+  const exclusionsOf = (reports: Report[], copies = [claim], self = a): string[] =>
+    excludedNewcomers(viewOf(self, answersOf(reports, "b"), { copies })).map(
+      ({ exclusion }) => exclusion,
+    );
+  assert.deepEqual(exclusionsOf([mixed, b], []), ["misplaces-member"], "before the copy starts");
+  assert.deepEqual(exclusionsOf([mixed]), ["misplaces-member"], "while the original is down");
+  assert.deepEqual(exclusionsOf([mixed], []), [], "a silent member is replaced at the same time");
+  assert.deepEqual(exclusionsOf([mixed, b], [claim], { ...a, list: mixed.list }), []);
+  const emptied = { ...empty("b", ""), peerUrls: atX.peerUrls, list: mixed.list };
+  assert.deepEqual(exclusionsOf([emptied]), [], "an emptied clone replaces its original");
+  assert.deepEqual(exclusionsOf([empty("x", "abcx")]), [], "a new member has a copy's address");
+});
+
+test("a member that was removed for its lost disk counts, although all lists are outdated", () => {
+  const wiped = newcomer("d", "y");
+  assert.ok(!isFollowed(viewOf(a, answersOf([wiped])), wiped));
+  assert.ok(isFollowed(viewOf(a, answersOf([wiped]), { removed: [{ ...wiped, id: 4n }] }), wiped));
+});
+
+test("a larger cluster with the same names stops a member only if they share an address", () => {
+  const standingBeside = (addresses: Record<string, string>): string => {
+    const list = Object.entries(addresses).map(([name, at]) => ({ name, peerUrls: [urlOf(at)] }));
+    const members = list.map((one) => ({ ...a.cluster!.members[0]!, ...one }));
+    const cluster = { ...a.cluster!, clusterId: 2n, members };
+    const rivals = list.map((one) => ({ ...a, ...one, list, cluster }));
+    const answers = trustedAnswers(viewOf(c, answersOf(rivals)));
+    return standingOf({ self: c, answers, isRefused: false, holdsNothingAfter: () => false }).kind;
+  };
+  assert.equal(standingBeside({ a: "x", b: "y" }), "member");
+  assert.equal(standingBeside({ a: "a", b: "y" }), "split");
 });
 
 test("a process knows that it is a copy, also when its original has gone silent", () => {

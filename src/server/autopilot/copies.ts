@@ -5,8 +5,9 @@
 // trusted until the recorded address is found vacant. If both respond, the other address is
 // remembered as a copy, and it remains one when the original goes silent.
 import { type Id64, zeroId } from "../../base/index.ts";
+import { type Exclusion, exclusionOf } from "./outsiders.ts";
 import { type Claim, isListedAt, type RecordedMember, type Report, serves } from "./report.ts";
-import { type Answer, type Answers, bareUrl, reportsOf } from "./survey.ts";
+import { type Answer, type Answers, bareUrl, overlap, reportsOf } from "./survey.ts";
 
 /** The id of this member, and the addresses that its cluster has recorded. */
 export interface Membership {
@@ -22,6 +23,8 @@ export interface CopyView {
   readonly membership: Membership;
   /** The copies that this member remembers. */
   readonly copies: readonly Claim[];
+  /** The members that were removed while this one ran. */
+  readonly removed: readonly RecordedMember[];
 }
 
 /** The sender of a Raft request. Only members with the autopilot of release 0.7 or later name their run. */
@@ -31,9 +34,6 @@ export interface Sender extends Claim {
 
 /** How the address of a process relates to the membership record. */
 export type Place = "recorded" | "moved" | "copy" | "unknown";
-
-export const overlap = (some: readonly string[], others: readonly string[]): boolean =>
-  some.some((url) => others.some((other) => bareUrl(other) === bareUrl(url)));
 
 export const recordOf = ({ members }: Membership, id: Id64): RecordedMember | undefined =>
   members.find((member) => member.id === id);
@@ -124,12 +124,32 @@ function isMember(view: CopyView, member: RecordedMember, claim: Claim): boolean
   return movedProcessesOf(view, member).every((report) => isSameClaim(report, claim));
 }
 
+/** The record of the member that the process claims to be, if there is one. */
+const claimedRecord = (view: CopyView, report: Report): RecordedMember | undefined =>
+  isOfCluster(view, report) ? recordOf(view.membership, report.id) : undefined;
+
+/** Why a process that claims to be no member is taken to belong to another cluster, if it is. */
+function exclusionIn(view: CopyView, outsider: Report): Exclusion | undefined {
+  const { self, answers, membership, removed } = view;
+  const peers = otherReports(view).filter((report) => {
+    const member = claimedRecord(view, report);
+    return member !== undefined && isMember(view, member, report);
+  });
+  const copies = view.copies.flatMap(({ id, peerUrls }) => {
+    const original = recordOf(membership, id);
+    return original === undefined ? [] : { name: original.name, peerUrls };
+  });
+  const members = [self, ...peers];
+  return exclusionOf(outsider, { answers, recorded: membership.members, members, removed, copies });
+}
+
 /** Whether the autopilot may act on this report. */
 function isTrusted(view: CopyView, report: Report): boolean {
   if (report.copyOfId !== undefined) return false;
-  if (!isOfCluster(view, report)) return true;
-  const member = recordOf(view.membership, report.id);
+  const member = claimedRecord(view, report);
   if (member !== undefined) return isMember(view, member, report);
+  if (exclusionIn(view, report) !== undefined) return false;
+  if (!isOfCluster(view, report)) return true;
   // Copies may have formed a quorum of their own, and added members that this cluster has never had.
   const isPossible = (theirs: Claim): boolean => {
     const ours = recordOf(view.membership, theirs.id);
@@ -140,7 +160,7 @@ function isTrusted(view: CopyView, report: Report): boolean {
 
 /** Returns the responses, with the ignored reports replaced by "silent". */
 function silencing(answers: Answers, isIgnored: (report: Report) => boolean): Map<string, Answer> {
-  const problem = "the process there may be a copy of a member";
+  const problem = "the process there may be a copy of a member, or belong to another cluster";
   const screened = new Map(answers);
   for (const [url, { report, sinceMs, askedMs }] of answers) {
     if (report !== undefined && isIgnored(report))
@@ -149,7 +169,10 @@ function silencing(answers: Answers, isIgnored: (report: Report) => boolean): Ma
   return screened;
 }
 
-/** The responses of the other addresses. A process that is or may be a copy counts as silent. */
+/**
+ * The responses of the other addresses. A process counts as silent if it is or may be a copy, or was
+ * not meant for this cluster.
+ */
 export function trustedAnswers(view: CopyView): Answers {
   const trusted = silencing(view.answers, (report) => !isTrusted(view, report));
   for (const url of view.self.peerUrls) trusted.delete(url);
@@ -275,4 +298,12 @@ export const runningCopies = (view: CopyView): { report: Report; member: Recorde
     const member = recordOf(view.membership, claim.id);
     const isCopy = member !== undefined && placeOf(view, member, claim) === "copy";
     return isCopy && isOfCluster(view, report) ? { report, member } : [];
+  });
+
+/** The empty processes that are not added, because they seem to be meant for another cluster. */
+export const excludedNewcomers = (view: CopyView): { report: Report; exclusion: Exclusion }[] =>
+  otherReports(view).flatMap((report) => {
+    if (!report.isEmpty || claimedRecord(view, report) !== undefined) return [];
+    const exclusion = exclusionIn(view, report);
+    return exclusion === undefined ? [] : { report, exclusion };
   });

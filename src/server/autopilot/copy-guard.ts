@@ -5,10 +5,10 @@ import {
   answersForEmpty,
   type CopyView,
   currentMembership,
+  excludedNewcomers,
   knownCopies,
   type Membership,
   movedProcessesOf,
-  overlap,
   ownPlace,
   type Place,
   recordedPeers,
@@ -20,11 +20,19 @@ import {
 import type { Memory } from "./memory.ts";
 import { type AutopilotOptions, timeouts } from "./options.ts";
 import { type Report, serves } from "./report.ts";
-import { type Answers, bareUrl, type Survey } from "./survey.ts";
-import { copyWait, newAddressWait, severalMovesWait, twinWait, type Wait } from "./waits.ts";
+import { type Answers, bareUrl, overlap, type Survey } from "./survey.ts";
+import {
+  copyWait,
+  excludedWait,
+  newAddressWait,
+  severalMovesWait,
+  twinWait,
+  type Wait,
+} from "./waits.ts";
 
 /** The most copies that are remembered. The oldest are forgotten first. */
 const copiesMax = 64;
+const removedMax = 64;
 
 export class CopyGuard {
   /** The place of this process, as of the last poll. */
@@ -82,7 +90,16 @@ export class CopyGuard {
         : { id, clusterId: cluster.clusterId, members: cluster.members };
     if (self.isEmpty || membership === undefined) return;
     const answers = this.#survey.answers;
-    const stored = { self, answers, membership, copies: this.#view?.copies ?? this.#memory.copies };
+    const last = this.#view;
+    const gone = last?.membership.members.filter((one) => !recordOf(membership, one.id)) ?? [];
+    const removed = [...(last?.removed ?? []), ...gone].slice(-removedMax);
+    const stored = {
+      self,
+      answers,
+      membership,
+      removed,
+      copies: last?.copies ?? this.#memory.copies,
+    };
     const current = { ...stored, membership: currentMembership(stored) };
     const copies = knownCopies(current).slice(-copiesMax);
     for (const copy of copies.filter((one) => !stored.copies.includes(one))) {
@@ -136,6 +153,9 @@ export class CopyGuard {
       const processes = movedProcessesOf(view, member);
       return processes.length > 1 ? severalMovesWait(member, processes) : [];
     });
-    return [...copies, ...moves];
+    const newcomers = excludedNewcomers(view).map(({ report, exclusion }) =>
+      excludedWait(report, exclusion),
+    );
+    return [...copies, ...moves, ...newcomers];
   }
 }

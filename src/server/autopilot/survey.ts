@@ -123,6 +123,9 @@ export class Survey {
 
 export const bareUrl = (url: string): string => url.replace(/[?#].*$/, "");
 
+export const overlap = (some: readonly string[], others: readonly string[]): boolean =>
+  some.some((url) => others.some((other) => bareUrl(other) === bareUrl(url)));
+
 /**
  * Returns the addresses to poll. An empty member also polls every address that the others know,
  * because any of them may have data.

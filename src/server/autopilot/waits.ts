@@ -3,6 +3,7 @@ import { id64Hex } from "../../base/index.ts";
 import { quorumOf } from "../../core/membership/index.ts";
 import { replacerOf } from "./lineage.ts";
 import { type AutopilotOptions, timeouts } from "./options.ts";
+import type { Exclusion } from "./outsiders.ts";
 import {
   type ClusterView,
   isListed,
@@ -240,6 +241,19 @@ export const unlistedWait = ({ name }: Report): Wait =>
     "surplus",
     `${name} is not in its own --initial-cluster`,
     "stop it, or add it to the --initial-cluster of every member",
+  );
+
+const exclusionTexts: Record<Exclusion, string> = {
+  "misplaces-member": "gives a member of this cluster a different address",
+  "lists-no-member": "names no member of this cluster at its current address",
+};
+
+export const excludedWait = ({ name, peerUrls }: Report, exclusion: Exclusion): Wait =>
+  wait(
+    "admission",
+    `${name} at ${peerUrls.join(",")} is not added, because its --initial-cluster ${exclusionTexts[exclusion]}`,
+    "if it belongs to another cluster, stop any clone of this cluster's machines, and then restart it. " +
+      "If it should join this cluster, correct its list, or give a member the same list",
   );
 
 export const droppedWait = (name: string, dropper: Report): Wait =>
