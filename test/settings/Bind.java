@@ -19,6 +19,7 @@ public class Bind {
       List<String> allowedOrigins,
       List<Server> servers,
       Map<String, String> tags,
+      Map<String, String> imported,
       Map<Integer, String> pages,
       Map<Integer, String> levels,
       Map<Integer, Tenant> tenants) {}

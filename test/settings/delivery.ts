@@ -1,6 +1,6 @@
 // Imports a project's files and renders them, in each of the ways that a team would.
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after } from "node:test";
@@ -28,7 +28,11 @@ export function directoryWith(files: readonly (readonly [string, string])[]): st
   return directory;
 }
 
-export type Way = "one import" | "a prefix for each file" | "one import after another";
+export type Way =
+  | "one import"
+  | "a prefix for each file"
+  | "one import after another"
+  | "a shared base";
 
 interface Delivery {
   readonly way: Way;
@@ -37,22 +41,35 @@ interface Delivery {
   readonly profiles?: readonly string[];
 }
 
-/** The user follows the advice: they choose profiles when they are asked to, and delete leftover keys. */
+/** Imports the base file for all environments. Returns false if the import advises against that. */
+async function importSharedBase(path: string, prefix: string): Promise<boolean> {
+  const said = await quorate(etcd, "import", path, `--prefix=${prefix}`, "--profile=default");
+  assert.equal(said.status, 0, said.err);
+  const isWarned = said.err.includes("delete these keys from the shared prefix");
+  if (isWarned) assert.match(readFileSync(path, "utf8"), /on-profile\W+(?:!|default)/);
+  return !isWarned;
+}
+
+/** The user follows the advice: they choose profiles when they are asked to, and delete the keys that are named. */
 export async function deliver(delivery: Delivery): Promise<{ text: string; messages: string[] }> {
   const { way, paths, format, profiles = [] } = delivery;
   const start = `p${count++}/`;
   const prefixes = new Set<string>();
   let printed = "";
-  const imports = way === "one import" ? [paths] : paths.map((path) => [path]);
+  if (way === "a shared base" && (await importSharedBase(paths[0]!, `${start}common/`)))
+    prefixes.add(`${start}common/`);
+  const isOneImport = way === "one import" || way === "a shared base";
+  const imports = isOneImport ? [paths] : paths.map((path) => [path]);
   for (const [index, files] of imports.entries()) {
-    const prefix = way === "a prefix for each file" ? `${start}${index}/` : start;
+    const prefix = way === "a prefix for each file" ? `${start}${index}/` : `${start}own/`;
     const command = ["import", ...files, `--prefix=${prefix}`];
     let said = await quorate(etcd, ...command);
     if (said.status !== 0) {
       assert.match(said.err, /ith --profile/);
       // A profile that the files do not mention would be refused as a typo.
-      const offered =
-        way === "one import" ? profiles : profiles.filter((name) => said.err.includes(`"${name}"`));
+      const offered = isOneImport
+        ? profiles
+        : profiles.filter((name) => said.err.includes(`"${name}"`));
       const chosen = offered.join() || "default";
       said = await quorate(etcd, ...command, `--profile=${chosen}`);
     }

@@ -9,6 +9,8 @@ type Document = Record<string, Value>;
 export interface Project {
   /** Names and contents, from the lowest precedence to the highest. */
   readonly files: readonly (readonly [name: string, text: string])[];
+  /** The files that `spring.config.import` names. They stay next to the application. */
+  readonly importedFiles: Project["files"];
   readonly profiles: readonly string[];
 }
 
@@ -60,16 +62,36 @@ function textOf(documents: readonly Document[], extension: string): string {
   return documents.map((document) => linesOf(document).join("")).join("#---\n");
 }
 
-const expressions = ["prod", "dev", "!prod", "!dev", "prod & eu", "dev | eu", "dev,prod"];
+const expressions = [
+  "prod",
+  "dev",
+  "!prod",
+  "!dev",
+  "prod & eu",
+  "dev | eu",
+  "dev,prod",
+  "default",
+];
 
 export function projectOf(seed: number): Project {
   const random = seededRandom(seed);
   const profiles = oneOf(random, [["prod"], ["prod"], ["prod", "eu"], ["eu", "prod"]]);
   const usualExtension = oneOf(random, ["yml", "properties"]);
-  const documentOf = (source: string, condition?: string): Document => ({
-    ...(condition !== undefined && { "spring.config.activate.on-profile": condition }),
-    app: { title: source, ...settingsOf(random, source) },
-  });
+  const hasImports = seed % 6 === 0;
+  const importedFiles: [string, string][] = [];
+  const documentOf = (source: string, condition?: string): Document => {
+    const document: Document = {
+      ...(condition !== undefined && { "spring.config.activate.on-profile": condition }),
+      app: { title: source, ...settingsOf(random, source) },
+    };
+    if (hasImports) document["app.imported.shared"] = source;
+    if (hasImports && (source === "base" || random.below(3) === 0)) {
+      const name = `${source}-import.yml`;
+      document["spring.config.import"] = name;
+      importedFiles.push([name, stringify({ "app.imported": { shared: name, [source]: name } })]);
+    }
+    return document;
+  };
   const fileOf = (stem: string, documents: readonly Document[]): [string, string] => {
     const extension = random.below(4) === 0 ? oneOf(random, ["yml", "properties"]) : usualExtension;
     return [`${stem}.${extension}`, textOf(documents, extension)];
@@ -83,5 +105,6 @@ export function projectOf(seed: number): Project {
     const condition = oneOf(random, [undefined, undefined, undefined, profile, profile, "dev"]);
     return fileOf(`application-${profile}`, [documentOf(profile, condition)]);
   });
-  return { files: [fileOf("application", [main, ...further]), ...profileFiles], profiles };
+  const files = [fileOf("application", [main, ...further]), ...profileFiles];
+  return { files, importedFiles, profiles };
 }

@@ -7,17 +7,26 @@ import { deliver, directoryWith, type Way } from "./delivery.ts";
 import { type Application, bindWithSpring, whyNoSpringBoot } from "./spring-boot.ts";
 import { projectOf } from "./spring-projects.ts";
 
-const ways: Way[] = ["one import", "a prefix for each file", "one import after another"];
+const ways: Way[] = [
+  "one import",
+  "a prefix for each file",
+  "one import after another",
+  "a shared base",
+];
 
 /** These messages describe an ordinary override, so they cannot excuse a wrong result. */
 const routine =
-  /several values were given|replaces the whole list|only Spring reads it|left over|etcdctl del/;
+  /several values were given|replaces the whole list|only Spring reads it|left over|etcdctl del|without its condition/;
 
 /** The projects spell these settings in one way only, and their type is always clear. */
 const unambiguous = ["title", "nodes", "servers", "tags"];
 
 function isNamed(field: string, messages: readonly string[]): boolean {
-  const name = new RegExp(`app[./]${field.replaceAll(/[A-Z]/g, "-?$&")}`, "i");
+  // Quorate does not read the files that Spring imports, so it can only name the import.
+  const name =
+    field === "imported"
+      ? /spring.config.import" makes Spring load/
+      : new RegExp(`app[./]${field.replaceAll(/[A-Z]/g, "-?$&")}`, "i");
   return messages.some((message) => name.test(message) && !routine.test(message));
 }
 
@@ -27,8 +36,8 @@ test("Spring binds the same values, or a message names the setting", { skip }, a
   const applications: Application[] = [];
   const cases = [];
   for (const seed of seedsFrom(1, { count: 60 })) {
-    const { files, profiles } = projectOf(seed);
-    const directory = directoryWith(files);
+    const { files, importedFiles, profiles } = projectOf(seed);
+    const directory = directoryWith([...files, ...importedFiles]);
     const paths = files.map(([name]) => join(directory, name));
     const original = applications.push({ directory, profiles }) - 1;
     // Only YAML can hold the lists of a YAML file.
@@ -36,7 +45,7 @@ test("Spring binds the same values, or a message names the setting", { skip }, a
     const format = hasYaml || seed % 2 === 0 ? "yaml" : "properties";
     for (const way of ways) {
       const { text, messages } = await deliver({ way, paths, format, profiles });
-      const output = directoryWith([[`application.${format}`, text]]);
+      const output = directoryWith([[`application.${format}`, text], ...importedFiles]);
       const rendered = applications.push({ directory: output, profiles }) - 1;
       cases.push({ label: `QUORATE_SEED=${seed}, ${way}`, original, rendered, messages });
     }

@@ -196,3 +196,13 @@ test("a value that some .env readers would change is reported, or refused on req
     assert.deepEqual(rendered("env", [{ a }], strict), { text: `A='${a}'\n`, notes: "" });
   assert.equal(rendered("env", [{ a: "1", b: "$x" }], { ...strict, allowed: ["A"] }).text, "A=1\n");
 });
+
+test("spring.config.import is written, with a warning", () => {
+  const layers = [{ "spring/config/import": "db.yml" }, { "db/url": "prod" }];
+  for (const format of ["yaml", "properties"] as const) {
+    const { text, notes } = rendered(format, layers);
+    assert.match(text, /db\.yml/);
+    assert.match(notes, /^"0\/spring\/config\/import" makes Spring load other sources/);
+  }
+  assert.equal(rendered("yaml", [...layers, { "spring.config.import": "" }]).notes, "");
+});

@@ -1,6 +1,12 @@
 // Turns layers into the content of a file.
 import { OperationError } from "../connection/index.ts";
-import { conditionKindOf, isList, quotedKey, whyText } from "../settings/index.ts";
+import {
+  conditionKindOf,
+  configImportNotes,
+  isList,
+  quotedKey,
+  whyText,
+} from "../settings/index.ts";
 import { renderEnv } from "./env.ts";
 import type { Layer } from "./layers.ts";
 import { jsonText, yamlText } from "./nested.ts";
@@ -39,7 +45,7 @@ export function renderLayers(layers: readonly Layer[], options: RenderOptions): 
   if (format === "env") return renderEnv(layers, options);
   const combined = settingsOf(layers, { separator, nameOf: (property) => property });
   const { settings } = combined;
-  const notes = [...combined.notes, ...settings.flatMap(conditionNotes)];
+  const notes = [...combined.notes, ...settings.flatMap(springNotes)];
   if (format === "properties") {
     for (const list of settings.filter((setting) => isList(valueText(setting))))
       notes.push(`${quotedKey(list)} is written as text, because only JSON and YAML have lists`);
@@ -56,9 +62,10 @@ export function renderLayers(layers: readonly Layer[], options: RenderOptions): 
   };
 }
 
-/** A rendered file is a single document, so a condition in any prefix governs the settings of all. */
-function conditionNotes(setting: Setting): string[] {
-  if (conditionKindOf(setting.name) === undefined || setting.value.length === 0) return [];
+/** A rendered file is a single document, so a condition or an import in any prefix affects the settings of all. */
+function springNotes(setting: Setting): string[] {
+  if (setting.value.length === 0) return [];
+  if (conditionKindOf(setting.name) === undefined) return configImportNotes(setting, setting.name);
   return [
     `${quotedKey(setting)} is a condition for the whole file, so Spring may ignore every setting ` +
       "or fail to start. Delete this key",

@@ -3,6 +3,7 @@
 export { combineLayers, type Removal } from "./combine.ts";
 export {
   conditionKindOf,
+  configImportNotes,
   type Entry,
   type NameOf,
   pathOf,

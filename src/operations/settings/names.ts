@@ -77,3 +77,13 @@ export function conditionKindOf(property: string): "profile" | "platform" | unde
   const isPlatform = /^spring\.config\.activate\.on[-_]?cloud[-_]?platform$/i.test(property);
   return isPlatform ? "platform" : undefined;
 }
+
+/** Spring follows the imports of each document, and ranks them just above it. A rendered file has only one document. */
+export function configImportNotes(entry: Pick<Entry, "key">, property: string): string[] {
+  if (!/^spring\.config\.import(?:\[\d+\])?$/i.test(property)) return [];
+  return [
+    `${quotedKey(entry)} makes Spring load other sources, which override every rendered setting, even a profile's. ` +
+      "Only the last value of this key counts, and a relative path starts at the rendered file. " +
+      "If it names files, import their settings too, and delete the key",
+  ];
+}

@@ -4,6 +4,7 @@ import { escapeForTerminal } from "../../base/index.ts";
 import { OperationError } from "../connection/index.ts";
 import { quoted } from "./import-file.ts";
 import type { Imported } from "./import.ts";
+import { defaultProfileAdvice } from "./profiles.ts";
 
 interface FileName {
   /** As the user typed it, and safe to print. */
@@ -41,8 +42,7 @@ export function checkProfiles(files: readonly Imported[], chosen: readonly strin
   if (unknown === undefined || files.every(({ profiles }) => profiles.length === 0)) return;
   throw new OperationError(
     `no document uses the profile ${quoted(unknown)}. ` +
-      `Choose from ${[...profilesIn(files)].map(quoted).join(", ")}, ` +
-      "or import the main settings with --profile default",
+      `Choose from ${[...profilesIn(files)].map(quoted).join(", ")}, ${defaultProfileAdvice}`,
   );
 }
 

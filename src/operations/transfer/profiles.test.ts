@@ -84,3 +84,32 @@ test("documents without profiles need no choice, and a stored choice of profiles
     "a[0]": "3",
   });
 });
+
+test("a document that another profile would switch off is named with its keys", () => {
+  for (const [name, form] of forms) {
+    const notesOf = (expression: string, profile: string): string =>
+      imported(form.replace("WHEN", expression), { name, profiles: [profile] }).notes;
+    const warning = /without its condition, so every environment .* gets "ddl"\./;
+    assert.match(notesOf("!prod", "default"), warning);
+    assert.match(notesOf("default", "default"), warning);
+    assert.match(notesOf("prod & !eu", "prod"), warning);
+    assert.doesNotMatch(notesOf("!prod", "prod"), warning);
+    assert.doesNotMatch(notesOf("prod", "prod"), warning);
+    assert.doesNotMatch(notesOf("prod", "default"), warning);
+  }
+});
+
+test("spring.config.import is stored with a warning, even if a later document clears it", () => {
+  const warning = /"spring.config.import(?:\[0\])?" makes Spring load other sources/;
+  for (const [name, text] of [
+    ["a.yml", "spring: {config: {import: [db.yml]}}"],
+    ["a.properties", "spring.config.import[0]=db.yml"],
+    ["a.properties", "spring.config.import=db.yml\n#---\nspring.config.import="],
+  ] as const) {
+    const { keys, notes } = imported(text, { name });
+    assert.equal(Object.keys(keys).length, 1);
+    assert.match(notes, warning);
+  }
+  const unused = "a: 1\n---\nspring.profiles: dev\nspring.config.import: db.yml";
+  assert.equal(imported(unused, { name: "a.yml", profiles: ["default"] }).notes, "");
+});

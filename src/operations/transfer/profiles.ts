@@ -1,5 +1,11 @@
 // Chooses among the documents of a Spring file, of which some apply only under a profile.
-import { combineLayers, conditionKindOf, pathOf } from "../settings/index.ts";
+import {
+  combineLayers,
+  conditionKindOf,
+  configImportNotes,
+  pathOf,
+  quotedKeys,
+} from "../settings/index.ts";
 import { type ImportFile, quoted } from "./import-file.ts";
 import type { Tree } from "./syntax-tree.ts";
 
@@ -24,6 +30,8 @@ const tokensOf = (expression: string): string[] =>
 const isName = (token: string): boolean => !"!&|(),".includes(token);
 const tokensMax = 1000;
 
+export const defaultProfileAdvice = "or use --profile default if no profile is active";
+
 /**
  * Returns the settings of the documents that apply to the profiles, without their conditions. A later
  * document overrides an earlier one. A file that has a condition is refused if no profile is chosen.
@@ -42,14 +50,17 @@ export function chooseSettings(
       conditions[0]!.line,
       `this file has settings for the Spring profiles ${[...names].map(quoted).join(", ")}. ` +
         "Choose one with --profile NAME" +
-        (hasMainSettings ? ", or import the main settings with --profile default" : ""),
+        (hasMainSettings ? `, ${defaultProfileAdvice}` : ""),
     );
   }
   if (profiles.length === 0 && documents.length > 1)
     file.note(documents[1]![0]?.line ?? 1, `the file's ${documents.length} documents are merged`);
-  const chosen = documents
-    .filter((document) => applies(file, document, profiles))
-    .map((document) => document.filter((setting) => !isCondition(setting)));
+  const applying = documents.filter((document) => applies(file, document, profiles));
+  for (const document of applying) noteExclusion(file, document);
+  const chosen = applying.map((document) => document.filter((setting) => !isCondition(setting)));
+  for (const setting of chosen.flat().filter(({ value }) => value !== "")) {
+    for (const note of configImportNotes(setting, setting.property)) file.note(setting.line, note);
+  }
   const settings = chosen.length === 1 ? chosen[0]! : combineDocuments(file, chosen, separator);
   for (const { line, property } of settings) {
     if (/^spring\.profiles\.(?:active|default|include|group)\b/.test(property))
@@ -60,6 +71,26 @@ export function chooseSettings(
       );
   }
   return settings;
+}
+
+/**
+ * Spring drops a document for `!prod` or `default` once another profile is active. A later prefix can
+ * only add to the stored keys, so they would reach the very environment that the condition excludes.
+ */
+function noteExclusion(file: ImportFile, document: Document): void {
+  const excludes = (token: string): boolean => token === "!" || token === "default";
+  const condition = document
+    .filter(isCondition)
+    .find(({ value }) => tokensOf(value).some(excludes));
+  const settings = document.filter((setting) => !isCondition(setting));
+  if (condition === undefined || settings.length === 0) return;
+  file.note(
+    condition.line,
+    `the document for ${quoted(condition.value)} is imported without its condition, ` +
+      `so every environment that renders this prefix gets ${quotedKeys(settings)}. ` +
+      "If the condition excludes such an environment, delete these keys from the shared prefix, " +
+      "and import the file into each environment's prefix with that environment's --profile",
+  );
 }
 
 function combineDocuments(
