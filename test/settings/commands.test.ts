@@ -50,6 +50,12 @@ test("a second import deletes nothing, and says what is left over", async (conte
     },
   );
 
+  await context.test("a stored value in the place of a map is named, and the reverse", async () => {
+    await importing("db=1\nlog/a=1\nlog/b=1\nmail/host=1\nport=1", "--prefix=e/");
+    const said = await importing("db/host=2\nlog=2\nmail/user=2\nport=2", "--prefix=e/");
+    assert.match(said, /JSON or YAML.*: "e\/db", "e\/log\/a", "e\/log\/b"$/m);
+  });
+
   await context.test("render refuses a $ on request, and points to raw for TOML", async () => {
     await etcd.put("c/password", "pa$word");
     const flags = ["c/", "--refuse-expansion", "-o"];

@@ -50,7 +50,7 @@ async function importSharedBase(path: string, prefix: string): Promise<boolean> 
   return !isWarned;
 }
 
-/** The user follows the advice: they choose profiles when they are asked to, and delete the keys that are named. */
+/** The user follows the advice: they add the flags that they are told to, and delete the keys that are named. */
 export async function deliver(delivery: Delivery): Promise<{ text: string; messages: string[] }> {
   const { way, paths, format, profiles = [] } = delivery;
   const start = `p${count++}/`;
@@ -67,9 +67,14 @@ export async function deliver(delivery: Delivery): Promise<{ text: string; messa
     if (said.status !== 0) {
       assert.match(said.err, /ith --profile/);
       // A profile that the files do not mention would be refused as a typo.
-      const offered = isOneImport
-        ? profiles
-        : profiles.filter((name) => said.err.includes(`"${name}"`));
+      const needsFiles = !isOneImport && said.err.includes("which may be empty");
+      const names = needsFiles ? profiles.map((name) => `application-${name}.yml`) : [];
+      const directory = directoryWith(names.map((name) => [name, ""]));
+      command.push(...names.map((name) => join(directory, name)));
+      const offered =
+        isOneImport || needsFiles
+          ? profiles
+          : profiles.filter((name) => said.err.includes(`"${name}"`));
       const chosen = offered.join() || "default";
       said = await quorate(etcd, ...command, `--profile=${chosen}`);
     }
@@ -79,6 +84,7 @@ export async function deliver(delivery: Delivery): Promise<{ text: string; messa
     prefixes.add(prefix);
   }
   const flags = [`--format=${format}`, `--optional=${[...prefixes].join()}`];
+  if (printed.includes("--keep-case")) flags.push("--keep-case");
   const { status, out, err } = await quorate(etcd, "render", ...prefixes, ...flags);
   return { text: status === 0 ? out : "", messages: (printed + err).split("\n") };
 }

@@ -9,11 +9,15 @@ import { seedsFrom } from "../seed.ts";
 import { deliver, directoryWith } from "./delivery.ts";
 import { oneOf } from "./spring-projects.ts";
 
-const names = ["API", "DB", "HOST", "MAIL", "PASS", "PORT", "URL", "USER_NAME"];
+function namesOf(seed: number): string[] {
+  const mail = seed % 4 === 0 ? "MAIL_apiKey" : "MAIL";
+  return ["API", "DB", "HOST", mail, "PASS", "PORT", "URL", "USER_NAME"];
+}
 
 /** Most references point to an earlier line, as they must. A few point forward, or form a cycle. */
 function filesOf(seed: number): [string, string][] {
   const random = seededRandom(seed);
+  const names = namesOf(seed);
   const defined: string[] = [];
   const referenceOf = (): string => {
     const name = oneOf(random, defined.length === 0 || random.below(10) === 0 ? names : defined);
@@ -44,8 +48,8 @@ def load(paths):
     return dict(os.environ)
 print(json.dumps([[load(paths) for paths in pair] for pair in json.load(sys.stdin)]))`;
 
-/** These messages appear for every override or reference, so they cannot excuse a wrong result. */
-const routine = /several values were given|python-dotenv expands|dotenv-expand/;
+/** These messages appear for every override, reference or lower-case name, so they cannot excuse a wrong result. */
+const routine = /several values were given|python-dotenv expands|dotenv-expand|--keep-case/;
 
 type Variables = Record<string, string>;
 
@@ -71,7 +75,7 @@ test("python-dotenv loads the same values, or a message names them", { skip }, a
       const { text, messages } = await deliver({ way, paths, format: "env" });
       const rendered = join(directoryWith([[".env", text]]), ".env");
       const warnings = messages.filter((message) => !routine.test(message)).join("\n");
-      const warned = names.filter((name) => new RegExp(`/${name}\\b`).test(warnings));
+      const warned = namesOf(seed).filter((name) => new RegExp(`/${name}\\b`).test(warnings));
       cases.push({
         label: `QUORATE_SEED=${seed}, ${way}`,
         pair: [paths, [rendered]],

@@ -9,6 +9,9 @@ import { allowedVariables, type Variable, type VariableOptions } from "./variabl
 /** Matches where Next.js or dotenv-expand would expand a name, run a command or drop a backslash. */
 const expansion = /\$[\w{(]|\\\$/;
 
+/** These readers also expand an inherited variable if one of their files has its name. */
+const runAdvice = "use quorate run, and remove the variable from every .env file of the program";
+
 export function renderEnv(
   layers: readonly Layer[],
   options: VariableOptions & { readonly refusesExpansion?: boolean },
@@ -22,12 +25,12 @@ export function renderEnv(
   if (expandable.length > 0 && options.refusesExpansion === true)
     throw new OperationError(
       `--refuse-expansion forbids a $ that some .env readers would expand or run, as in ${quotedKeys(expandable)}. ` +
-        "Change the value, or use quorate run",
+        `Change the value, or ${runAdvice}`,
     );
   for (const variable of expandable)
     notes.push(
       `${quotedKeys([variable])} contains a $ that Next.js or dotenv-expand would expand despite the quotes, ` +
-        "and dotenv-expand runs $(...) as a command. For these readers, use quorate run",
+        `and dotenv-expand runs $(...) as a command. For these readers, ${runAdvice}`,
     );
   const ordered = orderedByReferences(variables);
   const lines = ordered.map((variable) => `${variable.name}=${quotedValue(variable)}\n`);

@@ -176,21 +176,30 @@ test("a variable is written before those that refer to it", () => {
 });
 
 test("run reports that it does not expand a reference", () => {
-  const layer = Object.entries({ A: "${B}", B: "${other}" }).map(([name, value]) => ({
-    key: Buffer.from(name),
-    name: Buffer.from(name),
-    value: Buffer.from(value),
-  }));
+  const layer = Object.entries({ A: "${B}", B: "${other}$Ab", C: "pg://$B/x" }).map(
+    ([name, value]) => ({
+      key: Buffer.from(name),
+      name: Buffer.from(name),
+      value: Buffer.from(value),
+    }),
+  );
   assert.deepEqual(variablesOf([layer], defaults).notes, [
     '"A" refers to a variable, and is passed on without expanding it',
+    '"C" refers to a variable, and is passed on without expanding it',
   ]);
 });
 
 test("a value that some .env readers would change is reported, or refused on request", () => {
   const strict = { refusesExpansion: true };
   for (const a of ["pa$word", "$2a$10$abcDEF", "x$(echo y)z", "${B}", "a\\$"]) {
-    assert.match(rendered("env", [{ a }]).notes, /"0\/a" contains a \$ .*Next.js.*quorate run/);
-    assert.throws(() => rendered("env", [{ a }], strict), /--refuse-expansion .*"0\/a"/);
+    assert.match(
+      rendered("env", [{ a }]).notes,
+      /"0\/a" contains a \$ .*Next.js.*quorate run, and remove/,
+    );
+    assert.throws(
+      () => rendered("env", [{ a }], strict),
+      /--refuse-expansion .*"0\/a".*every \.env file/,
+    );
   }
   for (const a of ["^a+$", "5 $ each", "$.path"])
     assert.deepEqual(rendered("env", [{ a }], strict), { text: `A='${a}'\n`, notes: "" });

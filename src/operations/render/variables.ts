@@ -1,6 +1,6 @@
 // Settings as environment variables, and the rules for which of them may be set.
 import { escapeForTerminal } from "../../base/index.ts";
-import { isList, pathOf, propertyOf, quotedKey, referencesIn } from "../settings/index.ts";
+import { isList, pathOf, propertyOf, quotedKey, variableNameOf } from "../settings/index.ts";
 import { escapeBytes, textOf } from "../values/index.ts";
 import type { Layer, StoredKey } from "./layers.ts";
 import { type Naming, refuse, settingsOf, valueText } from "./settings.ts";
@@ -55,18 +55,13 @@ export function whyUnsafe({ allowed, envPrefix }: VariableOptions): string | und
 const matches = (pattern: string, name: string): boolean =>
   pattern.endsWith("*") ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
 
-function variableNameOf(property: string, { envPrefix, keepsCase }: VariableOptions): string {
-  const name = property.replaceAll(/\[(\d+)\]/g, "_$1").replaceAll(/[./-]/g, "_");
-  // Only ASCII is converted, because the upper case of some other letters is ASCII, such as SS for ß.
-  return envPrefix + (keepsCase ? name : name.replaceAll(/[a-z]+/g, (word) => word.toUpperCase()));
-}
-
 /** Returns the variables for a program's environment, in which nothing expands a reference. */
 export function variablesOf(layers: readonly Layer[], options: VariableOptions): Variables {
   const { variables, notes } = allowedVariables(layers, options);
   const names = new Set(variables.map(({ name }) => name));
   for (const variable of variables) {
-    if (referencesIn(variable.value).some((name) => names.has(name)))
+    // Next.js and dotenv-expand also expand a name without braces.
+    if ([...variable.value.matchAll(/\$\{?(\w+)/g)].some(([, name]) => names.has(name!)))
       notes.push(
         `${quotedKey(variable)} refers to a variable, and is passed on without expanding it`,
       );
@@ -76,8 +71,11 @@ export function variablesOf(layers: readonly Layer[], options: VariableOptions):
 
 /** A key that is not allowed is only reported, whatever its name and value are. */
 export function allowedVariables(layers: readonly Layer[], options: VariableOptions): Variables {
-  const { allowed, separator } = options;
-  const naming: Naming = { separator, nameOf: (property) => variableNameOf(property, options) };
+  const { allowed, separator, envPrefix } = options;
+  const naming: Naming = {
+    separator,
+    nameOf: (property) => envPrefix + variableNameOf(property, options),
+  };
   const notes: string[] = [];
   const admit = (stored: StoredKey): boolean => {
     if (allowed.length === 0) return true;

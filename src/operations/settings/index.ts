@@ -10,6 +10,7 @@ export {
   propertyOf,
   quotedKey,
   quotedKeys,
+  variableNameOf,
 } from "./names.ts";
 export { orderedByReferences, referencesIn } from "./references.ts";
 export { type Tree, treeOf } from "./tree.ts";

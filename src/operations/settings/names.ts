@@ -39,6 +39,13 @@ export function pathOf(name: string, separator: string): string[] {
 export const propertyOf = (path: readonly string[]): string =>
   path.reduce((name, part) => (part.startsWith("[") ? name + part : `${name}.${part}`));
 
+/** Returns the name that a property has in a .env file or an environment. */
+export function variableNameOf(property: string, { keepsCase } = { keepsCase: false }): string {
+  const name = property.replaceAll(/\[(\d+)\]/g, "_$1").replaceAll(/[./-]/g, "_");
+  // Only ASCII is converted, because the upper case of some other letters is ASCII, such as SS for ß.
+  return keepsCase ? name : name.replaceAll(/[a-z]+/g, (word) => word.toUpperCase());
+}
+
 /** A number in brackets, which is an item of a list or an entry of a map. */
 export interface Index {
   /** The part of the name before the brackets. */

@@ -46,6 +46,8 @@ test("files in an order that their program would not use are reported", () => {
     ["application.yml", "application.properties"],
     ["config/.env", "config/.env.production"],
     [".env.production", ".env.production.local"],
+    [".env.example", ".env"],
+    [".env.example", ".env.development"],
   ] as const) {
     const textOf = (name: string): string => (name.endsWith(".yml") ? "A: 1" : "A=1");
     const notesOf = (...names: string[]): string =>
@@ -53,7 +55,6 @@ test("files in an order that their program would not use are reported", () => {
     assert.equal(notesOf(low, high), "");
     assert.ok(notesOf(high, low).startsWith(`${low} overrides ${high}, because`), high);
   }
-  assert.equal(combined({ ".env.example": "A=1", ".env": "A=2" }).notes, "");
   const files = { "application-eu.yml": "a: 1", "application-prod.yml": "a: 2" };
   assert.equal(combined(files, ["eu", "prod"]).notes, "");
   assert.match(combined(files, ["prod", "eu"]).notes, /prod.yml overrides application-eu.yml/);
@@ -71,6 +72,15 @@ test("the name of a file counts as a profile", () => {
   assert.match(combined(both).notes, /profiles "dev", "prod" are merged/);
 });
 
+test("default is not offered in place of another profile if it has a document of its own", () => {
+  const files = { "application.yml": "a: 1\n---\nspring.profiles: default\nb: 2" };
+  for (const profiles of [[], ["prod"]])
+    assert.throws(() => combined(files, profiles), /application-NAME.yml, which may be empty$/);
+  assert.deepEqual(combined({ ...files, "application-prod.yml": "" }, ["prod"]).keys, {
+    "p/a": "1",
+  });
+});
+
 test("keys that render would refuse are stored, with a warning", () => {
   const { keys, notes } = combined({ "a.yml": "db.host: a\ndb:\n  host: b" });
   assert.deepEqual(keys, { "p/db.host": "a", "p/db/host": "b" });
@@ -85,6 +95,13 @@ test("a reference to a variable that is set later is reported", () => {
   assert.equal(combined({ ".env": "B=1\nA=${B}\nPATH=${PATH}:x" }).notes, "");
   assert.match(combined({ ".env": "A=${B:-x}\nB=1" }).notes, /is set later.*: "p\/A"$/);
   assert.match(combined({ ".env": "B=1\nA=${B}", ".env.production": "B=2" }).notes, /: "p\/A"$/);
+});
+
+test("a variable that would arrive under another name is reported", () => {
+  const { keys, notes } = combined({ ".env": "APP_apiKey=1\nPORT=2\nA-B=3\ndb/host=4" });
+  assert.deepEqual(Object.keys(keys), ["p/APP_apiKey", "p/PORT", "p/A-B", "p/db/host"]);
+  assert.match(notes, /^.env:1: .*--keep-case.*: "p\/APP_apiKey", "p\/A-B"$/);
+  assert.equal(combined({ "a.properties": "a=1", "a.toml": "db.port = 1" }).notes, "");
 });
 
 test("more settings than render accepts are written as they are, with a warning", () => {

@@ -10,6 +10,7 @@ import {
   quotedKeys,
   referencesIn,
   treeOf,
+  variableNameOf,
 } from "../settings/index.ts";
 import { textOf } from "../values/index.ts";
 import { checkProfiles, orderNotes, profileFileNotes } from "./file-names.ts";
@@ -76,13 +77,15 @@ export function combineFiles(files: readonly Imported[], options: CombineOptions
   const dropped = combined.removals
     .filter(({ removed }) => !finalKeys.has(removed.name))
     .map(({ removed }) => removed.entry);
+  const variables = settings.filter(({ file }) => file.format === "env");
   const notes = [
     ...profileFileNotes(settingsFiles, profiles),
     ...orderNotes(settingsFiles, profiles),
     ...listNote("a later file replaces the whole list, so these keys are not imported", dropped),
     ...combined.warnings.map(({ entry, text }) => noteAt(entry, text)),
     ...collisionNotes(settings),
-    ...referenceNotes(settings.filter(({ file }) => file.format === "env")),
+    ...referenceNotes(variables),
+    ...renamingNotes(variables),
   ];
   return { keys, settings, notes };
 }
@@ -115,11 +118,28 @@ function collisionNotes(settings: readonly FileEntry[]): string[] {
   treeOf(settings, (value, below) => {
     const text =
       `${quotedKey(value)} has a value, and also has ${quotedKey(below)} below it, ` +
-      "so quorate render will refuse to write JSON or YAML until you delete one of them";
+      "so quorate render will refuse to write JSON or YAML until you delete one of them, both in etcd and in its file";
     notes.push(noteAt(value, text));
   });
   if (notes.length <= collisionsMax) return notes;
   return [...notes.slice(0, collisionsMax), `${notes.length - collisionsMax} more keys collide`];
+}
+
+/** Properties on standard input and TOML without tables are also read as .env, but are not variables. */
+function isVariable({ path, file }: FileEntry): boolean {
+  if (path.length > 1 || /\.toml$/i.test(file.name)) return false;
+  return /\.env\b/i.test(file.name) || !path[0]!.includes(".");
+}
+
+function renamingNotes(settings: readonly FileEntry[]): string[] {
+  const renamed = settings
+    .filter(isVariable)
+    .filter(({ path }) => variableNameOf(path[0]!) !== path[0]);
+  return listNote(
+    "quorate render and run write variables in upper case unless you give them --keep-case, " +
+      "and always write _ for a dot or hyphen, so these names would change",
+    renamed,
+  );
 }
 
 /** A .env file gives a reference the value from the lines above it, but etcd keeps only the last value. */

@@ -4,7 +4,7 @@ import { escapeForTerminal } from "../../base/index.ts";
 import { OperationError } from "../connection/index.ts";
 import { quoted } from "./import-file.ts";
 import type { Imported } from "./import.ts";
-import { defaultProfileAdvice } from "./profiles.ts";
+import { otherProfileAdvice } from "./profiles.ts";
 
 interface FileName {
   /** As the user typed it, and safe to print. */
@@ -40,9 +40,10 @@ function unknownProfiles(files: readonly Imported[], chosen: readonly string[]):
 export function checkProfiles(files: readonly Imported[], chosen: readonly string[]): void {
   const [unknown] = unknownProfiles(files, chosen);
   if (unknown === undefined || files.every(({ profiles }) => profiles.length === 0)) return;
+  const known = profilesIn(files);
   throw new OperationError(
     `no document uses the profile ${quoted(unknown)}. ` +
-      `Choose from ${[...profilesIn(files)].map(quoted).join(", ")}, ${defaultProfileAdvice}`,
+      `Choose from ${[...known].map(quoted).join(", ")}${otherProfileAdvice(known)}`,
   );
 }
 
@@ -64,18 +65,23 @@ export function profileFileNotes(files: readonly Imported[], chosen: readonly st
   return notes;
 }
 
+const templateEnding = /\.(?:example|sample|template|dist|defaults)$/;
+
 /** Says whether a program lets the file `high` override the file `low`. */
 function takesPrecedence(high: FileName, low: FileName, chosen: readonly string[]): boolean {
   if (high.directory !== low.directory) return false;
   // Spring prefers properties to YAML.
   if (high.stem === low.stem)
     return high.extension === "properties" && /^ya?ml$/.test(low.extension);
+  // `.env.example` ranks below `.env`, and below everything that extends it.
+  if (templateEnding.test(high.stem)) return false;
+  const base = low.stem.replace(templateEnding, "");
+  if (high.stem === base) return true;
   const lowRank = chosen.indexOf(low.profile ?? "");
   const highRank = chosen.indexOf(high.profile ?? "");
   if (lowRank >= 0 && highRank >= 0) return highRank > lowRank;
   // `application-prod.yml` extends `application.yml`, and `.env.production` extends `.env`.
-  const isExtension = [`${low.stem}-`, `${low.stem}.`].some((start) => high.stem.startsWith(start));
-  return isExtension && !/\.(?:example|sample|template|dist|defaults)$/.test(high.stem);
+  return [`${base}-`, `${base}.`].some((start) => high.stem.startsWith(start));
 }
 
 /** A shell sorts `application*.yml` so that the base file comes last. */

@@ -46,6 +46,7 @@ function settingsOf(
   const read = (key: string, property: string, tree: Tree): void => {
     if (tree.kind === "map" && tree.entries.length > 0) {
       for (const [name, inner] of tree.entries) {
+        if (name === "") noteEmptyName(file, inner.line);
         // Rendering does not split text in square brackets.
         if (name.replaceAll(/\[[^[\]]*\]/g, "").includes(separator))
           file.note(
@@ -78,9 +79,18 @@ function settingsOf(
         `${quoted(name)} contains records with a key and a value. ` +
           "Import that list separately, or choose the format nested to store it as one value",
       );
+    if (name === "") noteEmptyName(file, inner.line);
     read(name, name, inner);
   }
   return settings;
+}
+
+function noteEmptyName(file: ImportFile, line: number): void {
+  file.note(
+    line,
+    "a key cannot represent an empty name, so quorate render would lose it or refuse the prefix. " +
+      "Rename it, or store the whole file as one value with etcdctl put",
+  );
 }
 
 function jsonOf(file: ImportFile, tree: Tree): string {

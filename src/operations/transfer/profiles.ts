@@ -30,7 +30,11 @@ const tokensOf = (expression: string): string[] =>
 const isName = (token: string): boolean => !"!&|(),".includes(token);
 const tokensMax = 1000;
 
-export const defaultProfileAdvice = "or use --profile default if no profile is active";
+/** Ends a list of profiles. `default` can stand for any other profile, unless it has a document of its own. */
+export const otherProfileAdvice = (names: ReadonlySet<string>): string =>
+  names.has("default")
+    ? ". For another profile, also name its file application-NAME.yml, which may be empty"
+    : ", or use --profile default if none of them is active";
 
 /**
  * Returns the settings of the documents that apply to the profiles, without their conditions. A later
@@ -50,7 +54,7 @@ export function chooseSettings(
       conditions[0]!.line,
       `this file has settings for the Spring profiles ${[...names].map(quoted).join(", ")}. ` +
         "Choose one with --profile NAME" +
-        (hasMainSettings ? `, ${defaultProfileAdvice}` : ""),
+        (hasMainSettings ? otherProfileAdvice(names) : ""),
     );
   }
   if (profiles.length === 0 && documents.length > 1)

@@ -34,3 +34,9 @@ test("an import warns that patterns lose their order, except in a list", () => {
 test("an import warns of a property that would become a list", () => {
   assert.match(notesOf('a=["x","y"]\nb=5\nc=true\nd=[x]', "a.properties"), /as lists.*: "a"$/);
 });
+
+test("an import warns of an empty name, except in a list", () => {
+  for (const text of ['loggers: {"": {level: INFO}}', 'units: {"": "", k: kilo}', '"": {a: 1}'])
+    assert.match(notesOf(text), /^a.yaml:1: .*an empty name.*as one value/);
+  assert.doesNotMatch(notesOf('a: [{"": 1}]'), /empty name/);
+});

@@ -9,6 +9,8 @@ import {
   pathOf,
   propertyOf,
   quotedKeys,
+  type Tree,
+  treeOf,
 } from "../settings/index.ts";
 import { textOf } from "../values/index.ts";
 import type { CombineOptions, FileEntry } from "./combine-files.ts";
@@ -99,6 +101,17 @@ function compare(
     notes.push({
       text: `these keys are added to a list or setting that is already stored, so a program gets a mixture: ${quotedKeys(surplus)}`,
     });
+  const tree = treeOf(imported, () => {});
+  const importedKeys = new Set(imported.map(({ key }) => latin1FromBytes(key)));
+  const colliding = stored.filter(
+    ({ key, path }) => collides(path, tree) && !importedKeys.has(latin1FromBytes(key)),
+  );
+  if (colliding.length > 0)
+    notes.push({
+      text:
+        "these stored keys are a value where the import has a map, or the reverse, so quorate render " +
+        `will refuse to write JSON or YAML. If they are obsolete, delete them: ${quotedKeys(colliding)}`,
+    });
   return [
     ...notes,
     ...deletionNote(
@@ -111,6 +124,17 @@ function compare(
       conditions,
     ),
   ];
+}
+
+/** Says whether the path ends at a map of the tree, or continues below one of its values. */
+function collides(path: readonly string[], tree: Tree<KeyEntry>): boolean {
+  let children: Tree<KeyEntry> | undefined = tree;
+  for (const part of path) {
+    if (children === undefined) return true;
+    if (!children.has(part)) return false;
+    children = children.get(part)!.children;
+  }
+  return children !== undefined;
 }
 
 function deletionNote(text: string, entries: readonly KeyEntry[]): StoredKeyNote[] {
