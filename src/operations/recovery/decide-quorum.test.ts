@@ -95,6 +95,17 @@ test("a restore is noticed in the backup, even if the old cluster wrote there la
   assert.match(textOf(decide(facts)), /^refused The backup is newer: timeline T2/);
 });
 
+test("a newer backup is noticed although a copy wrote last, unless its loss was acknowledged", () => {
+  const upTo = (revision: number) => ({ newestRestorable: { revision, timeMs: 3000 } });
+  const ofCopy = timeline({ id: "T2", firstWriteMs: 500_000, lastWriteMs: 600_000, ...upTo(9) });
+  const outcomeWith = (lostBy: string | undefined): Outcome =>
+    decide(
+      factsOf([running("a")], { backup: backupOf([timeline({ lostBy, ...upTo(15) }), ofCopy]) }),
+    );
+  assert.match(textOf(outcomeWith("1")), /^refused The backup is newer: it restores revision 15/);
+  assert.equal(stepsOf(outcomeWith(undefined)), force);
+});
+
 test("a finished force is not repeated, and an interrupted force is completed", () => {
   const forced = serving("a", { members: membersOf("a") });
   assert.equal(stepsOf(decide(factsOf([forced], begun))), "");

@@ -1,5 +1,5 @@
 // Decides `recover quorum`: a survivor becomes a cluster of its own, which the others then join.
-import { hasPeerUrl, type TimelineReport } from "../../backup/index.ts";
+import { candidatesOf, hasPeerUrl, type TimelineReport } from "../../backup/index.ts";
 import { id64FromHex, id64Hex, type Observed } from "../../base/index.ts";
 import { quorumOf } from "../../core/membership/index.ts";
 import { chosenMs, replaces } from "../../server/autopilot/index.ts";
@@ -361,7 +361,12 @@ function compareBackup(
     return { found: [], doubts: [`The backup may be newer, but cannot be read: ${backup.reason}`] };
   const restorable = backup.value.timelines.filter(({ newestRestorable }) => newestRestorable);
   const own = restorable.filter(({ clusterId }) => clusterId === survivor.clusterId);
-  const revision = own.at(-1)?.newestRestorable!.revision ?? 0;
+  // A copy of the cluster may have written last, so every timeline that a restore would offer counts.
+  const offered = candidatesOf(backup.value.timelines);
+  const revisions = own
+    .filter((one) => one === own.at(-1) || offered.includes(one))
+    .map(({ newestRestorable }) => newestRestorable!.revision);
+  const revision = Math.max(0, ...revisions);
   const doubts = restorable
     .filter((one) => !own.includes(one))
     .flatMap((one) => doubtAbout(one, own, survivor) ?? []);
