@@ -399,7 +399,10 @@ for (const style of ["merge", "diff3"])
     assert.match(await folder.run("init"), /Both sides of the conflict in history.json were kept/);
     assert.ok([...ours, ...theirs].every((atMs) => versions().includes(atMs)));
     assert.match(folder.machine("m1").settings, /RETENTION_AGE=30d[^]*LOG_LEVEL=warn/);
-    folder.shell("printf '<<<<<<< a\\nA=1\\n=======\\nA=2\\n>>>>>>> b\\n' >> etcd.conf");
+    const conflict = "printf '<<<<<<< a\\nA=1\\n=======\\nA=2\\n>>>>>>> b\\n'";
+    folder.shell(`${conflict} >> admin.env`);
+    assert.match(await folder.run("init"), /admin.env has merge conflicts.*https:..10.0.0.1:2379,/);
+    folder.shell(`${conflict} >> etcd.conf`);
     await folder.refuses("init", /these files have merge conflicts: etcd.conf/);
   });
 

@@ -65,7 +65,13 @@ type State =
   /** Nothing responds, so it may be running behind a partition. */
   | { readonly kind: "silent"; readonly reason: string }
   /** Something responds, but does not report what data it has. */
-  | { readonly kind: "unknown"; readonly reason: string; readonly isStarting?: true };
+  | {
+      readonly kind: "unknown";
+      readonly reason: string;
+      readonly isStarting?: true;
+      /** The process has found that it is a copy of its member, and does not open its files. */
+      readonly isCopy?: true;
+    };
 
 export type Peer = State & { readonly name: string; readonly url: string };
 export type RunningPeer = Extract<Peer, Running>;
@@ -250,9 +256,16 @@ const starting: State = {
   isStarting: true,
 };
 
+const waitingCopy: State = {
+  kind: "unknown",
+  reason: "it does not run, because the same member has run at another address at the same time",
+  isCopy: true,
+};
+
 /** What the autopilot's report says about its member. */
 export function stateOfReport(report: Report): State {
   const { cluster, split, isForceSpent = false } = report;
+  if (report.copyOfId !== undefined) return waitingCopy;
   if (report.isEmpty) return { kind: "empty" };
   const lineage = lineageOf(report);
   if (split !== undefined) {

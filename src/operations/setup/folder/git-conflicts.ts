@@ -8,7 +8,7 @@ import type { Draft } from "./draft.ts";
 
 const conflict = /^<{7}.*\r?\n([^]*?)(?:^\|{7}[^]*?)?^={7}\r?\n([^]*?)^>{7}.*\r?\n?/gm;
 
-const hasConflict = (text = ""): boolean => text.search(conflict) >= 0;
+export const hasConflict = (text = ""): boolean => text.search(conflict) >= 0;
 
 /**
  * Refuses if settings or keys have merge conflicts, because only the operator can choose between

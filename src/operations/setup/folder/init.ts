@@ -111,11 +111,17 @@ function noteMembers(folder: Draft, members: MemberList, installed: MemberList |
     folder.notes.push(
       `${members.size} members tolerate no more failures than ${members.size - 1}.`,
     );
-  for (const [name, urls] of installed ?? [])
-    if (hostOf(members.get(name) ?? urls) !== hostOf(urls))
-      folder.notes.push(
-        `If ${name} moves to another machine, disable etcd on the old one at ${hostOf(urls)}, now or when it returns. If the new machine is only a copy, leave the old one running, and see ${stagingPage}.`,
-      );
+  const before = [...(installed ?? [])];
+  const moved = before.filter(([name, urls]) => hostOf(members.get(name) ?? urls) !== hostOf(urls));
+  for (const [name, urls] of moved)
+    folder.notes.push(
+      `If ${name} moves to another machine, disable etcd on the old one at ${hostOf(urls)}, now or when it returns. If the new machine is only a copy, leave the old one running, and see ${stagingPage}.`,
+    );
+  const hasRemoved = before.some(([name]) => !members.has(name));
+  if (hasRemoved && moved.length === members.size)
+    folder.notes.push(
+      "A member that moves with its data removes no others at the same time. To move and shrink, first install the move on all machines, and remove members afterwards.",
+    );
 }
 
 /** Whether machines may be running with secrets that this folder no longer has. */

@@ -4,6 +4,7 @@ import { urlsOf } from "../member-list.ts";
 import type { Templates } from "../release.ts";
 import { administratorOf } from "./certificates.ts";
 import type { Draft } from "./draft.ts";
+import { hasConflict } from "./git-conflicts.ts";
 
 interface ListFile {
   readonly name: string;
@@ -48,8 +49,14 @@ function updateList(
 ): void {
   const settings = folder.read("etcd.conf")!;
   const existing = folder.read(name);
-  if (existing !== undefined && settings === before) return;
   const wanted = entriesOf(settings);
+  if (hasConflict(existing)) {
+    folder.notes.push(
+      `warning: ${join(folder.path, name)} has merge conflicts. Resolve them, and use this list: ${format(wanted)}`,
+    );
+    return;
+  }
+  if (existing !== undefined && settings === before) return;
   if (existing !== undefined) {
     const previous = entriesOf(before);
     if (String(wanted) === String(previous)) return;

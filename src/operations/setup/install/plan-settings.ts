@@ -4,6 +4,7 @@ import {
   type Refusal,
   refuse,
   settingsFile,
+  stagingPage,
   valueOf,
   withVariables,
 } from "../../machine/index.ts";
@@ -49,7 +50,10 @@ export function planSettings(file: MachineFile, facts: MachineFacts): SettingsPl
       return { ...plan, last: undefined, baseline: baselineByHand(file, {}), changes: wanted };
     }
     if (facts.name !== file.name)
-      refuse(`this machine is ${facts.name}, and the file is for ${file.name}`);
+      refuse(
+        `this machine is ${facts.name}, and the file is for ${file.name}.`,
+        `If it is only a copy of ${facts.name}'s machine, see ${stagingPage}`,
+      );
     const machine = variablesIn(own);
     const recorded = valueOf(facts.record, recordFile);
     const last = recorded && effectiveRecord(recorded, machine);

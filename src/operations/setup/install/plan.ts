@@ -245,7 +245,7 @@ function notesOf(
     notes.push(
       `The member does not read ${settingsFile}. Set these in ${service.configFile ?? service.path} yourself, and restart it: ${changesText(plan.left)}`,
     );
-  if (due === "start")
+  if (due === "start" && !(plan.hasData && facts.move !== undefined))
     notes.push(
       facts.flags.get("initial-cluster-state") === "existing"
         ? `${file.name} serves once the existing cluster has added it. Check that with quorate doctor.`

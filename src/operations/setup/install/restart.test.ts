@@ -73,6 +73,8 @@ test("a member is back only when its new process has reached the goal", () => {
     [{ goal: "running" }, memberFacts("starting", unknown), 120, "refuse"],
     [{ goal: "started" }, memberFacts("starting", { ...stopped, kind: "empty" }), 1, "back"],
     [{ goal: "started" }, memberFacts("starting", silent), 20, "back"],
+    [{ goal: "started" }, memberFacts("starting", { ...unknown, isCopy: true }), 19, "wait"],
+    [{ goal: "started" }, memberFacts("starting", { ...unknown, isCopy: true }), 20, "refuse"],
   ] as const) {
     const verdict = judgeComeback({ ...step, ...change }, facts, seconds * 1000);
     assert.equal(typeof verdict === "string" ? verdict : verdict.kind, expected);

@@ -10,6 +10,7 @@ import {
   type Refusal,
   refuseWith,
   servingWithout,
+  stagingPage,
   startWarning,
   throwRefusal,
   type UnitState,
@@ -182,6 +183,13 @@ function hasReached(goal: Goal, facts: MemberFacts): boolean {
   }
 }
 
+const copyWaits = (name: string): Refusal =>
+  refusal([
+    `the files are installed, but ${name} does not start here, because it has run at another address at the same time. Do not continue with the other machines.`,
+    `If this machine is a copy, leave the other one running, and see ${stagingPage}.`,
+    'If you meant to move the member, see "Declare a move" in docs/autopilot.md',
+  ]);
+
 /** Judges one observation of a member that was started `elapsedMs` ago. */
 export function judgeComeback(
   { name, goal, oldPid }: AwaitStep,
@@ -205,6 +213,10 @@ export function judgeComeback(
     (oldPid !== 0 && facts.unit.state === "known" && facts.unit.value.pid === oldPid);
   // While systemd does not respond, the response may still be that of the old process.
   const isCertain = oldPid === 0 || phase !== "unknown";
+  const self = facts.peers.state === "known" ? facts.peers.value.self : undefined;
+  // After a declared move, the member counts as a copy until it has checked its old address.
+  if (!isOld && self?.kind === "unknown" && self.isCopy === true)
+    return elapsedMs < startedAfterMs ? "wait" : copyWaits(name);
   if (!isOld && isCertain && hasReached(goal, facts)) return "back";
   // A new member may be unable to reach its own address, for example behind NAT.
   if (!isOld && goal === "started" && phase === "starting" && elapsedMs >= startedAfterMs)
