@@ -21,6 +21,8 @@ export interface Mutant {
     | "autopilot";
   /** The cluster size needed to expose it, if the size matters. */
   readonly members?: number;
+  /** The invariant that it must violate. Any other violation may be a bug in the model. */
+  readonly invariant?: string;
 }
 
 export type MutantRow = readonly [

@@ -6,6 +6,8 @@ import { operatorMutants } from "../../sim/mutants/mutants-operator.ts";
 
 for (const mutant of operatorMutants) {
   test(`the simulation finds that ${mutant.about}`, () => {
-    assert.notEqual(hunt(mutant).seeds, undefined);
+    const { seeds, invariant } = hunt(mutant);
+    assert.notEqual(seeds, undefined, "the planted bug survived");
+    assert.equal(invariant, mutant.invariant);
   });
 }
