@@ -266,6 +266,11 @@ export class Store {
     return this.#compactor.pending;
   }
 
+  /** The revision of the oldest of those compactions, or Infinity. */
+  get nextCompactionRevision(): number {
+    return this.#compactor.nextRevision;
+  }
+
   /** An upper estimate of the budget that those compactions need, or undefined if they must read the file. */
   get compactionUnits(): number | undefined {
     return this.#compactor.estimatedUnits;

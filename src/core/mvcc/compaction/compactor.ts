@@ -70,6 +70,11 @@ export class Compactor {
     return this.#accepted.length;
   }
 
+  /** The revision of the oldest unfinished compaction, or Infinity. */
+  get nextRevision(): number {
+    return this.#accepted[0]?.revision ?? Infinity;
+  }
+
   /**
    * An upper estimate of the budget that the accepted compactions need. It is undefined if they must
    * read records for their hash, because the amount then depends on the size of the file.

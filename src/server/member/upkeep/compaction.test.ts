@@ -18,6 +18,7 @@ function sliced(slices: number): SlicedStore {
   const store = {
     left: slices,
     compactedRevision: 7,
+    nextCompactionRevision: 7,
     counts: { puts: 0, putBytes: 0 },
     get pendingCompactions(): number {
       return store.left > 0 ? 1 : 0;
@@ -143,6 +144,23 @@ test("waiters are called when the compaction ends, or immediately if none is pen
   assert.equal(answers, 2);
   runner.whenDone(done);
   assert.equal(answers, 3);
+});
+
+test("a caller does not wait for compactions that are accepted after its call", () => {
+  const clock = new ManualClock();
+  const store = sliced(100);
+  const runner = new CompactionRunner(store, clock, silentLog, { sleepMs: 10 });
+  const called: number[] = [];
+  runner.whenDone(() => called.push(7));
+  Object.assign(store, { compactedRevision: 9 });
+  runner.whenDone(() => called.push(9));
+  clock.advance(10);
+  assert.deepEqual(called, []);
+  Object.assign(store, { nextCompactionRevision: 9 });
+  clock.advance(10);
+  assert.deepEqual(called, [7]);
+  clock.advance(1000);
+  assert.deepEqual(called, [7, 9]);
 });
 
 test("a stopped runner leaves the store alone and calls no waiter", () => {

@@ -38,7 +38,8 @@ export class CompactionRunner {
   #store: Store;
   readonly #clock: Clock;
   readonly #log: Log;
-  readonly #waiting: (() => void)[] = [];
+  /** Each caller waits for the compactions up to `revision`. The oldest caller is first. */
+  readonly #waiting: { readonly revision: number; readonly done: () => void }[] = [];
   readonly #options: CompactionOptions;
   #cancel: Cancel = () => {};
   #running = false;
@@ -77,7 +78,7 @@ export class CompactionRunner {
   /** Calls back when every compaction accepted so far has deleted what it could. */
   whenDone(done: () => void): void {
     if (this.#store.pendingCompactions === 0) return done();
-    this.#waiting.push(done);
+    this.#waiting.push({ revision: this.#store.compactedRevision, done });
     this.run();
   }
 
@@ -119,7 +120,13 @@ export class CompactionRunner {
     this.totals.observe(tookMs);
     this.lastSeconds = Math.trunc(this.#clock.wallMs() / 1000);
     this.#logFinished(tookMs, this.#store.compactedRecords - recordsBefore);
-    for (const done of this.#waiting.splice(0)) done();
+    for (const { done } of this.#waiting.splice(0)) done();
+  }
+
+  /** Calls the callers whose compactions are done, so that they do not wait for later ones too. */
+  #callFinished(): void {
+    while ((this.#waiting[0]?.revision ?? Infinity) < this.#store.nextCompactionRevision)
+      this.#waiting.shift()!.done();
   }
 
   /** Runs the store's compaction steps, with etcd's failpoints and metric around each. */
@@ -149,6 +156,7 @@ export class CompactionRunner {
       this.pauses.observe(this.#clock.nowMs() - fromMs);
       failpoint?.("compactAfterCommitBatch");
       if (step.done === true) return;
+      this.#callFinished();
       if (step.value === undefined && commits?.isDue === true) {
         const writtenBefore = pace.writtenSoFar();
         // The backend itself reports a failed commit.
