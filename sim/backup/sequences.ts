@@ -1,6 +1,6 @@
 // Sequences of mishaps around one store: written ones, and random ones of the same steps.
 import assert from "node:assert/strict";
-import { inspectStore, isLost } from "../../src/backup/index.ts";
+import { acknowledgeDataLoss, inspectStore, isLost } from "../../src/backup/index.ts";
 import { hold, Violation } from "../judge/violation.ts";
 import { judge } from "./judge.ts";
 import type { Tally } from "./life.ts";
@@ -41,6 +41,7 @@ const usersBetweenUploads =
 /** A writer looks for records of losses, and reviews its timeline, once a minute. */
 const reviewMs = 66_000;
 const noAlarm = "a copy raises no alarm of data loss for its original";
+const lossReported = "a real loss of data is reported";
 
 /** Returns a cluster with a backup, and a copy of it that has no writer yet. */
 async function withCopy(script: Script): Promise<{ production: Cluster; copy: Cluster }> {
@@ -56,6 +57,42 @@ async function expectNoAlarm(script: Script, { writers }: Cluster): Promise<void
   const { status } = writers.at(-1)!;
   await script.run(reviewMs, () => status.dataLosses > 0);
   hold(status.dataLosses === 0, noAlarm, () => `${status.dataLosses} losses`);
+}
+
+/** Checks that the cluster's writer counts a loss, and that the storage shows its oldest timeline as lost. */
+async function expectLoss(script: Script, { writers }: Cluster): Promise<void> {
+  const { status } = writers.at(-1)!;
+  await script.run(reviewMs + 6000);
+  hold(status.dataLosses > 0, lossReported, () => "the writer counts no loss");
+  hold(isLost(await oldestReport(script)), lossReported, () => "the timeline is not shown as lost");
+}
+
+const oldestReport = async (script: Script) =>
+  (await reportsOf(script)).toSorted((a, b) => (a.id < b.id ? -1 : 1))[0]!;
+
+/** Returns a cluster that has lost writes and reports that, and a stopped copy that has them. */
+async function afterLoss(script: Script): Promise<{ production: Cluster; copy: Cluster }> {
+  const { production: copy, copy: production } = await withCopy(script);
+  await script.puts(copy, 3).then(() => script.rest(copy));
+  script.killWriters(copy);
+  await script.run(3000);
+  script.startWriter(production);
+  await script.rest(production);
+  return { production, copy };
+}
+
+/** Runs a copy that lacks a write next to production, and then stops production for good. */
+async function loseTestedCluster(
+  script: Script,
+  production: Cluster,
+  copy: Cluster,
+): Promise<void> {
+  await script.puts(production, 1).then(() => script.rest(production));
+  script.startWriter(copy);
+  await script.rest(copy).then(() => script.killWriters(copy));
+  await script.puts(production, 3, 1000).then(() => script.rest(production));
+  script.killWriters(production);
+  await script.run(3000);
 }
 
 async function restartWriter(script: Script, cluster: Cluster): Promise<void> {
@@ -124,6 +161,58 @@ export const sequences: Readonly<Record<string, Sequence>> = {
       await script.run(6000);
       assert.equal(copy.writers[0]!.status.dataLosses, 1);
     }
+  },
+  "a machine is reverted to a snapshot with its memory": async (script) => {
+    // The paused writer stands for the snapshot, and the copy for the machine's life until the revert.
+    const { production, copy } = await withCopy(script);
+    production.writers[0]!.pause(8000);
+    script.startWriter(copy);
+    await script.rest(copy).then(() => script.puts(copy, 3));
+    await script.uploaded(copy).then(() => script.killWriters(copy));
+    await script.run(6000);
+    await expectLoss(script, production);
+  },
+  "the copy of an idle cluster starts soon after its original was paused": async (script) => {
+    const { production, copy } = await withCopy(script);
+    production.writers[0]!.pause(8000);
+    await script.run(9000);
+    script.startWriter(copy);
+    await script.rest(copy).then(() => script.puts(copy, 3));
+    await expectNoAlarm(script, production);
+  },
+  "a cluster loses data after a copy was tested": async (script) => {
+    const { production, copy } = await withCopy(script);
+    await loseTestedCluster(script, production, copy);
+    await expectLoss(script, await backedUp(script));
+  },
+  "a cluster goes back to the image from which a copy was tested": async (script) => {
+    const { production, copy } = await withCopy(script);
+    await loseTestedCluster(script, production, copy);
+    script.startWriter(copy);
+    await expectLoss(script, copy);
+  },
+  "a cluster loses data while a copy writes, whose loss was acknowledged": async (script) => {
+    const { production, copy } = await withCopy(script);
+    await script.puts(production, 1).then(() => script.rest(production));
+    script.startWriter(copy);
+    await script.rest(copy).then(() => script.puts(production, 3, 1000));
+    await script.rest(production).then(() => script.killWriters(production));
+    const { archive } = restoreContext(script, script.store);
+    assert.ok(await acknowledgeDataLoss(archive, (await oldestReport(script)).id));
+    await script.puts(copy, 3, 700).then(() => script.rest(copy));
+    await expectLoss(script, await backedUp(script));
+  },
+  "a copy that has the lost writes does not end the alarm, but the operator does": async (
+    script,
+  ) => {
+    const { production, copy } = await afterLoss(script);
+    script.startWriter(copy);
+    await script.run(15_000).then(() => script.killWriters(copy));
+    await expectLoss(script, production);
+    const { archive } = restoreContext(script, script.store);
+    await acknowledgeDataLoss(archive, (await oldestReport(script)).id);
+    await script.run(6000).then(() => restartWriter(script, production));
+    await expectNoAlarm(script, production);
   },
   "a twin that has compacted starts its backup in the same store": async (script) => {
     const [production, staging] = [await backedUp(script), await script.found()];

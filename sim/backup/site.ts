@@ -51,6 +51,7 @@ export interface Writer {
   readonly clock: SimClock;
   readonly intervalMs: number;
   kill(): void;
+  pause(ms: number): void;
 }
 
 export interface Cluster {
@@ -147,13 +148,13 @@ export class Site {
 
   startWriter(cluster: Cluster, options: WriterOptions = {}): Writer {
     const { intervalMs = 500 } = options;
-    const { backup, clock, kill } = this.#machine(cluster, options);
+    const { backup, clock, kill, pause } = this.#machine(cluster, options);
     new Recorder(backup, {
       schedule: parseSchedule("@every 40s", 0)!,
       retention: this.retention,
       intervalMs,
     });
-    const writer = { status: backup.status, clock, intervalMs, kill };
+    const writer = { status: backup.status, clock, intervalMs, kill, pause };
     cluster.writers.push(writer);
     return writer;
   }
@@ -210,7 +211,8 @@ export class Site {
       store.put = () => new Promise(() => {});
       for (const wire of wires) wire.close();
     };
-    return { backup, clock, kill };
+    const pause = (ms: number): void => loop.pause(process, loop.nowUs + ms * 1000);
+    return { backup, clock, kill, pause };
   }
 
   #connect({ server, clock }: SimMember): Wire {

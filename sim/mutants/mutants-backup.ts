@@ -31,6 +31,27 @@ export const backupMutants: readonly Mutant[] = mutantsOf("backup sequences", [
     "",
   ],
   [
+    "backup-takes-revert-for-copy",
+    "a writer that was reverted with its memory takes the lost writes for a copy's",
+    "backup/record/presence.ts",
+    "this.#sinceMs <= firstMs &&",
+    "",
+  ],
+  [
+    "backup-blames-copy-for-later-loss",
+    "a copy that was once tested explains a later loss",
+    "backup/inspect.ts",
+    " || hasSuccessor === true",
+    "",
+  ],
+  [
+    "backup-lets-copy-end-alarm",
+    "a copy that has the lost writes ends the alarm of the cluster that lacks them",
+    "backup/record/lineage.ts",
+    "otherIds.slice(0, comparedTimelinesMax)",
+    "[]",
+  ],
+  [
     "backup-users-at-end-of-batch",
     "a change of users counts only from the end of its batch",
     "backup/restore/auth-replay.ts",

@@ -49,6 +49,8 @@ export interface TimelineReport {
   readonly runs?: readonly RunPeriod[];
   /** The timelines that copies of its cluster have written. Set by `inspectTimelines`. */
   readonly copies?: readonly string[];
+  /** Another cluster than those copies may have recorded its loss. Set by `inspectTimelines`. */
+  readonly hasSuccessor?: boolean;
   /** A copy of the running cluster wrote it. Set by `relateToCluster`. */
   readonly isOfCopy?: boolean;
   /** Why `relateToCluster` could not tell whether the running cluster writes it. */
@@ -83,7 +85,24 @@ export async function inspectTimelines(
     ...report,
     lostBy: lost.get(report.id),
     copies: copiesOf(report, reports).map(({ id }) => id),
+    hasSuccessor:
+      losses.some(
+        ({ timeline, clusterId }) => timeline === report.id && clusterId !== report.clusterId,
+      ) ||
+      (lost.has(report.id) && reports.some((other) => isSuccessor(other, report))),
   }));
+}
+
+/**
+ * Returns true if a cluster with the same ID began to write `later` after `earlier` had ended. It may have
+ * recorded a loss, and a marker does not say which writers have recorded it.
+ */
+function isSuccessor(later: TimelineReport, earlier: TimelineReport): boolean {
+  if (later === earlier || later.clusterId !== earlier.clusterId) return false;
+  if (later.lastWriteMs < earlier.lastWriteMs || isCopyOf(earlier.id, later)) return false;
+  // A cluster that goes back to the image from which a copy was started can continue the copy's timeline.
+  const { runs = [] } = later;
+  return !isCopyOf(later.id, earlier) || runs.some(({ startMs }) => startMs > earlier.lastWriteMs);
 }
 
 export const copiesOf = (
@@ -96,8 +115,8 @@ export const copiesOf = (
   );
 
 /** Returns true if a loss is recorded for the timeline, and a copy of its cluster does not explain that. */
-export const isLost = ({ clusterId, lostBy, copies = [] }: TimelineReport): boolean =>
-  lostBy !== undefined && (lostBy !== clusterId || copies.length === 0);
+export const isLost = ({ clusterId, lostBy, copies = [], hasSuccessor }: TimelineReport): boolean =>
+  lostBy !== undefined && (lostBy !== clusterId || copies.length === 0 || hasSuccessor === true);
 
 /** Says who lacks the timeline's writes. Returns undefined if no loss is recorded. */
 export function lossText(report: TimelineReport): string | undefined {

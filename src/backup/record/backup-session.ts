@@ -170,6 +170,7 @@ export class BackupSession {
     const journal = this.#journal;
     const asked = instantOf(host.clock);
     const position = await source.position();
+    this.#snapshots.presence.noteContact("cluster");
     journal.addProbe({ revision: position.revision, asked });
     const hasMoved = position.revision > journal.position.revision;
     const raftIndex = hasMoved ? await source.raftIndex() : journal.position.raftIndex!;

@@ -8,7 +8,12 @@ import { assert } from "../../base/index.ts";
 import type { Manifest } from "../archive/manifest.ts";
 import { heartbeatMs, type Mark } from "../archive/batch.ts";
 import { isCopyOf, runPeriodsOf } from "../archive/copies.ts";
-import { acknowledgeDataLoss, readDataLosses, recordDataLoss } from "../archive/data-loss.ts";
+import {
+  type DataLoss,
+  readDataLosses,
+  recordDataLoss,
+  regainDataLoss,
+} from "../archive/data-loss.ts";
 import { DamagedObjectError, KeyError, UnknownKeyError } from "../archive/envelope.ts";
 import {
   manifestName,
@@ -181,7 +186,9 @@ async function findOwnTimeline(
   const others: Others = {};
   let refused: { timeline: Timeline; error: KeyError }[] = [];
   let count = 0;
-  for (const id of new Set([...(await regainedTimelines(context)), ...ids])) {
+  const different: Timeline[] = [];
+  const regained = await findRegained(context);
+  for (const id of new Set([...regained.map(({ timeline }) => timeline), ...ids])) {
     const timeline = await context.archive.recent(id);
     if (timeline === undefined) continue;
     // Read the cluster's state after the listing. No other writer of the same history can then have
@@ -209,11 +216,24 @@ async function findOwnTimeline(
       if (verdict.is === "different" || timeline.newest.revision === 1)
         lost = others.ahead ?? timeline;
     }
+    if (verdict.is === "different") different.push(timeline);
     if (verdict.is === "same") own = { timeline, verdict, live, asked };
     if (own !== undefined || ++count === comparedTimelinesMax) break;
   }
-  if (lost !== undefined && lost.id !== sharedTimeline && !wasWrittenByCopy(lost, own))
-    await reportDataLoss(context, lost, newest!.live);
+  if (lost !== undefined && lost.id !== sharedTimeline && !wasWrittenByCopy(lost, own)) {
+    // If a copy wrote last, the writes that matter are in the timeline of its original.
+    const originals = different.filter((one) =>
+      isCopyOf(lost.id, { id: one.id, runs: runPeriodsOf(one) }),
+    );
+    for (const timeline of [lost, ...originals])
+      await reportDataLoss(context, timeline, newest!.live);
+  }
+  for (const loss of regained) {
+    const otherIds = ids.filter((id) => id !== loss.timeline && id !== own?.timeline.id);
+    await regainDataLoss(context.archive, loss, otherIds.slice(0, comparedTimelinesMax)).catch(
+      (error: unknown) => reportFailure(context, error),
+    );
+  }
   if (own !== undefined) return own;
   if (refused.length > 0) throw refused[0]!.error;
   if (newest === undefined) await checkPredecessor(context, others);
@@ -300,22 +320,18 @@ async function compareOrigin(
 }
 
 /**
- * Returns the timelines that were recorded as lost but match the cluster again, for example because
- * its volume is back. Acknowledges those losses, and warns about the cluster's other ones.
+ * Returns the recorded losses whose timelines match the cluster again, for example because its volume
+ * is back. Warns about the cluster's other losses.
  */
-async function regainedTimelines(context: Context): Promise<string[]> {
+async function findRegained(context: Context): Promise<DataLoss[]> {
   const { archive } = context;
-  const regained: string[] = [];
+  const regained: DataLoss[] = [];
   for (const loss of await readDataLosses(archive)) {
     const [timeline, live] = [await archive.recent(loss.timeline), await liveMarkOf(context)];
     if (timeline === undefined) continue;
     const { is } = await compareTimeline(context, timeline, live);
-    if (is === "same" || is === "restored") {
-      regained.push(timeline.id);
-      await acknowledgeDataLoss(archive, timeline.id).catch((error: unknown) =>
-        reportFailure(context, error),
-      );
-    } else if (loss.clusterId === live.clusterId) warnOfLoss(context, timeline, live);
+    if (is === "same" || is === "restored") regained.push(loss);
+    else if (loss.clusterId === live.clusterId) warnOfLoss(context, timeline, live);
   }
   return regained;
 }

@@ -6,7 +6,7 @@
 import { findFork } from "../archive/forks.ts";
 import type { Manifest } from "../archive/manifest.ts";
 import { isCopyOf, runPeriodsOf, withOpenEnd } from "../archive/copies.ts";
-import { readDataLosses } from "../archive/data-loss.ts";
+import { renewDataLosses } from "../archive/data-loss.ts";
 import { DamagedObjectError } from "../archive/envelope.ts";
 import {
   byPoint,
@@ -20,6 +20,7 @@ import type { Context, Policy } from "./context.ts";
 import type { Journal } from "./journal.ts";
 import { type Beginning, writeManifest } from "./lineage.ts";
 import { Neighbours } from "./neighbours.ts";
+import { Presence } from "./presence.ts";
 import { finishUpload, hasUnfinishedUpload, prepareUpload, resumeUpload } from "./snapshots.ts";
 import { reportGap } from "./status.ts";
 import { pauseMsPerObject } from "./pruner.ts";
@@ -37,15 +38,17 @@ const agreedPairsMax = 10_000;
 
 /** Another cluster writes to the timeline. The session ends, and the next one begins a new timeline. */
 export class ForkError extends Error {
-  /**
-   * Set to the timeline if the cluster still has everything that this writer stored. The other
-   * writes then come from a copy of the cluster, and are not lost data.
-   */
+  /** Set to the timeline if the other writes come from a copy of the cluster, and are not lost data. */
   readonly sharedTimeline: string | undefined;
 
-  constructor(timeline: string, { hasOwnWrites }: { hasOwnWrites: boolean }) {
-    super(`another cluster with the same ID is writing to timeline ${timeline}`);
-    this.sharedTimeline = hasOwnWrites ? timeline : undefined;
+  constructor(timeline: string, { isOfCopy }: { isOfCopy: boolean }) {
+    const doubt =
+      ", or this cluster has lost those writes. Check whether its machines were reverted to a " +
+      "snapshot, and whether clients have written to a copy";
+    super(
+      `another cluster with the same ID is writing to timeline ${timeline}${isOfCopy ? "" : doubt}`,
+    );
+    this.sharedTimeline = isOfCopy ? timeline : undefined;
   }
 }
 
@@ -59,6 +62,7 @@ export interface SnapshotHooks {
 export class SnapshotKeeper {
   /** When the base snapshot was last seen in the backup storage, on the monotonic clock. */
   baseSeenAtMs = -Infinity;
+  readonly presence: Presence;
   readonly #hooks: SnapshotHooks;
   readonly #context: Context;
   readonly #policy: Policy;
@@ -91,6 +95,7 @@ export class SnapshotKeeper {
     hooks: SnapshotHooks,
   ) {
     this.#hooks = hooks;
+    this.presence = new Presence(context.host.clock);
     this.#clockOffsetMs = context.host.clock.wallMs() - context.host.clock.nowMs();
     this.#context = context;
     this.#policy = policy;
@@ -156,6 +161,7 @@ export class SnapshotKeeper {
       if (!(error instanceof DamagedObjectError)) throw error;
       this.#damaged.add(snapshotName(base));
     });
+    this.presence.noteContact("storage");
     if (base !== this.base) return;
     this.baseSeenAtMs = mark === undefined ? -Infinity : askedAtMs;
     if (mark === undefined) this.#reviewAtMs = 0;
@@ -177,12 +183,12 @@ export class SnapshotKeeper {
     const { archive, host, status } = this.#context;
     if (status.dataLosses === 0 && host.clock.nowMs() < this.#lossesReadAtMs + reviewMs) return;
     const { position, run } = this.#journal;
-    const losses = (await readDataLosses(archive)).filter(
-      ({ clusterId, timeline }) => clusterId === position.clusterId && timeline !== run.timeline,
-    );
+    const losses = await renewDataLosses(archive, { ...run, clusterId: position.clusterId });
     const runs = this.#reviewed === undefined ? [] : withOpenEnd(runPeriodsOf(this.#reviewed));
     const own = { id: run.timeline, runs, beside: this.#manifest.beside };
-    status.dataLosses = losses.filter(({ timeline }) => !isCopyOf(timeline, own)).length;
+    status.dataLosses = losses.filter(
+      ({ timeline }) => !isCopyOf(timeline, own) && timeline !== run.timeline,
+    ).length;
     this.#lossesReadAtMs = host.clock.nowMs();
   }
 
@@ -264,11 +270,12 @@ export class SnapshotKeeper {
   async #refuseFork(timeline: Timeline): Promise<void> {
     const { archive, source } = this.#context;
     if (this.#agreedPairs.size > agreedPairsMax) this.#agreedPairs.clear();
-    const { storedRevision } = this.#journal;
     const { revision } = await source.position();
     const isAhead = timeline.newest.revision > revision || (await this.#hasNewerUsers(timeline));
-    if (isAhead || (await findFork(archive, timeline, this.#agreedPairs)) !== undefined)
-      throw new ForkError(timeline.id, { hasOwnWrites: storedRevision <= revision });
+    if (!isAhead && (await findFork(archive, timeline, this.#agreedPairs)) === undefined) return;
+    const own = { runId: this.#journal.run.id, revision };
+    const isOfCopy = this.presence.isForkOfCopy(timeline, this.#reviewed, own);
+    throw new ForkError(timeline.id, { isOfCopy });
   }
 
   /** Reports whether a recent run has stored a newer version of the users than this cluster has. */

@@ -112,8 +112,9 @@ export const remove = (call: Call): Promise<void> =>
     await acknowledgeDataLoss(archive, timeline.id);
     // Without the copy's timeline, the loss that the copy recorded would look like the original's.
     for (const report of reports) {
-      if (!isLost(report) && report.copies?.join() === timeline.id)
-        await acknowledgeDataLoss(archive, report.id);
+      if (isLost(report) || report.copies?.join() !== timeline.id) continue;
+      if (await acknowledgeDataLoss(archive, report.id))
+        call.err(`removed the record that this copy lacks writes of timeline ${report.id}\n`);
     }
     await forgetPredecessor(archive, timeline.id);
     if (isJson(call))
