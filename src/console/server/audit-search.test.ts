@@ -13,16 +13,17 @@ function line(minutes: number, user: string, revision: number, changes: object[]
   return `${JSON.stringify({ time, user, method: "Txn", changes, result: "ok", revision })}\n`;
 }
 
-async function usersOf(files: Record<string, string>, revisions: number[]) {
+const exactly = (revision: number) => ({
+  earliestMs: revision * minute,
+  latestMs: revision * minute,
+});
+
+async function usersOf(files: Record<string, string>, revisions: number[], spanOf = exactly) {
   using folder = mkdtempDisposableSync(join(tmpdir(), "quorate-audit-"));
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder.path, name), text);
   const found = await findAuthors(
     ["a", "b"].map((name) => join(folder.path, name)),
-    revisions.map((revision) => ({
-      revision,
-      earliestMs: revision * minute,
-      latestMs: revision * minute,
-    })),
+    revisions.map((revision) => ({ revision, ...spanOf(revision) })),
   );
   return revisions.map((revision) => found.get(revision)?.user);
 }
@@ -56,4 +57,19 @@ test("nobody is named for a revision that they did not make, or may not have mad
     undefined,
     undefined,
   ]);
+});
+
+test("a line of the history before a restore is not taken for a restored revision", async () => {
+  const files = { a: line(1, "ann", 2) };
+  const usersBetween = (earliestMs: number, latestMs: number) =>
+    usersOf(files, [2], () => ({ earliestMs, latestMs }));
+  assert.deepEqual(await usersBetween(0, minute + 1000), [undefined]);
+  assert.deepEqual(await usersBetween(minute - 1000, 2 * minute), [undefined]);
+  assert.deepEqual(await usersBetween(minute - 4000, minute), ["ann"], "a slow commit");
+});
+
+test("revisions that share a scan do not share their times", async () => {
+  const spanOf = (revision: number) => exactly(1 + (revision - 2) / 10);
+  const users = await usersOf({ a: line(1, "ann", 2) + line(1, "ann", 4) }, [2, 3, 4], spanOf);
+  assert.deepEqual(users, ["ann", undefined, undefined]);
 });

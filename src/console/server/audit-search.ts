@@ -34,7 +34,8 @@ const probeBytes = 32 * 1024;
 /**
  * Returns the author of each wanted revision. `paths` name the current logs, and their rotated
  * files are read too. A revision that matches no request, or more than one, has no author. The time
- * distinguishes a revision from one that had the same number before a restore.
+ * distinguishes a revision from one that had the same number before a restore, so a revision whose
+ * time is not known closely has no author either.
  */
 export async function findAuthors(
   paths: readonly string[],
@@ -43,11 +44,13 @@ export async function findAuthors(
   const claims = new Map<number, Map<string, Author>>(
     wanted.map(({ revision }) => [revision, new Map()]),
   );
+  const dated = wanted.filter(({ earliestMs, latestMs }) => latestMs - earliestMs <= auditSlackMs);
   for await (const file of logFiles(paths)) {
-    for (const period of periodsOf(wanted)) {
+    for (const period of periodsOf(dated)) {
       for await (const line of linesBetween(file, period)) {
         const revision = Number(/"revision":(\d+)\}$/.exec(line.slice(-40))?.[1]);
-        const author = period.revisions.includes(revision) ? authorOf(line) : undefined;
+        const span = period.revisions.get(revision);
+        const author = span && isDuring(timeOf(line), span) ? authorOf(line) : undefined;
         if (author !== undefined) claims.get(revision)!.set(line, author);
       }
     }
@@ -81,21 +84,24 @@ async function* logFiles(paths: readonly string[]): AsyncGenerator<FileHandle> {
 interface Period {
   readonly fromMs: number;
   toMs: number;
-  readonly revisions: number[];
+  readonly revisions: Map<number, DatedRevision>;
 }
+
+/** The period of a scan is not enough, because it can include the time before a restore. */
+const isDuring = (ms: number, { earliestMs, latestMs }: DatedRevision): boolean =>
+  earliestMs - auditSlackMs <= ms && ms <= latestMs + auditSlackMs;
 
 /** Revisions that are close in time share one scan. */
 function periodsOf(wanted: readonly DatedRevision[]): Period[] {
   const periods: Period[] = [];
-  for (const { revision, earliestMs, latestMs } of wanted.toSorted(
-    (a, b) => a.earliestMs - b.earliestMs,
-  )) {
+  for (const dated of wanted.toSorted((a, b) => a.earliestMs - b.earliestMs)) {
+    const { revision, earliestMs, latestMs } = dated;
     const fromMs = earliestMs - auditSlackMs;
     if (fromMs > (periods.at(-1)?.toMs ?? -Infinity))
-      periods.push({ fromMs, toMs: 0, revisions: [] });
+      periods.push({ fromMs, toMs: 0, revisions: new Map() });
     const last = periods.at(-1)!;
     last.toMs = Math.max(last.toMs, latestMs + auditSlackMs);
-    last.revisions.push(revision);
+    last.revisions.set(revision, dated);
   }
   return periods;
 }
