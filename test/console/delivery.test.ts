@@ -226,6 +226,40 @@ async function tellsEndsApart(kind: Kind): Promise<void> {
   assert.match((await fleet.look(3)).whyUnknown!, /has been compacted/);
 }
 
+async function countsOnlyWhatArrived(kind: Kind): Promise<void> {
+  await using fleet = await start(kind);
+  const { etcd, put, look, shows } = fleet;
+  const startWeb = () => fleet.render("web", `prod/ --check '! grep BAD "$QUORATE_FILE"'`);
+  const web = startWeb();
+  await shows(2, "1 of 1");
+  const rejected = await put("prod/a", "BAD");
+  await shows(rejected, "0 of 1", "web check-failed");
+  const undo = await put("prod/a", "1");
+  await shows(undo, "1 of 1", "web no-effect");
+  await shows(rejected, "0 of 0");
+  assert.deepEqual((await look(rejected)).replaced, { count: 1, revision: undo });
+  await shows(2, "1 of 1");
+  assert.deepEqual((await look(2)).replaced, { count: 1, revision: rejected });
+
+  // The key is missing again in the end, but the machine has the value from in between.
+  const deletion = (await etcd.delete("prod/b")).revision;
+  await shows(await put("prod/b", "2"), "1 of 1");
+  const last = await etcd.txn().then(op.delete("prod/b"), op.put("prod/a", "BAD")).commit();
+  await shows(last.revision, "0 of 1", "web check-failed");
+  await shows(deletion, "0 of 0");
+
+  web.child.kill("SIGTERM");
+  await web.status;
+  for (const _ of [1, 2]) {
+    assert.equal(await startWeb().status, 1);
+    await shows(last.revision, "0 of 1", "web gone");
+  }
+  assert.equal((await look(last.revision)).exceptions.rows[0]!.staleCode, "check-failed");
+  const fixed = await put("prod/a", "3");
+  startWeb();
+  await shows(fixed, "1 of 1");
+}
+
 async function survivesRestore(kind: Kind): Promise<void> {
   await using fleet = await start(kind);
   const { server, etcd, space, put, shows } = fleet;
@@ -281,8 +315,8 @@ async function respectsRoles(kind: Kind): Promise<void> {
     ),
   );
   await us!.prints(/cannot report: .*read and write _quorate\/delivery\/us\/web\//);
-  await root.put("prod/a", "2");
-  await space.becomes("us.env", "A=2\n");
+  await root.put("prod/b", "2");
+  await space.becomes("us.env", "A=1\nB=2\n");
   await root.auth.allow("us", "readwrite", { prefix: `${reports.prefix}us/web/` });
   await us!.prints(/the report is up to date again/);
   await until("the other report", () => reportOf(root, "eu/web"));
@@ -386,6 +420,10 @@ async function showsPromotion(kind: Kind): Promise<void> {
   await page.setViewportSize({ width: 360, height: 740 });
   await assertAccessible(page);
   assert.ok(await page.evaluate("document.documentElement.scrollWidth <= innerWidth"));
+  const later = await fleet.put("prod/a", "3");
+  await sees(page, "This change has been undone or replaced.");
+  await press(link(page, `See which machines have revision ${later}`));
+  await sees(page, "2 of 4 machines have this change.");
   assert.deepEqual(problems, []);
 }
 
@@ -413,6 +451,8 @@ describe("delivery", { concurrency: 4 }, () => {
       reportsItsState(kind));
     test(`${kind}: a promotion shows its machines in a browser, then and later`, () =>
       showsPromotion(kind));
+    test(`${kind}: neither an undo nor a failed restart makes a rejected change count`, () =>
+      countsOnlyWhatArrived(kind));
     test(`${kind}: a restore takes the delivered revision back`, () => survivesRestore(kind));
     test(`${kind}: renderers and viewers need permissions`, () => respectsRoles(kind));
     test(`${kind}: reports stay out of Changes, imports and reverts`, () => staysOutOfTheWay(kind));

@@ -45,6 +45,7 @@ export interface Delivery {
 
 interface Change {
   readonly revision: number;
+  /** Only the keys that no later change has replaced, because any later revision counts as having them. */
   readonly keys: readonly Uint8Array[];
   /** Returns true if a later prefix of this renderer overrides one of the keys. */
   readonly isOverridden?: (report: Report) => boolean;

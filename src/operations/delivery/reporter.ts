@@ -71,22 +71,23 @@ export class Reporter {
 
   /**
    * Removes the report after `run` has returned. Only an orderly stop is recorded, so that any
-   * other exit shows as gone.
+   * other exit shows as gone. A renderer that fails at its start reports that first, or the stop of
+   * its predecessor would keep the machine out of the count.
    */
   async close({ isOrderly }: { isOrderly: boolean }): Promise<void> {
-    const lease = this.#lease;
-    if (lease === undefined) return;
     const signal = AbortSignal.timeout(stopTimeoutMs);
     const state = this.#host.state() ?? this.#written?.state;
     try {
-      if (isOrderly && state !== undefined) await this.#put(state, { stopped: true }, { signal });
-      await lease.revoke({ signal });
+      if (state !== undefined && !isOrderly) await this.#write(state, signal);
+      else if (state !== undefined && this.#lease !== undefined)
+        await this.#put(state, { stopped: true }, { signal });
+      await this.#lease?.revoke({ signal });
     } catch (error) {
       // A renderer that never managed to report has logged that already.
       if (this.#written !== undefined)
         this.#host.log(`cannot report the stop: ${this.#reasonOf(error)}`);
     } finally {
-      lease.release();
+      this.#lease?.release();
     }
   }
 

@@ -54,9 +54,12 @@ export async function keepCurrent(
     const result = await host.render();
     if (signal.aborted) return;
     const exitReason = schedule.rendered(host.nowMs(), result);
-    if (exitReason !== undefined) throw new OperationError(exitReason);
     const before = stale;
     stale = "reason" in result ? result : undefined;
+    if (exitReason !== undefined) {
+      reportStatus();
+      throw new OperationError(exitReason);
+    }
     // A check also fails if it cannot write to our log, and only a message of our own reveals that.
     const isNewCheckFailure = followsChange && stale?.outcome === "check-failed";
     if (stale?.reason === before?.reason && !isNewCheckFailure) return;
@@ -74,6 +77,8 @@ export async function keepCurrent(
     if (hasReloadFailed) return "failed";
     return schedule.isReloadDue ? "due" : "done";
   };
+  const reportStatus = (): void =>
+    host.onStatus?.({ stale: stale?.outcome, reload: reloadStatus() });
   while (!signal.aborted) {
     const step = schedule.next(host.nowMs());
     if (step.action === "wait") {
@@ -82,6 +87,6 @@ export async function keepCurrent(
       continue;
     }
     await (step.action === "render" ? render() : reload());
-    if (!signal.aborted) host.onStatus?.({ stale: stale?.outcome, reload: reloadStatus() });
+    if (!signal.aborted) reportStatus();
   }
 }

@@ -2,7 +2,7 @@
 import { useRef, useState } from "preact/hooks";
 import { errorText } from "../../../base/index.ts";
 import type { DeliveryRow, DeliverySummary, Selection } from "../../server/index.ts";
-import { type Answer, stream } from "../api.ts";
+import { type Answer, login, stream } from "../api.ts";
 import { isVisible, sleep, useTask } from "../loading.ts";
 import { linkTo } from "../route.ts";
 import { counted, KeyLink } from "./basics.tsx";
@@ -29,7 +29,7 @@ function useDelivery(change: Change): Answer<"delivery"> | undefined {
       if ("whyUnknown" in next) return;
       digest.current ??= next.digest;
     }
-    throw new Error("The connection to the console server was lost.");
+    throw new Error("The connection was interrupted.");
   };
   useTask(
     async (abort) => {
@@ -43,7 +43,7 @@ function useDelivery(change: Change): Answer<"delivery"> | undefined {
         await sleep(retryMs);
       }
     },
-    [isVisible.value],
+    [isVisible.value, login.value],
   );
   return answer;
 }
@@ -67,10 +67,12 @@ const states: Record<DeliveryRow["state"], readonly [tone: string, label: string
   stopped: ["neutral", "stopped", "Its renderer was stopped, so it is not counted."],
 };
 
-function reasonOf({ state, hasChange, isFailing }: DeliveryRow): string {
+function reasonOf({ state, hasChange, isFailing, staleCode }: DeliveryRow): string {
   const [, , text] = states[state];
-  if (state === "gone" || state === "stopped")
-    return `${text} It ${hasChange ? "had" : "had not"} reported this change.`;
+  if (state === "gone" || state === "stopped") {
+    const failure = staleCode === undefined ? "" : ` Last report: ${states[staleCode][2]}`;
+    return `${text} It ${hasChange ? "had" : "had not"} reported this change.${failure}`;
+  }
   return hasChange && isFailing ? `${text} It cannot deliver the current settings.` : text;
 }
 
@@ -118,15 +120,20 @@ function Rows(props: { rows: readonly DeliveryRow[]; count: number; isDetailed: 
   );
 }
 
-function headlineOf({ counts, hidesReports, exceptions }: DeliverySummary): string {
+const isReplaced = ({ replaced, keys }: DeliverySummary): boolean => replaced.count === keys.count;
+
+function headlineOf(summary: DeliverySummary): string {
+  const { counts, hidesReports, exceptions, replaced } = summary;
   const { machines, having, overridden, unchanged } = counts;
+  if (isReplaced(summary)) return "This change has been undone or replaced.";
   if (machines === 0) {
     const running = exceptions.count > 0 ? "running renderer" : "machine";
     const visible = hidesReports ? " that you may see" : "";
     return `Delivery is unknown. No ${running}${visible} reports on these keys.`;
   }
   const subject = `${having.toLocaleString("en")} of ${counted(machines, "machine")}`;
-  const sentence = `${subject}${hidesReports ? " that you may see" : ""} ${machines === 1 ? "has" : "have"} this change`;
+  const what = replaced.count === 0 ? "this change" : "the rest of this change";
+  const sentence = `${subject}${hidesReports ? " that you may see" : ""} ${machines === 1 ? "has" : "have"} ${what}`;
   const limits = [
     overridden > 0 && `is overridden on ${counted(overridden, "machine")}`,
     unchanged > 0 && `had no effect on ${counted(unchanged, "machine")}`,
@@ -139,7 +146,8 @@ function toneOf(summary: DeliverySummary): string {
   if (counts.machines === 0) return "neutral";
   if (exceptions.rows.some(({ state }) => states[state][0] === "bad")) return "bad";
   if (counts.having < counts.machines) return "warn";
-  const isComplete = !hidesReports && !hidesOverrides && !isTruncated;
+  const isComplete =
+    !hidesReports && !hidesOverrides && !isTruncated && summary.replaced.count === 0;
   return isComplete && exceptions.count + invalid.count === 0 ? "good" : "accent";
 }
 
@@ -148,7 +156,7 @@ function Caveats({ summary }: { summary: DeliverySummary }) {
   const hasRenderers = counts.machines + exceptions.count > 0;
   return (
     <>
-      {!hasRenderers && (
+      {!hasRenderers && !isReplaced(summary) && (
         <p class="muted">
           A machine reports if it runs <code>quorate render --watch --report NAME</code>.
         </p>
@@ -207,6 +215,20 @@ function Summary({ summary, isDetailed }: { summary: DeliverySummary; isDetailed
   );
 }
 
+function Replacement({ summary, selection }: { summary: DeliverySummary; selection: Selection }) {
+  const { count, revision } = summary.replaced;
+  if (revision === undefined) return null;
+  return (
+    <p>
+      {!isReplaced(summary) &&
+        `Later changes have replaced ${count.toLocaleString("en")} of its keys. `}
+      <a href={linkTo("delivery", { ...selection, revision })}>
+        See which machines have revision {revision}
+      </a>
+    </p>
+  );
+}
+
 function Headline({ answer }: { answer: Answer<"delivery"> | undefined }) {
   if (answer === undefined) return <b class="dot neutral">Reading the machines' reports…</b>;
   if ("whyUnknown" in answer)
@@ -231,6 +253,7 @@ export function Delivery({ isDetailed = false, ...change }: Change & { isDetaile
           </a>
         )}
       </div>
+      {summary && <Replacement summary={summary} selection={change.selection} />}
       {summary && <Summary summary={summary} isDetailed={isDetailed} />}
     </section>
   );

@@ -10,7 +10,7 @@ export function DeliveryView() {
     <>
       <Heading
         title="Delivery"
-        hint={`Which machines have the settings of revision ${setting("revision")}, or newer ones.`}
+        hint={`Which machines have the change of revision ${setting("revision")}.`}
       >
         <a href={linkTo("compare", { ...selection, from: revision - 1, to: revision })}>
           What changed

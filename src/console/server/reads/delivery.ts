@@ -19,10 +19,12 @@ import {
   revisionAt,
   UnknownRevisionError,
 } from "../../../operations/history/index.ts";
+import { staleCodes } from "../../../operations/render/index.ts";
 import { escapeBytes } from "../../../operations/values/index.ts";
 import { type Context, currentRevision, eventsBetween, type Selection } from "../context.ts";
 import { liveAnswers } from "../live.ts";
 import { mayRead, permissionsOf, readableRanges } from "../permissions.ts";
+import { RemainingKeys } from "./remaining-keys.ts";
 
 /** A renderer that has exited is remembered for this long, if the server records times. */
 const recentMs = 24 * 60 * 60 * 1000;
@@ -49,6 +51,7 @@ interface Change {
   readonly keys: readonly Uint8Array[];
   /** Undefined if the revision is compacted. `keys` then lacks those that were deleted or have changed again. */
   readonly digest: string | undefined;
+  readonly remaining: RemainingKeys;
 }
 
 /** Returns the change, or the reason why it is not known. */
@@ -57,10 +60,15 @@ async function readChange(context: Context, request: Request): Promise<Change | 
   const { revision } = request;
   if (!Number.isSafeInteger(revision) || revision < 1) return "That is not a revision.";
   const ranges = await readableRanges(context, request.selection);
-  if (revision > (await currentRevision(context, ranges[0]!)))
+  const now = await currentRevision(context, ranges[0]!);
+  if (revision > now)
     return `Revision ${revision} does not exist. The cluster may have been restored from a backup.`;
   const keys: Uint8Array[] = [];
   const hash = createHash("sha256");
+  const changeOf = (digest: string | undefined, unchangedAt: number): Change => {
+    const remaining = new RemainingKeys(context, { keys, unchangedAt, ranges });
+    return { revision, keys, digest, remaining };
+  };
   try {
     for await (const event of eventsBetween(context, ranges, revision, revision)) {
       keys.push(Uint8Array.from(event.keyBytes));
@@ -70,14 +78,14 @@ async function readChange(context: Context, request: Request): Promise<Change | 
     if (!isCompacted(error)) throw error;
     const filter = { modifiedFrom: revision, modifiedTo: revision, keysOnly: true, signal };
     for await (const { keyBytes } of listRanges(etcd, ranges, filter)) keys.push(keyBytes);
-    if (keys.length > 0) return { revision, keys, digest: undefined };
+    if (keys.length > 0) return changeOf(undefined, now);
     return `Revision ${revision} has been compacted, so its keys are no longer known.`;
   }
   const digest = hash.digest("hex");
   if (request.digest !== undefined && request.digest !== digest)
     return `Revision ${revision} is now a different change. The cluster may have been restored from a backup.`;
   if (keys.length === 0) return `Revision ${revision} changed no key here that you may read.`;
-  return { revision, keys, digest };
+  return changeOf(digest, revision);
 }
 
 /** The revision of a day ago, or an older one if that is not known exactly. */
@@ -102,6 +110,8 @@ const rowOf = (
   overriddenBy: overrides.of(report.prefixes).slice(0, namedKeysMax).map(escapeBytes),
   /** A renderer that has exited may have delivered the change before. */
   hasChange: report.revision >= revision,
+  /** It can explain why a renderer has exited. */
+  staleCode: staleCodes.find((code) => code === report.stale),
   /** A renderer that has the change may fail to deliver a later one. */
   isFailing: report.stale !== null || report.reloadFailed,
 });
@@ -132,9 +142,12 @@ function rowsOf(machines: readonly MachineDelivery[], change: Change, overrides:
 async function summaryOf(change: Change, reports: ReportSet, overrides: Overrides) {
   // Reports continue to arrive during the read, and those belong to the next response.
   const { live, ended } = reports;
+  // This is read after the reports, so it covers every revision that they mention.
+  const keys = await change.remaining.read();
+  const { revision, remaining } = change;
   await overrides.read(live.flatMap(({ report }) => (report ? [report.prefixes] : [])));
   const { machines, invalidKeys } = deliveryOf(
-    { ...change, isOverridden: ({ prefixes }) => overrides.of(prefixes).length > 0 },
+    { revision, keys, isOverridden: ({ prefixes }) => overrides.of(prefixes).length > 0 },
     { live, ended },
   );
   const countOf = (...states: MachineDelivery["state"][]): number =>
@@ -150,6 +163,8 @@ async function summaryOf(change: Change, reports: ReportSet, overrides: Override
       overridden: countOf("overridden"),
       unchanged: unchanged.length,
     },
+    /** The keys that later changes have replaced. The machines are counted for the other keys. */
+    replaced: { count: change.keys.length - keys.length, revision: remaining.replacedAt },
     ...rowsOf(machines, change, overrides),
     invalid: {
       count: invalidKeys.length,
