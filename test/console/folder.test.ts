@@ -253,10 +253,12 @@ async function namesAuthors({ signIn, write, root }: Office, kind: Kind): Promis
   await assert.rejects(authorsOf(rows), /roles do not allow/);
   const { revision } = await root.delete("prod/a");
   await root.compact(revision);
-  const unrelated = { key: "prod/cart/a", revision };
+  await root.put("prod/cart/a", "3");
+  const unrelated = { ...rows[1]!, revision };
+  const ofAnotherHistory = { ...rows[1]!, digest: rows[3]!.digest };
   assert.deepEqual(
-    (await authorsOf([rows[1]!, unrelated])).authors.map(({ text }) => text),
-    ["releaser", "unknown"],
+    (await authorsOf([rows[1]!, unrelated, ofAnotherHistory])).authors.map(({ text }) => text),
+    ["releaser", "unknown", "unknown"],
   );
 }
 

@@ -5,25 +5,43 @@ import { auditSlackMs, findAuthors } from "./audit-search.ts";
 import type { Context } from "./context.ts";
 import { mayReadEverything } from "./reads/access.ts";
 import { spansOf } from "./reads/times.ts";
+import { readVersionDigest } from "./reads/version-digest.ts";
 
 const askedRevisionsMax = 100;
 
-/** Asks the members as the page's user, so they check that this user may read each key. */
+/** A change as a page shows it. */
+export interface ShownChange {
+  readonly key: string;
+  readonly revision: number;
+  /** Its `versionDigest`. */
+  readonly digest: string;
+}
+
+/**
+ * Returns one author for each change, in order. It asks the members as the page's user, so they
+ * check that this user may read each key.
+ */
 export async function changeAuthors(
-  { etcd, signal }: Context,
-  { changes }: { changes: readonly { readonly key: string; readonly revision: number }[] },
+  context: Context,
+  { changes }: { changes: readonly ShownChange[] },
 ) {
-  const asked = changes.slice(0, askedRevisionsMax);
-  const found = await readAuthors(
-    etcd,
-    asked.map(({ key, revision }) => ({ key: unescaped(key), revision })),
-    { signal },
+  const { etcd, signal } = context;
+  const asked = changes
+    .slice(0, askedRevisionsMax)
+    .map(({ key, revision, digest }) => ({ key: unescaped(key), revision, digest }));
+  const found = await readAuthors(etcd, asked, { signal });
+  // The page may have loaded a change before a restore. The members then name the author of
+  // another change.
+  const confirmed = await Promise.all(
+    asked.map(async ({ key, revision, digest }, at) => {
+      const author = found.authors[at]!;
+      if (author.kind === "unknown") return author;
+      const isSameChange = (await readVersionDigest(context, key, revision)) === digest;
+      return isSameChange ? author : ({ kind: "unknown" } as const);
+    }),
   );
   return {
-    authors: asked.map(({ key, revision }, at) => {
-      const author = found.authors[at]!;
-      return { key, revision, kind: author.kind, text: describeAuthor(author) };
-    }),
+    authors: confirmed.map((author) => ({ kind: author.kind, text: describeAuthor(author) })),
     unavailable: found.unavailable,
   };
 }
@@ -39,5 +57,12 @@ export async function authors(context: Context, { revisions }: { revisions: read
   const isPending = wanted.some(
     ({ revision, latestMs }) => !found.has(revision) && latestMs + auditSlackMs > clock.wallMs(),
   );
-  return { asked: revisions, byRevision: Object.fromEntries(found), isPending };
+  // With the time, a page can tell whether the change that it shows is still this one.
+  const byRevision = Object.fromEntries(
+    [...found].map(([revision, author]) => [
+      revision,
+      { ...author, timeMs: spans.get(revision)!.latestMs },
+    ]),
+  );
+  return { asked: revisions, byRevision, isPending };
 }

@@ -4,6 +4,7 @@
 export { type ActionArguments, type ActionName, actionNames } from "./actions/index.ts";
 export type { RowEdit } from "./actions/save-rows.ts";
 export type { Author } from "./audit-search.ts";
+export type { ShownChange } from "./authors.ts";
 export { callNames, type Calls } from "./calls.ts";
 export type { Failure } from "./failure.ts";
 export type { ChangeFilter } from "./change-filter.ts";

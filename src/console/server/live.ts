@@ -25,6 +25,9 @@ interface LiveSource<Answer> {
 /**
  * Yields the collected changes a few times a second. A shared console checks the login and the
  * permissions again before each response.
+ *
+ * It ends when a watch resumes after an interruption, so that the page reads everything again. The
+ * cluster may have been restored meanwhile, and a watch can verify only the events that it has seen.
  */
 export async function* liveAnswers<Answer>(
   { etcd, login, clock, signal }: Context,
@@ -37,11 +40,17 @@ export async function* liveAnswers<Answer>(
     for await (const event of events) collect(event);
   };
   Promise.all(watches.map(follow)).catch((error: unknown) => (failure ??= error));
+  let wasCurrent = false;
+  let wasInterrupted = false;
   for (let checkedMs = clock.nowMs(); !signal.aborted;) {
     await new Promise<void>((resolve) => void clock.after(liveIntervalMs, resolve));
     // A watch retries forever after such an error, so the page would still look live.
     for (const { error } of watches)
       if (error !== undefined && refusedUser.has(error.code)) failure ??= error;
+    const isCurrent = watches.every((watch) => watch.isCurrent);
+    if (isCurrent && wasInterrupted && failure === undefined) return;
+    wasInterrupted ||= wasCurrent && !isCurrent;
+    wasCurrent = isCurrent;
     const answer = failure === undefined ? await take() : undefined;
     const isDue = (answer ?? failure) !== undefined || clock.nowMs() - checkedMs > idleCheckMs;
     if (login !== undefined && isDue) {

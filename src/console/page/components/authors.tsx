@@ -1,20 +1,27 @@
 // Who made a change, from the members' records and from an audit log.
-import type { Author } from "../../server/index.ts";
-import type { Answer } from "../api.ts";
-import { useCall } from "../loading.ts";
+import { useState } from "preact/hooks";
+import { errorText } from "../../../base/index.ts";
+import type { Author, RevisionTime, ShownChange } from "../../server/index.ts";
+import { type Answer, call, showsAuthors } from "../api.ts";
+import { isVisible, refreshes, sleep, useCall, useTask } from "../loading.ts";
 
-interface KeyChange {
-  readonly key: string;
+interface Dated {
   readonly revision: number;
+  readonly time?: RevisionTime | undefined;
 }
 
+type Change = ShownChange & Dated;
 type Recorded = Answer<"changeAuthors">["authors"][number];
 
-/**
- * How often the authors are fetched again. A member that was down may know more of them, and after
- * a restore the same revision can belong to a different change.
- */
+interface Found {
+  readonly byId: ReadonlyMap<string, Recorded>;
+  readonly whyNone?: string | undefined;
+}
+
+/** How often unknown authors are asked for again. A member that was down may know them. */
 const recheckMs = 10_000;
+/** Two reads of a revision's time can differ by this much, for example if two members respond. */
+const sameTimeMs = 2000;
 
 const reasons = {
   "auth-off": "Changes have no author, because authentication is off.",
@@ -22,21 +29,73 @@ const reasons = {
   "not-quorate": "Changes have no author, because only Quorate 0.7.0 and later records authors.",
 };
 
-/** `whyNone` is set if no change can have an author. */
-export function useAuthors(changes: readonly KeyChange[]) {
-  const { data, error } = useCall(
-    "changeAuthors",
-    { changes },
-    { isEnabled: changes.length > 0, everyMs: recheckMs },
+/** After a restore, the same key and revision can belong to a different change. */
+const idOf = ({ key, revision, digest, time }: Change): string =>
+  JSON.stringify([key, revision, digest, time?.ms]);
+
+/** A change keeps the author that was found for it, so only the others are asked for. */
+async function completeAuthors(
+  { byId }: Found,
+  changes: readonly Change[],
+  abort: AbortSignal,
+): Promise<Found> {
+  const ids = new Set(changes.map(idOf));
+  const named = new Map([...byId].filter(([id, { kind }]) => ids.has(id) && kind !== "unknown"));
+  const missing = changes.filter((change) => !named.has(idOf(change)));
+  if (missing.length === 0) return { byId: named };
+  try {
+    const asked = missing.map(({ key, revision, digest }) => ({ key, revision, digest }));
+    const { authors, unavailable } = await call("changeAuthors", { changes: asked }, abort);
+    if (unavailable !== undefined) return { byId: named, whyNone: reasons[unavailable] };
+    for (const [at, author] of authors.entries()) named.set(idOf(missing[at]!), author);
+    return { byId: named };
+  } catch (error) {
+    const whyNone = `Could not determine who made these changes: ${errorText(error)}`;
+    return { byId: named, whyNone };
+  }
+}
+
+/** `whyNone` is set if no further author can be found. */
+export function useAuthors(changes: readonly Change[]) {
+  const [found, setFound] = useState<Found>({ byId: new Map() });
+  useTask(
+    async (abort) => {
+      let latest = found;
+      while (!abort.aborted) {
+        latest = await completeAuthors(latest, changes, abort);
+        if (!abort.aborted) setFound(latest);
+        do await sleep(recheckMs);
+        while (!isVisible.peek());
+      }
+    },
+    [changes.map(idOf), refreshes.value],
   );
-  const failure = error && `Could not determine who made these changes: ${error}`;
-  const known = data?.unavailable === undefined ? data?.authors : undefined;
   return {
-    whyNone: data?.unavailable === undefined ? failure : reasons[data.unavailable],
-    // Looks the author up by key and revision, not by position, because the response still belongs
-    // to the previous list while a new one is loading.
-    authorOf: ({ key, revision }: KeyChange): Recorded | undefined =>
-      known?.find((each) => each.key === key && each.revision === revision),
+    whyNone: found.whyNone,
+    authorOf: (change: Change): Recorded | undefined => found.byId.get(idOf(change)),
+  };
+}
+
+/** Searches the audit logs, if the console has any and the user may see them. */
+export function useAuditedAuthors(changes: readonly Dated[]) {
+  const { data, error } = useCall(
+    "authors",
+    { revisions: changes.map(({ revision }) => revision) },
+    {
+      isEnabled: showsAuthors.value,
+      everyMs: 500,
+      pollsWhile: ({ isPending }) => isPending,
+      version: changes.map(({ time }) => time?.ms),
+    },
+  );
+  return {
+    error,
+    auditedOf({ revision, time }: Dated): Author | undefined {
+      const author = data?.byRevision[revision];
+      if (author === undefined || time === undefined) return undefined;
+      // Another time means that a restore has given the revision to a different change.
+      return Math.abs(author.timeMs - time.ms) <= sameTimeMs ? author : undefined;
+    },
   };
 }
 

@@ -3,9 +3,9 @@ import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { errorText } from "../../../base/index.ts";
 import type { ChangeFilter, ChangeSet } from "../../server/index.ts";
-import { type Answer, showsAuthors, stream } from "../api.ts";
-import { isVisible, refreshes, sleep, useCall, useTask } from "../loading.ts";
-import { ChangeAuthor, useAuthors } from "./authors.tsx";
+import { type Answer, login, stream } from "../api.ts";
+import { isVisible, refreshes, sleep, useTask } from "../loading.ts";
+import { ChangeAuthor, useAuditedAuthors, useAuthors } from "./authors.tsx";
 import { Icon, More, Pending } from "./basics.tsx";
 import { DeliveryLink } from "./delivery.tsx";
 import { Edits } from "./edits.tsx";
@@ -69,7 +69,7 @@ export function useFeed(filter: ChangeFilter, until?: number) {
         await sleep(retryMs);
       } while (isLive && !abort.aborted);
     },
-    [asked, isLive],
+    [asked, isLive, login.value],
   );
   return { ...state, filter, isPaused, setPaused, isLoading: state.asked !== asked };
 }
@@ -120,7 +120,7 @@ function LockLine({ change, all }: { change: ChangeSet; all: readonly ChangeSet[
 }
 
 /** All keys of a revision have the same author, so it is enough to ask about one. */
-const firstKeyOf = ({ revision, edits }: ChangeSet) => ({ key: edits[0]!.key, revision });
+const firstKeyOf = (change: ChangeSet) => ({ ...change, key: change.edits[0]!.key });
 
 function ChangeCards({
   items,
@@ -128,11 +128,7 @@ function ChangeCards({
   buttons,
 }: Pick<FeedProps, "feed" | "buttons"> & Pick<Page, "items">) {
   const { whyNone, authorOf } = useAuthors(items.map(firstKeyOf));
-  const { data: audited, error } = useCall(
-    "authors",
-    { revisions: items.map(({ revision }) => revision) },
-    { isEnabled: showsAuthors.value, everyMs: 500, pollsWhile: ({ isPending }) => isPending },
-  );
+  const { auditedOf, error } = useAuditedAuthors(items);
   return (
     <>
       {error && <p class="notice warn">Could not search the audit log: {error}</p>}
@@ -147,7 +143,7 @@ function ChangeCards({
               {time && <ChangeTime {...time} />}
               <ChangeAuthor
                 recorded={authorOf(firstKeyOf(items[at]!))}
-                audited={audited?.byRevision[revision]}
+                audited={auditedOf(items[at]!)}
               />
             </div>
             <Edits {...items[at]!}>

@@ -36,9 +36,7 @@ export function FolderTable({ prefix }: { prefix: string }) {
     { everyMs: 3000, pollsWhile: ({ isSmall }) => isSmall },
   );
   const page = loaded.data;
-  const { whyNone, authorOf } = useAuthors(
-    page?.rows.map(({ key, revision }) => ({ key, revision })) ?? [],
-  );
+  const { whyNone, authorOf } = useAuthors(page?.rows ?? []);
   // A row that was only opened must not show its secret again when the user comes back.
   useEffect(() => () => void (openRows.value = editedRows.value), [positions]);
   if (page === undefined) return <Pending {...loaded} />;

@@ -89,7 +89,7 @@ const RestoreButton = ({ name, revision }: { name: string; revision: number }) =
 
 function OldestVersion({ name, compactedAt }: { name: string; compactedAt: number }) {
   const loaded = useCall("oldestVersion", { key: name, compactedAt });
-  const changes = loaded.data ? [{ key: name, revision: loaded.data.revision }] : [];
+  const changes = loaded.data ? [{ ...loaded.data, key: name }] : [];
   const { whyNone, authorOf } = useAuthors(changes);
   if (!loaded.data) return <Pending {...loaded} />;
   const { revision, time, lines } = loaded.data;
@@ -98,7 +98,7 @@ function OldestVersion({ name, compactedAt }: { name: string; compactedAt: numbe
       <div class="when">
         <b>Rev {revision}</b>
         {time && <ChangeTime {...time} />}
-        <RecordedAuthor author={authorOf({ key: name, revision })} />
+        <RecordedAuthor author={authorOf(changes[0]!)} />
         {whyNone && <small title={whyNone}>no author</small>}
       </div>
       <div class="edits">

@@ -10,6 +10,7 @@ import { commandsFor, watchRecipe } from "../recipes.ts";
 import { type Edit, editOfVersions } from "./edit.ts";
 import { lastVersions } from "./key-versions.ts";
 import { type RevisionTime, withTimes } from "./times.ts";
+import { versionDigest } from "./version-digest.ts";
 import { isClaimKey, type RangeSet } from "../../../operations/history/index.ts";
 
 /** What one revision did to the keys that pass the filter. */
@@ -20,6 +21,8 @@ export interface ChangeSet {
   readonly summary?: { readonly text: string; readonly folder: string } | undefined;
   /** The first few of them. */
   readonly edits: readonly Edit[];
+  /** The `versionDigest` of the first key. */
+  readonly digest: string;
   readonly time?: RevisionTime | undefined;
   /** Set if all that happened is that a key entered or left the queue of this lock. */
   readonly lock?: string | undefined;
@@ -102,9 +105,12 @@ const changeSets = (context: Context, found: readonly RevisionEvents[]): Promise
     context,
     found.map((each) => {
       const { revision, count, events } = each;
-      const lock = count === 1 ? lockOf(events[0]!) : undefined;
-      if (count <= editsMax) return { revision, count, lock, edits: events.map(editOfEvent) };
-      return { revision, count, summary: summaryOf(each), edits: [editOfEvent(events[0]!)] };
+      const first = events[0]!;
+      const lock = count === 1 ? lockOf(first) : undefined;
+      const digest = versionDigest(first.type === "put" ? first : undefined);
+      if (count <= editsMax)
+        return { revision, count, digest, lock, edits: events.map(editOfEvent) };
+      return { revision, count, digest, summary: summaryOf(each), edits: [editOfEvent(first)] };
     }),
   );
 
@@ -269,7 +275,9 @@ export async function oldestVersion(
   const lines = edit.lines.map((line) =>
     line.kind === "added" ? { ...line, kind: "same" as const } : line,
   );
-  const [version] = await withTimes(context, [{ revision: pair.modRevision, lines }]);
+  const [version] = await withTimes(context, [
+    { revision: pair.modRevision, digest: versionDigest(pair), lines },
+  ]);
   return version!;
 }
 

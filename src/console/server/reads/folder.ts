@@ -12,6 +12,7 @@ import type { Context } from "../context.ts";
 import { fromCursor, hiddenKeyWarnings, readableRanges } from "../permissions.ts";
 import { looksSecret } from "../secrets.ts";
 import { withTimes } from "./times.ts";
+import { versionDigest } from "./version-digest.ts";
 
 const rowsMax = 50;
 /** A folder with more keys or bytes than this is too expensive to read again every few seconds. */
@@ -33,6 +34,7 @@ function rowOf(pair: Pair, { prefix, revealed = [] }: FolderPage) {
     key,
     name: escapeBytes(pair.keyBytes.subarray(unescaped(prefix).length)),
     revision: pair.modRevision,
+    digest: versionDigest(pair),
     hasLease: pair.lease !== 0n,
     isSecret,
     value: isSecret && !revealed.includes(key) ? undefined : shortValue(pair.bytes),

@@ -1,0 +1,72 @@
+// After a restore, a revision can belong to another change. The console must not mix up their authors.
+import assert from "node:assert/strict";
+import { rmSync } from "node:fs";
+import { test } from "node:test";
+import type { Page } from "playwright-core";
+import { connect } from "../../src/client/index.ts";
+import { launchBrowser, openPage } from "../browser.ts";
+import { ServerProcess } from "../e2e/server-process.ts";
+import { Workspace } from "../operations/render-workspace.ts";
+import { until } from "../until.ts";
+import { addTeam, passwordOf } from "./team.ts";
+import { answers, button, card, confirm, press, sees, startTestConsole } from "./test-console.ts";
+
+const signIn = (page: Page) =>
+  confirm(page, "Sign in", { User: "root", Password: passwordOf("root") });
+
+test("pages that stay open through a restore name the right authors", async () => {
+  await using server = await ServerProcess.start({
+    kind: "quorate",
+    flags: ["--unsafe-no-fsync", "--bcrypt-cost=4"],
+  });
+  const endpoints = server.endpoint;
+  await using space = new Workspace(endpoints);
+  const writer = { "prod/": "readwrite" } as const;
+  await using root = await addTeam({ endpoints }, { bob: writer, rel: writer });
+  const putAs = async (username: string, value: string): Promise<number> => {
+    await using etcd = connect({ endpoints, username, password: passwordOf(username) });
+    return (await etcd.put("prod/pool", value)).revision;
+  };
+  await space.run(`etcdctl snapshot save saved.db --user "root:${passwordOf("root")}"`);
+  const revision = await putAs("bob", "lost");
+  const change = (page: Page) => card(page, `Revision ${revision}`);
+
+  using testConsole = await startTestConsole([endpoints]);
+  await using browser = await launchBrowser();
+  const open = async (): Promise<Page> => {
+    const { page } = await openPage(browser, `${testConsole.url}#changes`);
+    await signIn(page);
+    await sees(change(page), "by bob");
+    return page;
+  };
+  const live = await open();
+  const paused = await open();
+  await press(button(paused, "Pause"));
+
+  await server.kill();
+  rmSync(server.dataDirectory, { recursive: true });
+  await space.run(`etcdutl snapshot restore saved.db --data-dir ${server.dataDirectory} \
+    --initial-cluster default=${server.peerUrl} --initial-advertise-peer-urls ${server.peerUrl}`);
+  await server.restart();
+  await until("the cluster", () => root.count("prod/pool").then(String, () => undefined));
+  assert.equal(await putAs("rel", "kept"), revision);
+
+  await Promise.all([signIn(live), signIn(paused)]);
+  await sees(change(live), "by rel");
+  assert.match(await change(live).innerText(), /kept/);
+  assert.match(await change(paused).innerText(), /by bob.*lost/s);
+  await press(button(paused, "Resume"));
+  await sees(change(paused), "by rel");
+  assert.match(await change(paused).innerText(), /kept/);
+});
+
+test("a live view ends after an interruption, so that the page reads the changes again", async () => {
+  await using server = await ServerProcess.start({ kind: "quorate", flags: ["--unsafe-no-fsync"] });
+  using testConsole = await startTestConsole([server.endpoint]);
+  await testConsole.etcd.put("a", "1");
+  const live = answers(testConsole.url, "watch", { selection: { prefix: "" }, after: 1 });
+  assert.equal((await live.next()).done, false);
+  await server.end("SIGTERM");
+  await server.restart();
+  assert.equal((await live.next()).done, true);
+});
