@@ -18,6 +18,8 @@ interface LiveSource<Answer> {
   readonly options: Pick<WatchOptions, "revision" | "previous">;
   /** Each range has its own watch, so only the events of one range arrive in order. */
   readonly collect: (event: WatchEvent) => void;
+  /** Fails if the cluster stops responding to this user. A shared console always checks that. */
+  readonly needsCluster?: boolean;
   /** Takes what was collected. Undefined if there is nothing new. */
   readonly take: () => Promise<Answer | undefined>;
 }
@@ -31,7 +33,7 @@ interface LiveSource<Answer> {
  */
 export async function* liveAnswers<Answer>(
   { etcd, login, clock, signal }: Context,
-  { ranges, options, collect, take }: LiveSource<Answer>,
+  { ranges, options, collect, take, needsCluster = false }: LiveSource<Answer>,
 ): AsyncGenerator<Answer> {
   let failure: unknown;
   // The signal aborts when the response ends, and that closes the watches.
@@ -53,9 +55,9 @@ export async function* liveAnswers<Answer>(
     wasCurrent = isCurrent;
     const answer = failure === undefined ? await take() : undefined;
     const isDue = (answer ?? failure) !== undefined || clock.nowMs() - checkedMs > idleCheckMs;
-    if (login !== undefined && isDue) {
+    if ((needsCluster || login !== undefined) && isDue) {
       checkedMs = clock.nowMs();
-      await login.verify();
+      await login?.verify();
       // etcd checks the permissions of both branches, but reads nothing here.
       const probes = ranges.map((range) => etcd.txn().else(op.list(range)));
       await Promise.all(probes.map((probe) => probe.commit({ idempotent: true, signal })));

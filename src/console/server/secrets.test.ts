@@ -28,6 +28,7 @@ test("a file or a URL that contains a secret is hidden under any name", () => {
     "jdbc:mysql://db/shop?user=app&password=hunter2",
     "db:\n  password: hunter2\n",
     '{"db":{"apiKey":"hunter2"}}',
+    "<db><password>hunter2</password></db>",
     "-----BEGIN RSA PRIVATE KEY-----\n",
   ])
     assert.ok(isHidden("prod/settings", value), value);

@@ -34,13 +34,16 @@ function isSecretKey(key: string): boolean {
 
 /** A name that is given a value in JSON, YAML, properties or the query of a URL. */
 const assignedName = /(?<![\w.-])([\w.-]+)\\?["']?[ \t]*[:=]/g;
+/** An XML element that contains text. */
+const elementName = /<([\w.:-]+)>\s*(?:[^<\s]|<!\[CDATA\[)/g;
 const urlPassword = /:\/\/[^\s/:@]*:[^\s/@]+@/;
 
 /** A whole file or a URL can contain a secret, although the name of its key is harmless. */
 function containsSecret(text: string): boolean {
   if (urlPassword.test(text) || text.includes("PRIVATE KEY-----")) return true;
   const names = new Set<string>();
-  for (const [, name] of text.matchAll(assignedName)) names.add(name!);
+  for (const pattern of [assignedName, elementName])
+    for (const [, name] of text.matchAll(pattern)) names.add(name!);
   // Inside a document, a field that is called just "key" is usually one half of a key and a value.
   names.delete("key");
   return [...names].some(isSecretName);

@@ -1,5 +1,5 @@
 // Who made a change, from the members' records and from an audit log.
-import { useState } from "preact/hooks";
+import { useRef, useState } from "preact/hooks";
 import { errorText } from "../../../base/index.ts";
 import type { Author, RevisionTime, ShownChange } from "../../server/index.ts";
 import { type Answer, call, showsAuthors } from "../api.ts";
@@ -34,18 +34,14 @@ const idOf = ({ key, revision, digest, time }: Change): string =>
   JSON.stringify([key, revision, digest, time?.ms]);
 
 /** A change keeps the author that was found for it, so only the others are asked for. */
-async function completeAuthors(
-  { byId }: Found,
-  changes: readonly Change[],
-  abort: AbortSignal,
-): Promise<Found> {
+async function completeAuthors({ byId }: Found, changes: readonly Change[]): Promise<Found> {
   const ids = new Set(changes.map(idOf));
   const named = new Map([...byId].filter(([id, { kind }]) => ids.has(id) && kind !== "unknown"));
   const missing = changes.filter((change) => !named.has(idOf(change)));
   if (missing.length === 0) return { byId: named };
   try {
     const asked = missing.map(({ key, revision, digest }) => ({ key, revision, digest }));
-    const { authors, unavailable } = await call("changeAuthors", { changes: asked }, abort);
+    const { authors, unavailable } = await call("changeAuthors", { changes: asked });
     if (unavailable !== undefined) return { byId: named, whyNone: reasons[unavailable] };
     for (const [at, author] of authors.entries()) named.set(idOf(missing[at]!), author);
     return { byId: named };
@@ -58,12 +54,16 @@ async function completeAuthors(
 /** `whyNone` is set if no further author can be found. */
 export function useAuthors(changes: readonly Change[]) {
   const [found, setFound] = useState<Found>({ byId: new Map() });
+  // A request takes seconds while a member is down. If a new change canceled it, a busy list would
+  // never get a response, so the next request waits for it instead.
+  const latest = useRef(Promise.resolve(found));
   useTask(
     async (abort) => {
-      let latest = found;
       while (!abort.aborted) {
-        latest = await completeAuthors(latest, changes, abort);
-        if (!abort.aborted) setFound(latest);
+        latest.current = latest.current.then((known) =>
+          abort.aborted ? known : completeAuthors(known, changes),
+        );
+        setFound(await latest.current);
         do await sleep(recheckMs);
         while (!isVisible.peek());
       }
@@ -90,7 +90,7 @@ export function useAuditedAuthors(changes: readonly Dated[]) {
   );
   return {
     error,
-    auditedOf({ revision, time }: Dated): Author | undefined {
+    auditedOf: ({ revision, time }: Dated): Author | undefined => {
       const author = data?.byRevision[revision];
       if (author === undefined || time === undefined) return undefined;
       // Another time means that a restore has given the revision to a different change.

@@ -1,4 +1,4 @@
-// After a restore, a revision can belong to another change. The console must not mix up their authors.
+// Pages that stay open through an outage or a restore, after which a revision can belong to another change.
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { test } from "node:test";
@@ -69,4 +69,34 @@ test("a live view ends after an interruption, so that the page reads the changes
   await server.end("SIGTERM");
   await server.restart();
   assert.equal((await live.next()).done, true);
+});
+
+test("a count of machines does not outlive the cluster's last response", async () => {
+  await using server = await ServerProcess.start({ kind: "quorate", flags: ["--unsafe-no-fsync"] });
+  using testConsole = await startTestConsole([server.endpoint], {}, 10_000);
+  const { revision } = await testConsole.etcd.put("a", "1");
+  const live = answers(testConsole.url, "delivery", { selection: { prefix: "" }, revision });
+  assert.equal((await live.next()).done, false);
+  await server.kill();
+  await assert.rejects(live.next());
+});
+
+test("a busy list gets its authors although each response is slower than the next change", async () => {
+  await using server = await ServerProcess.start({
+    kind: "quorate",
+    flags: ["--unsafe-no-fsync", "--bcrypt-cost=4"],
+  });
+  await using root = await addTeam({ endpoints: server.endpoint }, {});
+  await root.put("a", "first");
+  using testConsole = await startTestConsole([server.endpoint]);
+  await using browser = await launchBrowser();
+  const { page } = await openPage(browser, `${testConsole.url}#changes`);
+  await page.route("**/api/changeAuthors", async (route) => {
+    const { revision } = await root.put("a", "next");
+    await card(page, `Revision ${revision}`).waitFor();
+    await route.continue();
+  });
+  await signIn(page);
+  await sees(card(page, "Revision 3"), "by root");
+  await page.unrouteAll({ behavior: "ignoreErrors" });
 });
