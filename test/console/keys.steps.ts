@@ -177,6 +177,8 @@ async function alphabets({ page, etcd, go }: StepContext): Promise<void> {
   await press(button(page, "New key"));
   await press(button(dialog(page), "hex"));
   await sees(dialog(page), "Enter two hex digits per byte");
+  // The new editor takes the focus when it is ready, and would get the key's text.
+  await dialog(page).locator(".cm-content:focus").waitFor();
   await confirm(page, "Create", { Key: String.raw`/odd/\xff\x00`, Value: "00 FF" });
   await sees(page.locator(".value"), "00000000 00 ff");
   assert.deepEqual([...(await etcd.get(Buffer.from("/odd/\xff\0", "latin1")))!.bytes], [0, 255]);
