@@ -127,13 +127,19 @@ export class Copies {
     // Copies with a quorum must be seen, because a cluster that they have grown looks like a move.
     const staysUnseen = copies.length < quorumOf(this.#originals) && this.#chance(2);
     const rest = this.#originals.filter(({ name }) => !namesOf(staging).includes(name));
-    const listed = !staysUnseen && this.#chance(2) ? [...staging, ...rest] : staging;
+    const listsOriginals = !staysUnseen && this.#chance(2);
+    const listed = listsOriginals ? [...staging, ...rest] : staging;
     for (const machine of staging) machine.list = listOf(listed);
     if (this.#chance(3)) empty[0]!.list = listOf(empty);
     fleet.note(`a staging cluster starts with ${listOf(listed)}; ${namesOf(empty)} are empty`);
+    // Until its copies have been seen, a list with the originals' addresses asks to join them.
+    if (listsOriginals) {
+      for (const copy of copies) copy.start();
+      fleet.pass(seenMs);
+    }
     const isolatedMs = 15_000;
     for (const copy of copies) this.#isolate(copy, isolatedMs);
-    for (const machine of this.#mishaps.shuffled(staging)) {
+    for (const machine of this.#mishaps.shuffled(listsOriginals ? empty : staging)) {
       machine.start();
       fleet.pass(fleet.random.below(1000));
     }

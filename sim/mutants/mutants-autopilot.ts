@@ -132,7 +132,7 @@ export const autopilotMutants: readonly Mutant[] = mutantsOf(
       "autopilot-admits-mixed-lists",
       "an empty machine is added although it lists a copy beside the members",
       "outsiders.ts",
-      "others.some(isMisplaced)",
+      "others.some(isCopy)",
       "false",
     ],
     [

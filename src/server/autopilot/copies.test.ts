@@ -153,8 +153,9 @@ test("a list with some of the members' addresses does not count if it also names
     excludedNewcomers(viewOf(self, answersOf(reports, "b"), { copies })).map(
       ({ exclusion }) => exclusion,
     );
-  assert.deepEqual(exclusionsOf([mixed, b], []), ["misplaces-member"], "before the copy starts");
-  assert.deepEqual(exclusionsOf([mixed]), ["misplaces-member"], "while the original is down");
+  assert.deepEqual(exclusionsOf([mixed, b]), ["lists-copy"]);
+  assert.deepEqual(exclusionsOf([mixed]), ["lists-copy"], "while the original is down");
+  assert.deepEqual(exclusionsOf([mixed, b], []), [], "a running member is replaced next");
   assert.deepEqual(exclusionsOf([mixed], []), [], "a silent member is replaced at the same time");
   assert.deepEqual(exclusionsOf([mixed, b], [claim], { ...a, list: mixed.list }), []);
   const emptied = { ...empty("b", ""), peerUrls: atX.peerUrls, list: mixed.list };

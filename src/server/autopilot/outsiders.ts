@@ -4,7 +4,7 @@
 // member tells the empty machines of its staging cluster all of production's addresses. Names and
 // the token prove nothing either, because staging's configuration is often copied too. So only
 // addresses count: the cluster must name the process's address, or the process must name a member's.
-import { isListed, isListedAt, type Listed, type RecordedMember, type Report } from "./report.ts";
+import { isListedAt, type Listed, type RecordedMember, type Report } from "./report.ts";
 import { type Answers, overlap } from "./survey.ts";
 
 export interface OutsiderView {
@@ -19,7 +19,7 @@ export interface OutsiderView {
 }
 
 /** Why a process is taken to belong to another cluster. */
-export type Exclusion = "lists-no-member" | "misplaces-member";
+export type Exclusion = "lists-no-member" | "lists-copy";
 
 const urlsOf = (all: readonly Listed[]): string[] => all.flatMap(({ peerUrls }) => peerUrls);
 
@@ -45,12 +45,11 @@ export function exclusionOf(report: Report, view: OutsiderView): Exclusion | und
   if (isListedAt(removed, report)) return undefined;
   const own = [...urlsOf(recorded), ...members.flatMap((one) => addressesOf(one, answers))];
   if (!overlap(own, namedBy(report))) return "lists-no-member";
-  // A staging list may still have some of production's addresses. But it also names a member at the
-  // address of its copy. A silent member may be about to move there, or to be replaced.
-  const isMisplaced = (listed: Listed): boolean =>
-    !overlap(own, listed.peerUrls) &&
-    (isListed(members, listed.name) || isListedAt(copies, listed));
+  // A staging list may still have some of production's addresses, but it also names a copy. Any other
+  // unknown address proves nothing, because its member may be the next to move or to be replaced.
+  const isCopy = (listed: Listed): boolean =>
+    !overlap(own, listed.peerUrls) && isListedAt(copies, listed);
   // The process's own entry is left out, because it may be waiting to replace the member with its name.
   const others = report.list.filter(({ name }) => name !== report.name);
-  return report.isEmpty && others.some(isMisplaced) ? "misplaces-member" : undefined;
+  return report.isEmpty && others.some(isCopy) ? "lists-copy" : undefined;
 }

@@ -244,7 +244,7 @@ export const unlistedWait = ({ name }: Report): Wait =>
   );
 
 const exclusionTexts: Record<Exclusion, string> = {
-  "misplaces-member": "gives a member of this cluster a different address",
+  "lists-copy": "has the address of a copy of a member",
   "lists-no-member": "names no member of this cluster at its current address",
 };
 
