@@ -354,6 +354,21 @@ async function respectsRoles(kind: Kind): Promise<void> {
   assert.fail("the view outlived the permission");
 }
 
+async function noticesLaterOverride(kind: Kind): Promise<void> {
+  await using fleet = await start(kind);
+  fleet.render("web", `prod/ host/ --optional host/ --check '! grep bad "$QUORATE_FILE"'`);
+  await fleet.shows(2, "1 of 1");
+  const request = { selection: { prefix: "" }, revision: await fleet.put("prod/a", "bad") };
+  await fleet.shows(request.revision, "0 of 1", "web check-failed");
+  let override: Promise<number> | undefined;
+  for await (const answer of answers<Answer>(fleet.url, "delivery", request)) {
+    await (override ??= fleet.put("host/a", "good"));
+    if (answer.counts.having > 0)
+      return assert.deepEqual(brief(answer), ["1 of 1", "web overridden"]);
+  }
+  assert.fail("the view has ended");
+}
+
 async function countsThousands(kind: Kind): Promise<void> {
   await using fleet = await start(kind);
   const { etcd } = fleet;
@@ -444,6 +459,8 @@ async function forgetsAfterADay(): Promise<void> {
 // These tests mostly wait for a poll, a retry or a lease.
 describe("delivery", { concurrency: 4 }, () => {
   test("a death is forgotten after a day", forgetsAfterADay);
+  test("an open view notices an override that is created later", () =>
+    noticesLaterOverride("quorate"));
   for (const kind of bothKinds) {
     test(`${kind}: a death, a stop, a restart, a lost lease and a compaction`, () =>
       tellsEndsApart(kind));

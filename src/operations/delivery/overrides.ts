@@ -3,8 +3,9 @@ import { compareBytes, concatBytes, encodeUtf8, equalBytes } from "../../base/in
 import type { Etcd } from "../../client/index.ts";
 import { contains, type RangeSet, withPairs } from "../history/index.ts";
 import { keysBelow } from "./keys-below.ts";
+import type { Report } from "./report.ts";
 
-/** How many keys are looked up for one change. */
+/** How many keys are looked up in one read. */
 const lookupsMax = 10_000;
 
 /** The keys that would override the changed keys if they existed. They have the same name in a later prefix. */
@@ -28,9 +29,8 @@ interface OverrideOptions {
 export class Overrides {
   readonly #etcd: Etcd;
   readonly #options: OverrideOptions;
-  /** For each list of prefixes in the last read, the overriding keys. */
-  #found = new Map<string, Uint8Array[]>();
-  #lookupsLeft = lookupsMax;
+  /** For each list of prefixes in the last read, the overriding keys and the newest reported revision. */
+  #found = new Map<string, { readonly keys: Uint8Array[]; readonly revision: number }>();
   /** True once a key could not be looked up, because of the user's roles or the limit. */
   isIncomplete = false;
 
@@ -40,27 +40,33 @@ export class Overrides {
   }
 
   of(prefixes: readonly string[]): readonly Uint8Array[] {
-    return this.#found.get(JSON.stringify(prefixes)) ?? [];
+    return this.#found.get(JSON.stringify(prefixes))?.keys ?? [];
   }
 
-  /** Reads the current overrides of each list of prefixes that is new. */
-  async read(prefixLists: readonly (readonly string[])[]): Promise<void> {
+  /**
+   * Reads the current overrides of each list of prefixes that is new, or whose renderers report a new
+   * revision. They do so when an override is created or deleted.
+   */
+  async read(reports: readonly Pick<Report, "prefixes" | "revision">[]): Promise<void> {
     const { changed, signal } = this.#options;
     const lookups: { key: Uint8Array; found: Uint8Array[] }[] = [];
     const known = this.#found;
     this.#found = new Map();
-    for (const prefixes of prefixLists) {
+    let lookupsLeft = lookupsMax;
+    for (const { prefixes, revision } of reports.toSorted((a, b) => b.revision - a.revision)) {
       const id = JSON.stringify(prefixes);
       if (this.#found.has(id)) continue;
-      const found = known.get(id) ?? [];
-      this.#found.set(id, found);
-      if (known.has(id)) continue;
+      const last = known.get(id);
+      const isCurrent = last?.revision === revision;
+      const found = isCurrent ? last.keys : [];
+      this.#found.set(id, { keys: found, revision });
+      if (isCurrent) continue;
       for (const key of candidatesOf(prefixes, changed)) {
-        if (this.#lookupsLeft === 0) {
+        if (lookupsLeft === 0) {
           this.isIncomplete = true;
           break;
         }
-        this.#lookupsLeft--;
+        lookupsLeft--;
         if (this.#isChanged(key)) continue;
         if (this.#mayRead(key)) lookups.push({ key, found });
         else this.isIncomplete = true;

@@ -145,7 +145,7 @@ async function summaryOf(change: Change, reports: ReportSet, overrides: Override
   // This is read after the reports, so it covers every revision that they mention.
   const keys = await change.remaining.read();
   const { revision, remaining } = change;
-  await overrides.read(live.flatMap(({ report }) => (report ? [report.prefixes] : [])));
+  await overrides.read(live.flatMap(({ report }) => report ?? []));
   const { machines, invalidKeys } = deliveryOf(
     { revision, keys, isOverridden: ({ prefixes }) => overrides.of(prefixes).length > 0 },
     { live, ended },
