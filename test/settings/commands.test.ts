@@ -26,7 +26,7 @@ test("a second import deletes nothing, and says what is left over", async (conte
     const stored = ["db/host", "it's[0]", "it's[1]", "other", "pages[404]", "spring.profiles"];
     for (const name of stored) await etcd.put(`-a/${name}`, "old");
     const text = "it's[0]=new\ndb.host=new\npages[503]=new";
-    assert.match(await importing(text, "--prefix=-a/", "--dry-run"), /left over/);
+    assert.match(await importing(text, "--prefix=-a/", "--dry-run"), /left over.*real import/);
     const commands = (await importing(text, "--prefix=-a/")).match(/(?<=^ {4}).*/gm)!;
     assert.equal((await keysIn("-a/")).length, stored.length + 2);
     await space.run(`unset ETCDCTL_ENDPOINTS\n${commands.join("\n")}`);
@@ -74,4 +74,23 @@ test("a second import deletes nothing, and says what is left over", async (conte
     assert.doesNotMatch(await importing("app/b=1", "--prefix=d/", user), /could not look/);
     assert.match(await importing("d/app/a[0]=2", user), /etcdctl del 'd\/app\/a\[1\]'/);
   });
+});
+
+test("an import names the values that it overwrites, and they can be restored", async () => {
+  await using server = await ServerProcess.start({ kind: backingKind });
+  await using space = new Workspace(server.endpoint);
+  const where = { endpoints: [server.endpoint] };
+  const importing = async (text: string, ...flags: string[]): Promise<string> => {
+    space.write("a.properties", text);
+    return (await quorate(where, "import", space.path("a.properties"), "--prefix=f/", ...flags))
+      .err;
+  };
+  assert.doesNotMatch(await importing("pool=50\nport=1"), /overwrote/);
+  const text = "pool=5\nport=1\nnew=1";
+  const said = await importing(text);
+  const note = /^overwrote 1 stored value, .* revision (\d+): "f\/pool"\n2 keys put/m;
+  assert.match(said, note);
+  await quorate(where, "revert", "f/pool", `--to=${note.exec(said)![1]}`);
+  assert.equal((await quorate(where, "render", "f/pool", "--format=raw")).out, "50");
+  assert.doesNotMatch(await importing(text, "--if-absent"), /overwrote/);
 });

@@ -45,7 +45,7 @@ interface Delivery {
 async function importSharedBase(path: string, prefix: string): Promise<boolean> {
   const said = await quorate(etcd, "import", path, `--prefix=${prefix}`, "--profile=default");
   assert.equal(said.status, 0, said.err);
-  const isWarned = said.err.includes("delete these keys from the shared prefix");
+  const isWarned = said.err.includes("is imported without its condition");
   if (isWarned) assert.match(readFileSync(path, "utf8"), /on-profile\W+(?:!|default)/);
   return !isWarned;
 }

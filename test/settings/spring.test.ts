@@ -16,7 +16,7 @@ const ways: Way[] = [
 
 /** These messages describe an ordinary override, so they cannot excuse a wrong result. */
 const routine =
-  /several values were given|replaces the whole list|only Spring reads it|left over|etcdctl del|without its condition/;
+  /several values were given|replaces the whole list|only Spring reads it|left over|etcdctl del|overwrote|without its condition/;
 
 /** The projects spell these settings in one way only, and their type is always clear. */
 const unambiguous = ["title", "nodes", "servers", "tags"];

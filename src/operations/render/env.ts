@@ -4,13 +4,13 @@ import { OperationError } from "../connection/index.ts";
 import { orderedByReferences, quotedKeys, referencesIn } from "../settings/index.ts";
 import type { Layer } from "./layers.ts";
 import { refuse } from "./settings.ts";
-import { allowedVariables, type Variable, type VariableOptions } from "./variables.ts";
-
-/** Matches where Next.js or dotenv-expand would expand a name, run a command or drop a backslash. */
-const expansion = /\$[\w{(]|\\\$/;
-
-/** These readers also expand an inherited variable if one of their files has its name. */
-const runAdvice = "use quorate run, and remove the variable from every .env file of the program";
+import {
+  allowedVariables,
+  expansion,
+  expansionSection,
+  type Variable,
+  type VariableOptions,
+} from "./variables.ts";
 
 export function renderEnv(
   layers: readonly Layer[],
@@ -25,12 +25,12 @@ export function renderEnv(
   if (expandable.length > 0 && options.refusesExpansion === true)
     throw new OperationError(
       `--refuse-expansion forbids a $ that some .env readers would expand or run, as in ${quotedKeys(expandable)}. ` +
-        `Change the value, or ${runAdvice}`,
+        `See ${expansionSection}`,
     );
   for (const variable of expandable)
     notes.push(
       `${quotedKeys([variable])} contains a $ that Next.js or dotenv-expand would expand despite the quotes, ` +
-        `and dotenv-expand runs $(...) as a command. For these readers, ${runAdvice}`,
+        `and dotenv-expand runs $(...) as a command. For these readers and quorate run, see ${expansionSection}`,
     );
   const ordered = orderedByReferences(variables);
   const lines = ordered.map((variable) => `${variable.name}=${quotedValue(variable)}\n`);

@@ -175,18 +175,21 @@ test("a variable is written before those that refer to it", () => {
   assert.ok(rendered("env", [Object.fromEntries(chain)]).text.startsWith("V19999="));
 });
 
-test("run reports that it does not expand a reference", () => {
-  const layer = Object.entries({ A: "${B}", B: "${other}$Ab", C: "pg://$B/x" }).map(
-    ([name, value]) => ({
-      key: Buffer.from(name),
-      name: Buffer.from(name),
-      value: Buffer.from(value),
-    }),
-  );
-  assert.deepEqual(variablesOf([layer], defaults).notes, [
-    '"A" refers to a variable, and is passed on without expanding it',
-    '"C" refers to a variable, and is passed on without expanding it',
-  ]);
+test("run names each value whose $ a .env reader would have changed", () => {
+  const values = { A: "${B}", B: "5 $", C: "pg://$B/x", D: "pa\\$word", E: "${NONE:-x}" };
+  const layer = Object.entries(values).map(([name, value]) => ({
+    key: Buffer.from(name),
+    name: Buffer.from(name),
+    value: Buffer.from(value),
+  }));
+  for (const envPrefix of ["", "APP_"]) {
+    const { variables, notes } = variablesOf([layer], { ...defaults, envPrefix });
+    assert.deepEqual(
+      variables.map(({ value }) => value),
+      Object.values(values),
+    );
+    assert.match(notes.join("\n"), /^.* without expanding .* in "A", "C", "D", "E"\. See .*$/);
+  }
 });
 
 test("a value that some .env readers would change is reported, or refused on request", () => {
@@ -194,11 +197,11 @@ test("a value that some .env readers would change is reported, or refused on req
   for (const a of ["pa$word", "$2a$10$abcDEF", "x$(echo y)z", "${B}", "a\\$"]) {
     assert.match(
       rendered("env", [{ a }]).notes,
-      /"0\/a" contains a \$ .*Next.js.*quorate run, and remove/,
+      /"0\/a" contains a \$ .*Next.js.*quorate run, see "Readers that/,
     );
     assert.throws(
       () => rendered("env", [{ a }], strict),
-      /--refuse-expansion .*"0\/a".*every \.env file/,
+      /--refuse-expansion .*"0\/a".*See "Readers that/,
     );
   }
   for (const a of ["^a+$", "5 $ each", "$.path"])

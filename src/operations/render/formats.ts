@@ -68,7 +68,7 @@ function springNotes(setting: Setting): string[] {
   if (conditionKindOf(setting.name) === undefined) return configImportNotes(setting, setting.name);
   return [
     `${quotedKey(setting)} is a condition for the whole file, so Spring may ignore every setting ` +
-      "or fail to start. Delete this key",
+      'or fail to start. See "Limits with Spring" in docs/reference/render.md',
   ];
 }
 

@@ -1,6 +1,13 @@
 // Settings as environment variables, and the rules for which of them may be set.
 import { escapeForTerminal } from "../../base/index.ts";
-import { isList, pathOf, propertyOf, quotedKey, variableNameOf } from "../settings/index.ts";
+import {
+  isList,
+  pathOf,
+  propertyOf,
+  quotedKey,
+  quotedKeys,
+  variableNameOf,
+} from "../settings/index.ts";
 import { escapeBytes, textOf } from "../values/index.ts";
 import type { Layer, StoredKey } from "./layers.ts";
 import { type Naming, refuse, settingsOf, valueText } from "./settings.ts";
@@ -28,6 +35,12 @@ interface Variables {
 }
 
 const variableName = /^[A-Za-z_]\w*$/;
+
+/** Matches where Next.js or dotenv-expand would expand a name, run a command or drop a backslash. */
+export const expansion = /\$[\w{(]|\\\$/;
+
+/** Moving a program to quorate run takes several steps, and one of them alone can corrupt a value. */
+export const expansionSection = '"Readers that expand or run a value" in docs/reference/render.md';
 
 /** Loaders, shells and runtimes take code to run from variables with these prefixes. */
 const runtimePrefix =
@@ -58,14 +71,12 @@ const matches = (pattern: string, name: string): boolean =>
 /** Returns the variables for a program's environment, in which nothing expands a reference. */
 export function variablesOf(layers: readonly Layer[], options: VariableOptions): Variables {
   const { variables, notes } = allowedVariables(layers, options);
-  const names = new Set(variables.map(({ name }) => name));
-  for (const variable of variables) {
-    // Next.js and dotenv-expand also expand a name without braces.
-    if ([...variable.value.matchAll(/\$\{?(\w+)/g)].some(([, name]) => names.has(name!)))
-      notes.push(
-        `${quotedKey(variable)} refers to a variable, and is passed on without expanding it`,
-      );
-  }
+  const expandable = variables.filter(({ value }) => expansion.test(value));
+  if (expandable.length > 0)
+    notes.push(
+      `a $ or \\$ is passed on without expanding or decoding it, in ${quotedKeys(expandable)}. ` +
+        `See ${expansionSection}`,
+    );
   return { variables, notes };
 }
 
@@ -96,7 +107,7 @@ export function allowedVariables(layers: readonly Layer[], options: VariableOpti
       refuse(setting, "has a zero byte, which is not allowed in an environment variable");
     if (isList(value))
       notes.push(
-        `${quotedKey(setting)} is a list, so ${name} contains JSON. If the program expects a,b as Spring does, store it that way`,
+        `${quotedKey(setting)} is a list, so ${name} contains JSON, and not a,b as Spring expects`,
       );
     return { key, name, value, layer };
   });

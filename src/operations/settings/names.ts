@@ -90,7 +90,6 @@ export function configImportNotes(entry: Pick<Entry, "key">, property: string): 
   if (!/^spring\.config\.import(?:\[\d+\])?$/i.test(property)) return [];
   return [
     `${quotedKey(entry)} makes Spring load other sources, which override every rendered setting, even a profile's. ` +
-      "Only the last value of this key counts, and a relative path starts at the rendered file. " +
-      "If it names files, import their settings too, and delete the key",
+      'See "Limits with Spring" in docs/reference/render.md',
   ];
 }

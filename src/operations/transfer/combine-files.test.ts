@@ -110,3 +110,31 @@ test("more settings than render accepts are written as they are, with a warning"
   assert.equal(Object.keys(keys).length, 100_000);
   assert.match(notes, /without combining their lists/);
 });
+
+test("the file of the profile default is named with its keys", () => {
+  const files = { "application.yml": "a: 1", "application-default.yml": "ddl: drop" };
+  for (const profiles of [[], ["default"]])
+    assert.match(combined(files, profiles).notes, /^application-default.yml .* gets "p\/ddl"\./);
+});
+
+test("an empty file introduces its profile", () => {
+  const files = { "application.yml": "a: 1", "application-staging.yml": "" };
+  assert.equal(combined(files, ["staging"]).notes, "");
+});
+
+test("the .env files of several modes are reported", () => {
+  const files = { ".env.production": "A=1", ".env.production.local": "B=1" };
+  assert.equal(combined(files).notes, "");
+  assert.match(combined({ ...files, ".env.test": "C=1" }).notes, /"production", "test" are merged/);
+});
+
+test("a name that doubles the prefix's separator is reported", () => {
+  assert.match(combined({ "a.yml": "/api: {a: 1}" }).notes, /separator.*: "p\/\/api\/a"$/);
+});
+
+test("a backslash that stays before a $ is reported", () => {
+  for (const line of ["A=pa\\$word", "A='pa\\$word'"]) {
+    const { notes } = parseImport(Buffer.from(line), { name: ".env" });
+    assert.match(notes.join("\n"), /"A" is stored with the backslash/);
+  }
+});

@@ -13,7 +13,13 @@ import {
   variableNameOf,
 } from "../settings/index.ts";
 import { textOf } from "../values/index.ts";
-import { checkProfiles, orderNotes, profileFileNotes } from "./file-names.ts";
+import {
+  checkProfiles,
+  defaultFileNotes,
+  modeNotes,
+  orderNotes,
+  profileFileNotes,
+} from "./file-names.ts";
 import type { Imported, ImportFormat, ImportOptions } from "./import.ts";
 
 export type CombineOptions = Pick<ImportOptions, "prefix" | "separator" | "profiles">;
@@ -78,12 +84,25 @@ export function combineFiles(files: readonly Imported[], options: CombineOptions
     .filter(({ removed }) => !finalKeys.has(removed.name))
     .map(({ removed }) => removed.entry);
   const variables = settings.filter(({ file }) => file.format === "env");
+  // An empty file has no format, but its name can still introduce a profile.
+  const namedFiles = files.filter(
+    (file) => settingsFormats.has(file.format) || file.keys.length === 0,
+  );
+  // Without a prefix, a name such as `/app/port` is a complete key.
+  const isInFolder = textOf(prefix)?.endsWith(separator) === true;
+  const doubled = settings.filter(({ path }) => isInFolder && path.length > 1 && path[0] === "");
   const notes = [
-    ...profileFileNotes(settingsFiles, profiles),
+    ...profileFileNotes(namedFiles, profiles),
+    ...defaultFileNotes(settingsFiles),
+    ...modeNotes(settingsFiles),
     ...orderNotes(settingsFiles, profiles),
     ...listNote("a later file replaces the whole list, so these keys are not imported", dropped),
     ...combined.warnings.map(({ entry, text }) => noteAt(entry, text)),
     ...collisionNotes(settings),
+    ...listNote(
+      "these names begin with the separator, so quorate render may refuse the prefix",
+      doubled,
+    ),
     ...referenceNotes(variables),
     ...renamingNotes(variables),
   ];
@@ -136,7 +155,7 @@ function renamingNotes(settings: readonly FileEntry[]): string[] {
     .filter(isVariable)
     .filter(({ path }) => variableNameOf(path[0]!) !== path[0]);
   return listNote(
-    "quorate render and run write variables in upper case unless you give them --keep-case, " +
+    "quorate render and run write variables in upper case unless --keep-case turns that off for every key, " +
       "and always write _ for a dot or hyphen, so these names would change",
     renamed,
   );

@@ -50,10 +50,15 @@ export function readEnv(file: ImportFile): void {
           line,
           `the # in ${quoted(name)} is stored as part of the value. Node's dotenv treats it as a comment`,
         );
+      if (value.includes("\\$"))
+        file.note(
+          line,
+          `${quoted(name)} is stored with the backslash before its $, and quorate run passes both on`,
+        );
       if (mayExpand && /\$[{A-Z_]/.test(value))
         file.note(
           line,
-          "variables such as ${NAME} are stored as written, for the program to expand",
+          "variables such as ${NAME} are stored as written, and quorate run does not expand them",
         );
       file.add(line, name, value);
     }

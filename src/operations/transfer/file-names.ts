@@ -4,7 +4,7 @@ import { escapeForTerminal } from "../../base/index.ts";
 import { OperationError } from "../connection/index.ts";
 import { quoted } from "./import-file.ts";
 import type { Imported } from "./import.ts";
-import { otherProfileAdvice } from "./profiles.ts";
+import { exclusionNote, otherProfileAdvice } from "./profiles.ts";
 
 interface FileName {
   /** As the user typed it, and safe to print. */
@@ -63,6 +63,21 @@ export function profileFileNotes(files: readonly Imported[], chosen: readonly st
       notes.push(`${label} is imported, although --profile does not name ${quoted(profile!)}`);
   }
   return notes;
+}
+
+/** Spring skips `application-default.yml` once another profile is active. */
+export const defaultFileNotes = (files: readonly Imported[]): string[] =>
+  files.flatMap((file) => {
+    const { label, profile } = fileNameOf(file);
+    return profile === "default" && file.keys.length > 0 ? exclusionNote(label, file.keys) : [];
+  });
+
+/** The pattern `.env*` matches the files of all modes, but a program reads those of only one. */
+export function modeNotes(files: readonly Imported[]): string[] {
+  const mode = /(?<=^\.env\.)(?:dev|development|test|staging|prod|production)\b/;
+  const modes = new Set(files.flatMap((file) => mode.exec(fileNameOf(file).stem)?.[0] ?? []));
+  if (modes.size < 2) return [];
+  return [`the .env files for ${[...modes].map(quoted).join(", ")} are merged into one prefix`];
 }
 
 const templateEnding = /\.(?:example|sample|template|dist|defaults)$/;

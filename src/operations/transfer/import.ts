@@ -134,7 +134,11 @@ function parseFile(bytes: Uint8Array, options: ImportOptions): Imported {
     file,
     isProperties && !isJson ? { ...options, format: "properties" } : options,
   );
-  if (profiles.length > 0 && !["properties", "nested", "toml"].includes(format))
+  if (
+    profiles.length > 0 &&
+    file.keys.length > 0 &&
+    !["properties", "nested", "toml"].includes(format)
+  )
     file.note(1, `the format ${format} has no profiles, so all keys are read`);
   if (file.keys.length === 0) file.note(1, "this file has no keys");
   const notes = [...file.notes, ...(format === "list" || format === "csv" ? lockNotes(file) : [])];

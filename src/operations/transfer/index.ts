@@ -10,4 +10,4 @@ export {
   type ImportOptions,
   parseImport,
 } from "./import.ts";
-export { storedKeyNotes } from "./stored-keys.ts";
+export { overwriteNotes, storedKeyNotes } from "./stored-keys.ts";

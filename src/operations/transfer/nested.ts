@@ -52,7 +52,7 @@ function settingsOf(
           file.note(
             inner.line,
             `a name contains the separator ${quoted(separator)}, so quorate render would split it. ` +
-              "To prevent this, use the command line, and pass a different --separator to import and render",
+              'To use a different --separator, see "Formats" in docs/import-export.md',
           );
         read(join(key, name), `${property}.${name}`, inner);
       }

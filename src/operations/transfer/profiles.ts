@@ -3,6 +3,7 @@ import {
   combineLayers,
   conditionKindOf,
   configImportNotes,
+  type Entry,
   pathOf,
   quotedKeys,
 } from "../settings/index.ts";
@@ -88,14 +89,14 @@ function noteExclusion(file: ImportFile, document: Document): void {
     .find(({ value }) => tokensOf(value).some(excludes));
   const settings = document.filter((setting) => !isCondition(setting));
   if (condition === undefined || settings.length === 0) return;
-  file.note(
-    condition.line,
-    `the document for ${quoted(condition.value)} is imported without its condition, ` +
-      `so every environment that renders this prefix gets ${quotedKeys(settings)}. ` +
-      "If the condition excludes such an environment, delete these keys from the shared prefix, " +
-      "and import the file into each environment's prefix with that environment's --profile",
-  );
+  file.note(condition.line, exclusionNote(`the document for ${quoted(condition.value)}`, settings));
 }
+
+/** The remedy depends on the project's other files and prefixes, so only the manual gives it. */
+export const exclusionNote = (source: string, settings: readonly Pick<Entry, "key">[]): string =>
+  `${source} is imported without its condition, ` +
+  `so every environment that renders this prefix gets ${quotedKeys(settings)}. ` +
+  'If several environments share the prefix, see "Spring profiles" in docs/import-export.md';
 
 function combineDocuments(
   file: ImportFile,

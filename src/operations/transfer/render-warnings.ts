@@ -14,7 +14,7 @@ const warnings = {
   string:
     "will write these strings without their quotes, which changes their type. Check how your program reads",
   structure:
-    "will write these strings as lists or maps in JSON and YAML. To keep them as text, render properties, or use --strings for",
+    "will write these strings as lists or maps in JSON and YAML. Check how your program reads",
   order: "does not keep the order of names. If the first matching pattern wins, use a list for",
 };
 type Loss = keyof typeof warnings;

@@ -1,7 +1,8 @@
 // Compares an import with the keys that are already stored. An import never deletes a key, so the items
 // of an older, longer list stay, and a program would get them together with the new ones.
-import { emptyBytes, latin1FromBytes } from "../../base/index.ts";
+import { counted, emptyBytes, equalBytes, latin1FromBytes } from "../../base/index.ts";
 import { type Etcd, isPermissionDenied } from "../../client/index.ts";
+import type { Plan, Report } from "../history/index.ts";
 import {
   combineLayers,
   conditionKindOf,
@@ -49,6 +50,20 @@ export async function storedKeyNotes(
   return hasItems
     ? [{ text: `could not look for list items of an earlier import, because ${stored}` }]
     : [];
+}
+
+/** Names the stored values that an import has replaced, which may be a profile's values or someone's edits. */
+export function overwriteNotes(plan: Plan, { done, uncertain, revisions }: Report): string[] {
+  const changed = [...done, ...uncertain].filter(
+    ({ current, wanted }) => current !== undefined && !equalBytes(current.value, wanted!.value),
+  );
+  if (changed.length === 0) return [];
+  const verb = uncertain.length > 0 ? "may have overwritten" : "overwrote";
+  const revision = revisions.length > 0 ? revisions[0]! - 1 : plan.revision;
+  return [
+    `${verb} ${counted(changed.length, "stored value")}, which you can restore from revision ${revision}: ` +
+      quotedKeys(changed),
+  ];
 }
 
 /** Returns the reason if the keys cannot be read. */
@@ -120,7 +135,8 @@ function compare(
       keepsStored ? [] : surplus,
     ),
     ...deletionNote(
-      "a stored condition can make Spring ignore the whole rendered file. Delete it",
+      "a stored condition can make Spring ignore the whole rendered file. " +
+        "If the stored settings are right for every environment that renders this prefix, delete it",
       conditions,
     ),
   ];

@@ -16,6 +16,7 @@ import {
   exportFormats,
   type Imported,
   importFormats,
+  overwriteNotes,
   parseImport,
   storedKeyNotes,
 } from "../../../operations/transfer/index.ts";
@@ -59,7 +60,11 @@ export const importKeys = (call: Call): Promise<number | void> =>
       onConflict: ifAbsent ? "skip" : "overwrite",
       isQuiet: true,
       acceptsConflicts: true,
-      summary: ({ done, conflicts }: Report) => summaryOf(done.length, "put", conflicts.length),
+      summary: (report: Report) =>
+        [
+          ...overwriteNotes(plan, report),
+          summaryOf(report.done.length, "put", report.conflicts.length),
+        ].join("\n"),
     });
     if (call.flags.bool("full"))
       for (const { key } of plan.leftOut) call.err(`skipped ${escapeBytes(key)}\n`);
@@ -69,8 +74,9 @@ export const importKeys = (call: Call): Promise<number | void> =>
           "not exist in this cluster. They will never expire\n",
       );
     // Until the new keys are all written, the old ones are still needed.
+    const ending = call.flags.bool("dry-run") ? ". Do so only after the real import:" : ":";
     for (const { text, obsolete = [] } of status === 0 ? storedNotes : []) {
-      call.err(obsolete.length > 0 ? `${text}:\n` : `${text}\n`);
+      call.err(obsolete.length > 0 ? `${text}${ending}\n` : `${text}\n`);
       for (const key of obsolete)
         call.err(`    ${suggestedCommand(call, ["etcdctl", "del"], { key })}\n`);
     }
