@@ -363,10 +363,12 @@ async function noticesLaterOverride(kind: Kind): Promise<void> {
   let override: Promise<number> | undefined;
   for await (const answer of answers<Answer>(fleet.url, "delivery", request)) {
     await (override ??= fleet.put("host/a", "good"));
-    if (answer.counts.having > 0)
-      return assert.deepEqual(brief(answer), ["1 of 1", "web overridden"]);
+    if (answer.counts.having === 0) continue;
+    assert.deepEqual(brief(answer), ["1 of 1", "web overridden"]);
+    break;
   }
-  assert.fail("the view has ended");
+  await fleet.shows((await fleet.etcd.delete("host/a")).revision, "0 of 1", "web check-failed");
+  await fleet.shows(request.revision, "1 of 1", "web overridden");
 }
 
 async function countsThousands(kind: Kind): Promise<void> {

@@ -77,6 +77,16 @@ test("one name is one machine on each host, and needs all its files", () => {
   assert.deepEqual(fleet.expire("web/1").machines, ["web: gone waiting", "web: delivered"]);
 });
 
+test("a start with a mistyped path is forgotten once the machine runs a renderer for those keys", () => {
+  const failed = { revision: 0, stale: "write-failed" };
+  const fleet = new Fleet().put("web/1", { ...failed, file: "/typo.env" }).expire("web/1");
+  assert.deepEqual(fleet.machines, ["web: gone"]);
+  assert.deepEqual(fleet.put("web/2").machines, ["web: delivered"]);
+  fleet.put("web/3", { file: "/b.env", stopped: true }).expire("web/3");
+  fleet.put("web/4", { ...failed, file: "/b.env" }).expire("web/4");
+  assert.deepEqual(fleet.machines, ["web: gone delivered"], "this file was delivered before");
+});
+
 test("a machine whose lease expired shows as gone until the renderer of that file starts again", () => {
   const fleet = new Fleet().put("web/1").expire("web/1");
   assert.deepEqual(fleet.machines, ["web: gone"]);

@@ -85,6 +85,12 @@ function withoutRestarted(entries: readonly ValidEntry[]): ValidEntry[] {
     });
 }
 
+/** All renderers of this file have exited without ever delivering it, as after a mistyped path. */
+const wasNeverDelivered = (entries: readonly ValidEntry[]): boolean =>
+  entries.every(({ hasEnded, report }) => hasEnded && report.revision === 0);
+
+const machineIdOf = ({ report }: ValidEntry): string => JSON.stringify([report.name, report.host]);
+
 /** Returns a function that tells whether a renderer reads any of the keys. */
 function readerTest(keys: readonly Uint8Array[]): (report: Report) => boolean {
   const sorted = keys.toSorted(compareBytes);
@@ -131,8 +137,12 @@ export function deliveryOf(
     );
   const all = [...valid(live, { isDeleted: false }), ...valid(ended, { isDeleted: true })];
   const readsKeys = readerTest(change.keys);
+  const running = new Set(
+    all.filter(({ hasEnded, report }) => !hasEnded && readsKeys(report)).map(machineIdOf),
+  );
   // A restart may change the prefixes, so restarts are matched before the prefixes are looked at.
   const readers = groupBy(all, ({ report }) => [report.name, report.host, report.file])
+    .filter((entries) => !(wasNeverDelivered(entries) && running.has(machineIdOf(entries[0]!))))
     .flatMap(withoutRestarted)
     .filter(({ report }) => readsKeys(report));
   const machines = groupBy(readers, ({ report }) => [report.name, report.host])

@@ -10,6 +10,7 @@ export {
 export { Overrides } from "./overrides.ts";
 export { DeliveryProgress } from "./progress.ts";
 export {
+  isFailing,
   isReportKey,
   type Renderer,
   rendererOf,

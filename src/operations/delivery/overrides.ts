@@ -1,12 +1,13 @@
 // Finds the keys of later prefixes that override keys of a change. A report cannot say so, because it names no keys.
 import { compareBytes, concatBytes, encodeUtf8, equalBytes } from "../../base/index.ts";
-import type { Etcd } from "../../client/index.ts";
+import { type Etcd, isCompacted } from "../../client/index.ts";
 import { contains, type RangeSet, withPairs } from "../history/index.ts";
 import { keysBelow } from "./keys-below.ts";
-import type { Report } from "./report.ts";
+import { isFailing, type Report } from "./report.ts";
 
 /** How many keys are looked up in one read. */
 const lookupsMax = 10_000;
+const openingBracket = "[".charCodeAt(0);
 
 /** The keys that would override the changed keys if they existed. They have the same name in a later prefix. */
 function* candidatesOf(prefixes: readonly string[], changed: readonly Uint8Array[]) {
@@ -26,12 +27,24 @@ interface OverrideOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
+interface Found {
+  /** The newest revision that these renderers had reported. */
+  readonly revision: number;
+  readonly keys: Uint8Array[];
+}
+
+/** A failing renderer keeps the overrides of its old revision. The others follow the present ones. */
+const revisionOf = (report: Report): number | undefined =>
+  isFailing(report) ? report.revision : undefined;
+
+/** Renderers with the same ID have the same overrides. */
+const idOf = (report: Report): string => JSON.stringify([report.prefixes, revisionOf(report)]);
+
 export class Overrides {
   readonly #etcd: Etcd;
   readonly #options: OverrideOptions;
-  /** For each list of prefixes in the last read, the overriding keys and the newest reported revision. */
-  #found = new Map<string, { readonly keys: Uint8Array[]; readonly revision: number }>();
-  /** True once a key could not be looked up, because of the user's roles or the limit. */
+  #found = new Map<string, Found>();
+  /** True once an override could not be ruled out: because of the user's roles, the limit, a list or a compaction. */
   isIncomplete = false;
 
   constructor(etcd: Etcd, options: OverrideOptions) {
@@ -39,50 +52,62 @@ export class Overrides {
     this.#options = { ...options, changed: options.changed.toSorted(compareBytes) };
   }
 
-  of(prefixes: readonly string[]): readonly Uint8Array[] {
-    return this.#found.get(JSON.stringify(prefixes))?.keys ?? [];
+  of(report: Report): readonly Uint8Array[] {
+    return this.#found.get(idOf(report))?.keys ?? [];
   }
 
   /**
-   * Reads the current overrides of each list of prefixes that is new, or whose renderers report a new
-   * revision. They do so when an override is created or deleted.
+   * Reads the overrides of the renderers that are new, or that report a new revision. They do so when
+   * an override is created or deleted.
    */
-  async read(reports: readonly Pick<Report, "prefixes" | "revision">[]): Promise<void> {
-    const { changed, signal } = this.#options;
-    const lookups: { key: Uint8Array; found: Uint8Array[] }[] = [];
+  async read(reports: readonly Report[]): Promise<void> {
+    const lookups = new Map<number | undefined, { key: Uint8Array; found: Found }[]>();
     const known = this.#found;
     this.#found = new Map();
     let lookupsLeft = lookupsMax;
-    for (const { prefixes, revision } of reports.toSorted((a, b) => b.revision - a.revision)) {
-      const id = JSON.stringify(prefixes);
+    for (const report of reports.toSorted((a, b) => b.revision - a.revision)) {
+      const id = idOf(report);
       if (this.#found.has(id)) continue;
       const last = known.get(id);
-      const isCurrent = last?.revision === revision;
-      const found = isCurrent ? last.keys : [];
-      this.#found.set(id, { keys: found, revision });
-      if (isCurrent) continue;
-      for (const key of candidatesOf(prefixes, changed)) {
-        if (lookupsLeft === 0) {
+      const found =
+        last?.revision === report.revision ? last : { revision: report.revision, keys: [] };
+      this.#found.set(id, found);
+      if (found === last) continue;
+      const batch = lookups.get(revisionOf(report)) ?? [];
+      lookups.set(revisionOf(report), batch);
+      for (const key of candidatesOf(report.prefixes, this.#options.changed)) {
+        if (lookupsLeft-- <= 0) {
           this.isIncomplete = true;
           break;
         }
-        lookupsLeft--;
-        if (this.#isChanged(key)) continue;
-        if (this.#mayRead(key)) lookups.push({ key, found });
-        else this.isIncomplete = true;
+        if (this.#needsLookup(key)) batch.push({ key, found });
       }
     }
-    const pairs = withPairs(this.#etcd, lookups, { keysOnly: true, signal });
-    for await (const [{ key, found }, pair] of pairs) if (pair !== undefined) found.push(key);
+    for (const [revision, batch] of lookups) await this.#lookUp(batch, revision);
   }
 
-  /** A change that sets both keys is not overridden by itself. */
-  #isChanged(key: Uint8Array): boolean {
-    const [first] = keysBelow(this.#options.changed, key);
-    return first !== undefined && equalBytes(first, key);
+  #needsLookup(key: Uint8Array): boolean {
+    const { changed, readable } = this.#options;
+    // A change that sets both keys is not overridden by itself.
+    const [first] = keysBelow(changed, key);
+    if (first !== undefined && equalBytes(first, key)) return false;
+    const mayRead = readable?.some((range) => contains(range, key)) ?? true;
+    // An item of a list is also overridden by a later list that has no such item.
+    if (!mayRead || key.includes(openingBracket)) this.isIncomplete = true;
+    return mayRead;
   }
 
-  #mayRead(key: Uint8Array): boolean {
-    return this.#options.readable?.some((range) => contains(range, key)) ?? true;
+  async #lookUp(
+    batch: readonly { key: Uint8Array; found: Found }[],
+    revision: number | undefined,
+  ): Promise<void> {
+    const options = { keysOnly: true, revision, signal: this.#options.signal };
+    try {
+      for await (const [{ key, found }, pair] of withPairs(this.#etcd, batch, options))
+        if (pair !== undefined) found.keys.push(key);
+    } catch (error) {
+      if (!isCompacted(error)) throw error;
+      this.isIncomplete = true;
+    }
   }
 }

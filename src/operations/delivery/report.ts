@@ -38,6 +38,9 @@ export interface Report extends Renderer, DeliveryState {
   readonly stopped: boolean;
 }
 
+export const isFailing = ({ stale, reloadFailed }: DeliveryState): boolean =>
+  stale !== null || reloadFailed;
+
 export const hashOfKey = (key: Uint8Array | string): string =>
   createHash("sha256").update(key).digest("hex");
 

@@ -43,7 +43,7 @@ export function ChangeTime({ ms, isExact, isBrief = false }: RevisionTime & { is
   if (isBrief)
     return (
       <time {...exact}>
-        {!isExact && "by "}
+        {!isExact && "before "}
         {isRecent ? age : date}
       </time>
     );

@@ -4,6 +4,7 @@ import { encodeUtf8 } from "../../../base/index.ts";
 import { isCompacted } from "../../../client/index.ts";
 import {
   deliveryOf,
+  isFailing,
   type MachineDelivery,
   Overrides,
   readReports,
@@ -107,13 +108,13 @@ const rowOf = (
   host: shown(report.host),
   file: shown(report.file),
   prefixes: report.prefixes.map(shown),
-  overriddenBy: overrides.of(report.prefixes).slice(0, namedKeysMax).map(escapeBytes),
+  overriddenBy: overrides.of(report).slice(0, namedKeysMax).map(escapeBytes),
   /** A renderer that has exited may have delivered the change before. */
   hasChange: report.revision >= revision,
   /** It can explain why a renderer has exited. */
   staleCode: staleCodes.find((code) => code === report.stale),
   /** A renderer that has the change may fail to deliver a later one. */
-  isFailing: report.stale !== null || report.reloadFailed,
+  isFailing: isFailing(report),
 });
 
 export type DeliveryRow = ReturnType<typeof rowOf> & {
@@ -145,9 +146,10 @@ async function summaryOf(change: Change, reports: ReportSet, overrides: Override
   // This is read after the reports, so it covers every revision that they mention.
   const keys = await change.remaining.read();
   const { revision, remaining } = change;
-  await overrides.read(live.flatMap(({ report }) => report ?? []));
+  const running = live.flatMap(({ report }) => report ?? []);
+  await overrides.read(running.filter((report) => report.revision >= revision));
   const { machines, invalidKeys } = deliveryOf(
-    { revision, keys, isOverridden: ({ prefixes }) => overrides.of(prefixes).length > 0 },
+    { revision, keys, isOverridden: (report) => overrides.of(report).length > 0 },
     { live, ended },
   );
   const countOf = (...states: MachineDelivery["state"][]): number =>
