@@ -255,6 +255,10 @@ function notesOf(
     notes.push(
       `If this machine replaces a member of an existing cluster, ${file.name} serves only after you run this here: quorate recover disk`,
     );
+  if (due === "start" && !plan.hasData && facts.flags.get("quorate-autopilot") === "true")
+    notes.push(
+      `If this machine replaces a member, wait until quorate doctor shows that ${file.name} serves before you stop another one.`,
+    );
   if (due !== undefined && awaited === undefined)
     notes.push(
       "This command does not wait for a new member without the autopilot. Check it with: systemctl status etcd",
