@@ -95,6 +95,33 @@ async function loseTestedCluster(
   await script.run(3000);
 }
 
+/** Runs a copy that lacks nothing and gets no writes, until a write to production makes it leave the timeline. */
+async function withReadOnlyCopy(script: Script): Promise<{ production: Cluster; copy: Cluster }> {
+  const { production, copy } = await withCopy(script);
+  script.startWriter(copy);
+  await script.rest(copy).then(() => script.puts(production, 1));
+  await script.run(reviewMs);
+  assert.equal(await timelineCount(script), 2, "the copy has begun a new timeline");
+  return { production, copy };
+}
+
+/** Production goes back to the image of a read-only copy. Either of the two has made the last upload. */
+const revertAfterReadOnlyCopy =
+  (last: "production" | "copy"): Sequence =>
+  async (script) => {
+    const { production, copy } = await withReadOnlyCopy(script);
+    script.killWriters(last === "copy" ? production : copy);
+    await (last === "copy" ? script.run(reviewMs) : script.puts(production, 3, 1000));
+    if (last === "production") await script.rest(production);
+    for (const cluster of [production, copy]) script.killWriters(cluster);
+    await script.run(3000);
+    // The copy has not changed, so it stands for the image.
+    script.startWriter(copy);
+    await script.rest(copy).then(() => script.puts(copy, 1));
+    await script.uploaded(copy).then(() => restartWriter(script, copy));
+    await expectLoss(script, copy);
+  };
+
 async function restartWriter(script: Script, cluster: Cluster): Promise<void> {
   script.killWriters(cluster);
   await script.run(2000);
@@ -143,6 +170,8 @@ export const sequences: Readonly<Record<string, Sequence>> = {
     const losses = (await reportsOf(script)).map(({ lostBy }) => lostBy);
     hold(!losses.some(Boolean), noAlarm, () => "the original has recorded a loss");
     assert.equal(losses.length, 2, "the original has begun a new timeline");
+    // Without a write of its own, production could be the copy's original after a revert.
+    await script.puts(production, 1).then(() => script.uploaded(production));
     await script.puts(copy, 3, 700).then(() => restartWriter(script, production));
     await expectNoAlarm(script, production);
   },
@@ -190,6 +219,29 @@ export const sequences: Readonly<Record<string, Sequence>> = {
     await loseTestedCluster(script, production, copy);
     script.startWriter(copy);
     await expectLoss(script, copy);
+  },
+  "a cluster goes back to the image of a read-only copy": revertAfterReadOnlyCopy("production"),
+  "a cluster goes back to the image of a read-only copy that outlived it":
+    revertAfterReadOnlyCopy("copy"),
+  "a cluster loses data after it left its timeline to a copy": async (script) => {
+    const { production, copy } = await withCopy(script);
+    script.startWriter(copy);
+    await script.rest(copy).then(() => script.puts(copy, 3));
+    await script.run(reviewMs).then(() => script.puts(production, 1));
+    await script.rest(production).then(() => script.killWriters(production));
+    await script.puts(copy, 3, 700).then(() => script.rest(copy));
+    script.killWriters(copy);
+    await script.run(3000);
+    await expectLoss(script, await backedUp(script));
+    const left = (await reportsOf(script)).find(({ beside }) => beside !== undefined)!;
+    hold(isLost(left), lossReported, () => "only the copy's timeline is shown as lost");
+  },
+  "the original of a read-only copy restarts": async (script) => {
+    const { production } = await withReadOnlyCopy(script);
+    script.killWriters(production);
+    await script.run(reviewMs).then(() => restartWriter(script, production));
+    await script.puts(production, 1).then(() => expectNoAlarm(script, production));
+    assert.equal((await oldestReport(script)).lastRevision, production.history.at(-1)!.revision);
   },
   "a cluster loses data while a copy writes, whose loss was acknowledged": async (script) => {
     const { production, copy } = await withCopy(script);

@@ -31,6 +31,13 @@ export const backupMutants: readonly Mutant[] = mutantsOf("backup sequences", [
     "",
   ],
   [
+    "backup-continues-read-only-copy",
+    "a reverted cluster continues the timeline of a read-only copy, and takes its own for a copy's",
+    "backup/record/lineage.ts",
+    "(await matchesEitherSide(context, verdict.stored, live))",
+    "false",
+  ],
+  [
     "backup-takes-revert-for-copy",
     "a writer that was reverted with its memory takes the lost writes for a copy's",
     "backup/record/presence.ts",

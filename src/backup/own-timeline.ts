@@ -36,15 +36,15 @@ export async function relateByComparing(
   clusterId: string,
   connect: () => Promise<Compare>,
 ): Promise<readonly TimelineReport[]> {
-  const doubtful = reports
-    .filter((report) => report.clusterId === clusterId)
+  const withSameId = reports.filter((report) => report.clusterId === clusterId);
+  const doubtful = withSameId
     .filter(({ lostBy, copies = [] }) => lostBy === clusterId || copies.length > 0)
     .slice(-comparedTimelinesMax);
   if (doubtful.length === 0) return reports;
   const uncompared = new Map<string, string>();
   try {
     const compareWith = await connect();
-    for (const report of doubtful.toReversed()) {
+    for (const report of inOrderOfProof(doubtful, withSameId)) {
       const { is } = await compareWith(report);
       if (is === "same") return await withOwnTimeline(compareWith, reports, report);
       if (is === "unknown") uncompared.set(report.id, "the cluster has compacted those revisions");
@@ -55,6 +55,29 @@ export async function relateByComparing(
   return reports.map((report) =>
     uncompared.has(report.id) ? { ...report, uncompared: uncompared.get(report.id)! } : report,
   );
+}
+
+/**
+ * Returns the timelines of which a match shows that the cluster writes them, with the last written one first.
+ * A timeline that was begun to leave a shared one matches both clusters until it has a write. So it comes last,
+ * and not at all if a writer has since begun another timeline or recorded a loss of the shared one.
+ */
+function inOrderOfProof(
+  doubtful: readonly TimelineReport[],
+  withSameId: readonly TimelineReport[],
+): TimelineReport[] {
+  const sharedOf = ({ beside = [] }: TimelineReport): TimelineReport[] =>
+    withSameId.filter(({ id }) => beside.includes(id));
+  const matchesEitherSide = (report: TimelineReport): boolean =>
+    report.lastRevision === report.firstRevision && sharedOf(report).length > 0;
+  const isDisputed = (report: TimelineReport): boolean =>
+    withSameId.some(({ id }) => id > report.id) ||
+    sharedOf(report).some(({ lostBy }) => lostBy === report.clusterId);
+  const lastFirst = doubtful.toReversed();
+  return [
+    ...lastFirst.filter((report) => !matchesEitherSide(report)),
+    ...lastFirst.filter((report) => matchesEitherSide(report) && !isDisputed(report)),
+  ];
 }
 
 async function verdictOn(context: ComparisonContext, { id }: TimelineReport): Promise<Verdict> {

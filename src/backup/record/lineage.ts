@@ -196,6 +196,7 @@ async function findOwnTimeline(
     const asked = instantOf(context.host.clock);
     const live = await liveMarkOf(context);
     const verdict = await compareTimeline(context, timeline, live);
+    if (verdict.is === "same" && (await matchesEitherSide(context, verdict.stored, live))) continue;
     // An unreadable timeline, such as an archived one, is not a gap if a later timeline exists.
     if (verdict.is === "damaged" && others.last !== undefined) continue;
     if (verdict.is === "refused") {
@@ -222,9 +223,11 @@ async function findOwnTimeline(
   }
   if (lost !== undefined && lost.id !== sharedTimeline && !wasWrittenByCopy(lost, own)) {
     // If a copy wrote last, the writes that matter are in the timeline of its original.
-    const originals = different.filter((one) =>
-      isCopyOf(lost.id, { id: one.id, runs: runPeriodsOf(one) }),
-    );
+    const originals: Timeline[] = [];
+    for (const one of different) {
+      const beside = (await readStored(context, one)).manifest?.beside;
+      if (isCopyOf(lost.id, { id: one.id, runs: runPeriodsOf(one), beside })) originals.push(one);
+    }
     for (const timeline of [lost, ...originals])
       await reportDataLoss(context, timeline, newest!.live);
   }
@@ -238,6 +241,26 @@ async function findOwnTimeline(
   if (refused.length > 0) throw refused[0]!.error;
   if (newest === undefined) await checkPredecessor(context, others);
   return newest;
+}
+
+/**
+ * Returns true if the timeline was begun to leave a shared one, and has had no write since. Its state is then
+ * in the past of both clusters, and either may be the copy. A cluster that matches it need not be the one that
+ * saw the other write, so it must not continue the timeline and inherit that claim.
+ */
+async function matchesEitherSide(
+  context: Context,
+  { timeline, manifest }: Stored,
+  live: Mark,
+): Promise<boolean> {
+  if (timeline.objects.some(({ run }) => run.revision < timeline.newest.revision)) return false;
+  for (const id of manifest?.beside ?? []) {
+    const other = await context.archive.recent(id);
+    if (other === undefined) continue;
+    const { is } = await compareTimeline(context, other, live);
+    if (is === "same" || is === "different" || is === "unknown") return true;
+  }
+  return false;
 }
 
 function wasWrittenByCopy(other: Timeline, own: Compared | undefined): boolean {
