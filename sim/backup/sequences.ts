@@ -230,8 +230,7 @@ export const sequences: Readonly<Record<string, Sequence>> = {
     await script.run(reviewMs).then(() => script.puts(production, 1));
     await script.rest(production).then(() => script.killWriters(production));
     await script.puts(copy, 3, 700).then(() => script.rest(copy));
-    script.killWriters(copy);
-    await script.run(3000);
+    await script.run(3000).then(() => script.killWriters(copy));
     await expectLoss(script, await backedUp(script));
     const left = (await reportsOf(script)).find(({ beside }) => beside !== undefined)!;
     hold(isLost(left), lossReported, () => "only the copy's timeline is shown as lost");

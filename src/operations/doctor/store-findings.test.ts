@@ -96,6 +96,13 @@ test("without a cluster, the findings name the latest point that the backups can
   );
 });
 
+test("a lost timeline is not taken for the cluster's, even if a copy has just written to it", () => {
+  const own = timeline(10, minutesAgo(1), { id: "t2" });
+  const findings = found(own, timeline(99, nowMs, { lostBy: "c1" }));
+  assert.match(findings, /^critical: the cluster has lost data/);
+  assert.doesNotMatch(findings, /different history/);
+});
+
 test("without a cluster, a loss counts unless another cluster has written since", async () => {
   const lost = timeline(99, minutesAgo(60), { lostBy: "c1" });
   const severities = async (clusterId: string | undefined): Promise<string[]> =>

@@ -73,6 +73,10 @@ const newestRevision = (members: readonly SeenMember[]): number =>
 const ownTimelines = (timelines: readonly TimelineReport[], clusterId: string): TimelineReport[] =>
   timelines.filter((one) => one.clusterId === clusterId && one.isOfCopy !== true);
 
+/** Returns the timeline that the cluster writes. A copy may have written a lost one more recently. */
+const currentOf = (own: readonly TimelineReport[]): TimelineReport | undefined =>
+  own.findLast((one) => one.lostBy !== one.clusterId || one.uncompared !== undefined) ?? own.at(-1);
+
 export async function checkStore(
   etcd: Etcd,
   members: readonly SeenMember[],
@@ -82,7 +86,7 @@ export async function checkStore(
   const clusterId = id64Hex(await etcd.cluster.id({ endpoint: voter?.endpoint }));
   const revisionBefore = newestRevision(members);
   let timelines = await readStore(clusterId);
-  const own = (): TimelineReport | undefined => ownTimelines(timelines, clusterId).at(-1);
+  const own = (): TimelineReport | undefined => currentOf(ownTimelines(timelines, clusterId));
   const intervalMs = own()?.intervalMs ?? Infinity;
   const hasWaited = intervalMs <= awaitedIntervalMsMax;
   const endMs = hasWaited ? performance.now() + intervalMs + uploadMs : 0;
@@ -112,7 +116,7 @@ export async function checkStore(
 export function judgeStore(facts: StoreFacts): Outcome {
   const { timelines, clusterId, nowMs } = facts;
   const own = ownTimelines(timelines, clusterId);
-  const timeline = own.at(-1);
+  const timeline = currentOf(own);
   const findings = timelines
     .filter(
       ({ unreadable, lastWriteMs }) =>
