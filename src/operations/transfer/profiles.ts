@@ -96,7 +96,7 @@ function noteExclusion(file: ImportFile, document: Document): void {
 export const exclusionNote = (source: string, settings: readonly Pick<Entry, "key">[]): string =>
   `${source} is imported without its condition, ` +
   `so every environment that renders this prefix gets ${quotedKeys(settings)}. ` +
-  'If several environments share the prefix, see "Spring profiles" in docs/import-export.md';
+  'If the condition excludes one of them, see "Spring profiles" in docs/import-export.md';
 
 function combineDocuments(
   file: ImportFile,
