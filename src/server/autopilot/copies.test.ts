@@ -158,6 +158,9 @@ test("a list with some of the members' addresses does not count if it also names
   assert.deepEqual(exclusionsOf([mixed, b], []), [], "a running member is replaced next");
   assert.deepEqual(exclusionsOf([mixed], []), [], "a silent member is replaced at the same time");
   assert.deepEqual(exclusionsOf([mixed, b], [claim], { ...a, list: mixed.list }), []);
+  const replacement = { ...mixed, name: "c" };
+  assert.deepEqual(exclusionsOf([replacement, b]), [], "the copy's machine will replace b next");
+  assert.deepEqual(exclusionsOf([replacement, b, atX]), ["lists-copy"]);
   const emptied = { ...empty("b", ""), peerUrls: atX.peerUrls, list: mixed.list };
   assert.deepEqual(exclusionsOf([emptied]), [], "an emptied clone replaces its original");
   assert.deepEqual(exclusionsOf([empty("x", "abcx")]), [], "a new member has a copy's address");

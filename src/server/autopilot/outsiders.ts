@@ -4,8 +4,8 @@
 // member tells the empty machines of its staging cluster all of production's addresses. Names and
 // the token prove nothing either, because staging's configuration is often copied too. So only
 // addresses count: the cluster must name the process's address, or the process must name a member's.
-import { isListedAt, type Listed, type RecordedMember, type Report } from "./report.ts";
-import { type Answers, overlap } from "./survey.ts";
+import { isListed, isListedAt, type Listed, type RecordedMember, type Report } from "./report.ts";
+import { type Answers, bareUrl, overlap } from "./survey.ts";
 
 export interface OutsiderView {
   readonly answers: Answers;
@@ -47,8 +47,13 @@ export function exclusionOf(report: Report, view: OutsiderView): Exclusion | und
   if (!overlap(own, namedBy(report))) return "lists-no-member";
   // A staging list may still have some of production's addresses, but it also names a copy. Any other
   // unknown address proves nothing, because its member may be the next to move or to be replaced.
+  // A replacement must not wait for a copy that is gone, because its cluster is short of a voter.
+  const isReplacement = isListed(recorded, report.name);
+  const responds = (url: string): boolean => answers.get(bareUrl(url))?.report?.isEmpty === false;
   const isCopy = (listed: Listed): boolean =>
-    !overlap(own, listed.peerUrls) && isListedAt(copies, listed);
+    !overlap(own, listed.peerUrls) &&
+    isListedAt(copies, listed) &&
+    (!isReplacement || listed.peerUrls.some(responds));
   // The process's own entry is left out, because it may be waiting to replace the member with its name.
   const others = report.list.filter(({ name }) => name !== report.name);
   return report.isEmpty && others.some(isCopy) ? "lists-copy" : undefined;

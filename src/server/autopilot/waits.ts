@@ -253,7 +253,7 @@ export const excludedWait = ({ name, peerUrls }: Report, exclusion: Exclusion): 
     "admission",
     `${name} at ${peerUrls.join(",")} is not added, because its --initial-cluster ${exclusionTexts[exclusion]}`,
     "if it belongs to another cluster, stop any clone of this cluster's machines, and then restart it. " +
-      "If it should join this cluster, correct its list, or give a member the same list",
+      "If it should join this cluster, start it with a list that has the addresses in etcdctl member list",
   );
 
 export const droppedWait = (name: string, dropper: Report): Wait =>
