@@ -14,6 +14,7 @@ const report = (id: string, fields: Partial<TimelineReport>): TimelineReport => 
   newestRestorable: undefined,
   holes: [],
   lastGapMs: 0,
+  startRevision: 2,
   firstRevision: 2,
   lastRevision: 2,
   unreadable: undefined,
@@ -46,7 +47,7 @@ test("an acknowledged loss does not become a copy's timeline", async () => {
 });
 
 test("a cluster that matches both timelines writes the shared one", async () => {
-  const original = { ...shared, beside: ["t2"], firstRevision: 1 };
+  const original = { ...shared, beside: ["t2"], startRevision: 1 };
   assert.deepEqual(await relate([original, left], ["t1", "t2"]), { lost: [], copies: ["t2"] });
 });
 
@@ -55,6 +56,6 @@ test("an idle cluster that left its timeline to a copy is told of the copy", asy
 });
 
 test("a write in the new timeline shows which cluster left the shared one", async () => {
-  const reports = [marked, { ...left, lastRevision: 3 }];
+  const reports = [marked, { ...left, firstRevision: 3, lastRevision: 3 }];
   assert.deepEqual(await relate(reports, ["t2"]), { lost: [], copies: ["t1"] });
 });

@@ -69,7 +69,7 @@ function inOrderOfProof(
   const sharedOf = ({ beside = [] }: TimelineReport): TimelineReport[] =>
     withSameId.filter(({ id }) => beside.includes(id));
   const matchesEitherSide = (report: TimelineReport): boolean =>
-    report.lastRevision === report.firstRevision && sharedOf(report).length > 0;
+    report.lastRevision === report.startRevision && sharedOf(report).length > 0;
   const isDisputed = (report: TimelineReport): boolean =>
     withSameId.some(({ id }) => id > report.id) ||
     sharedOf(report).some(({ lostBy }) => lostBy === report.clusterId);

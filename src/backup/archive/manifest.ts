@@ -23,6 +23,8 @@ export interface Manifest {
   readonly memberIds?: MemberIds | undefined;
   /** The timelines of other clusters that a writer saw growing while it wrote this one. */
   readonly beside?: readonly string[] | undefined;
+  /** The revision at which the timeline began, which retention may have removed. Releases up to 0.6 did not record it. */
+  readonly startRevision?: number | undefined;
   /** A member's name, or a command and its host. */
   readonly writer: string;
   /** How often the writer uploads changes; absent for `backup save`. */

@@ -132,6 +132,7 @@ async function chooseBeginning(
       lastGapMs: Math.max(status.lastGapMs, stored.manifest?.lastGapMs ?? 0),
       holes: stored.manifest?.holes ?? [],
       beside: stored.manifest?.beside,
+      startRevision: stored.manifest?.startRevision,
     };
     const joined = { run: { ...run, timeline: timeline.id, revision }, hasData: hasData(timeline) };
     const known = { position, asked: found!.asked, authKnownUntil: revision };
@@ -157,6 +158,7 @@ async function chooseBeginning(
       lastGapMs: isGap ? host.clock.wallMs() : status.lastGapMs,
       holes: [],
       beside: sharedTimeline === undefined ? undefined : [sharedTimeline],
+      startRevision: revision,
     },
   };
 }
@@ -221,15 +223,14 @@ async function findOwnTimeline(
     if (verdict.is === "same") own = { timeline, verdict, live, asked };
     if (own !== undefined || ++count === comparedTimelinesMax) break;
   }
+  // If a copy wrote last, the writes that matter are in the timeline of its original.
   if (lost !== undefined && lost.id !== sharedTimeline && !wasWrittenByCopy(lost, own)) {
-    // If a copy wrote last, the writes that matter are in the timeline of its original.
-    const originals: Timeline[] = [];
-    for (const one of different) {
-      const beside = (await readStored(context, one)).manifest?.beside;
-      if (isCopyOf(lost.id, { id: one.id, runs: runPeriodsOf(one), beside })) originals.push(one);
-    }
-    for (const timeline of [lost, ...originals])
+    for (const timeline of [lost, ...(await originalsOf(context, lost, different))])
       await reportDataLoss(context, timeline, newest!.live);
+  } else if (lost === undefined && own === undefined && newest !== undefined) {
+    // The copy's timeline could not be compared, for example because the cluster has compacted its revisions.
+    for (const timeline of await originalsOf(context, newest.timeline, different))
+      if (timeline.id !== sharedTimeline) await reportDataLoss(context, timeline, newest.live);
   }
   for (const loss of regained) {
     const otherIds = ids.filter((id) => id !== loss.timeline && id !== own?.timeline.id);
@@ -253,14 +254,28 @@ async function matchesEitherSide(
   { timeline, manifest }: Stored,
   live: Mark,
 ): Promise<boolean> {
-  if (timeline.objects.some(({ run }) => run.revision < timeline.newest.revision)) return false;
-  for (const id of manifest?.beside ?? []) {
+  if (manifest?.startRevision !== timeline.newest.revision) return false;
+  for (const id of manifest.beside ?? []) {
     const other = await context.archive.recent(id);
     if (other === undefined) continue;
     const { is } = await compareTimeline(context, other, live);
     if (is === "same" || is === "different" || is === "unknown") return true;
   }
   return false;
+}
+
+/** Returns those of `timelines` whose cluster a copy may have left to write `last`. */
+async function originalsOf(
+  context: Context,
+  last: Timeline,
+  timelines: readonly Timeline[],
+): Promise<Timeline[]> {
+  const originals: Timeline[] = [];
+  for (const one of timelines) {
+    const beside = (await readStored(context, one)).manifest?.beside;
+    if (isCopyOf(last.id, { id: one.id, runs: runPeriodsOf(one), beside })) originals.push(one);
+  }
+  return originals;
 }
 
 function wasWrittenByCopy(other: Timeline, own: Compared | undefined): boolean {

@@ -1,0 +1,273 @@
+// Written sequences in which a copy of a cluster reaches the same backup storage. A copy must raise no alarm
+// for its original, and must not hide a real loss.
+import assert from "node:assert/strict";
+import { acknowledgeDataLoss, isLost } from "../../src/backup/index.ts";
+import { hold } from "../judge/violation.ts";
+import { restoreContext } from "./restore-checks.ts";
+import type { Script } from "./script.ts";
+import {
+  backedUp,
+  reportsOf,
+  restartWriter,
+  type Sequence,
+  timelineCount,
+} from "./sequence-steps.ts";
+import type { Cluster } from "./site.ts";
+
+/** A writer looks for records of losses, and reviews its timeline, once a minute. */
+const reviewMs = 66_000;
+const noAlarm = "a copy raises no alarm of data loss for its original";
+const lossReported = "a real loss of data is reported";
+
+/** Returns a cluster with a backup, and a copy of it that has no writer yet. */
+async function withCopy(script: Script): Promise<{ production: Cluster; copy: Cluster }> {
+  const production = await backedUp(script);
+  const copy = await script.found();
+  for (const cluster of [production, copy]) await script.put(cluster, { key: "a", value: "same" });
+  await script.rest(production);
+  return { production, copy };
+}
+
+/** Waits until the cluster's writer has read the records of losses, and checks that it counts none. */
+async function expectNoAlarm(script: Script, { writers }: Cluster): Promise<void> {
+  const { status } = writers.at(-1)!;
+  await script.run(reviewMs, () => status.dataLosses > 0);
+  hold(status.dataLosses === 0, noAlarm, () => `${status.dataLosses} losses`);
+}
+
+/** Checks that the cluster's writer counts a loss, and that the storage shows its oldest timeline as lost. */
+async function expectLoss(script: Script, { writers }: Cluster): Promise<void> {
+  const { status } = writers.at(-1)!;
+  await script.run(reviewMs + 6000);
+  hold(status.dataLosses > 0, lossReported, () => "the writer counts no loss");
+  hold(isLost(await oldestReport(script)), lossReported, () => "the timeline is not shown as lost");
+}
+
+const oldestReport = async (script: Script) =>
+  (await reportsOf(script)).toSorted((a, b) => (a.id < b.id ? -1 : 1))[0]!;
+
+/** Returns a cluster that has lost writes and reports that, and a stopped copy that has them. */
+async function afterLoss(script: Script): Promise<{ production: Cluster; copy: Cluster }> {
+  const { production: copy, copy: production } = await withCopy(script);
+  await script.puts(copy, 3).then(() => script.rest(copy));
+  script.killWriters(copy);
+  await script.run(3000);
+  script.startWriter(production);
+  await script.rest(production);
+  return { production, copy };
+}
+
+/** Runs a copy that lacks a write next to production, and then stops production for good. */
+async function loseTestedCluster(
+  script: Script,
+  production: Cluster,
+  copy: Cluster,
+): Promise<void> {
+  await script.puts(production, 1).then(() => script.rest(production));
+  script.startWriter(copy);
+  await script.rest(copy).then(() => script.killWriters(copy));
+  await script.puts(production, 3, 1000).then(() => script.rest(production));
+  script.killWriters(production);
+  await script.run(3000);
+}
+
+/** Runs a copy that lacks nothing and gets no writes, until a write to production makes it leave the timeline. */
+async function withReadOnlyCopy(script: Script): Promise<{ production: Cluster; copy: Cluster }> {
+  const { production, copy } = await withCopy(script);
+  script.startWriter(copy);
+  await script.rest(copy).then(() => script.puts(production, 1));
+  await script.run(reviewMs);
+  assert.equal(await timelineCount(script), 2, "the copy has begun a new timeline");
+  return { production, copy };
+}
+
+/** Production goes back to the image of a read-only copy. Either of the two has made the last upload. */
+const revertAfterReadOnlyCopy =
+  (last: "production" | "copy"): Sequence =>
+  async (script) => {
+    const { production, copy } = await withReadOnlyCopy(script);
+    script.killWriters(last === "copy" ? production : copy);
+    await (last === "copy" ? script.run(reviewMs) : script.puts(production, 3, 1000));
+    if (last === "production") await script.rest(production);
+    for (const cluster of [production, copy]) script.killWriters(cluster);
+    await script.run(3000);
+    // The copy has not changed, so it stands for the image.
+    script.startWriter(copy);
+    await script.rest(copy).then(() => script.puts(copy, 1));
+    await script.uploaded(copy).then(() => restartWriter(script, copy));
+    await expectLoss(script, copy);
+  };
+
+export const copySequences: Readonly<Record<string, Sequence>> = {
+  "an old copy runs for a moment": async (script) => {
+    const { production, copy } = await withCopy(script);
+    await script.puts(production, 1).then(() => script.rest(production));
+    const { status } = script.startWriter(copy);
+    await script.run(15_000);
+    assert.equal(status.dataLosses, 1, "the copy itself lacks a write");
+    script.killWriters(copy);
+    await expectNoAlarm(script, production);
+    const [own, copied] = (await reportsOf(script)).toSorted((a, b) => (a.id < b.id ? -1 : 1));
+    hold(!isLost(own!), noAlarm, () => "the backup storage shows the original's timeline as lost");
+    assert.deepEqual(own!.copies, [copied!.id]);
+  },
+  "a copy keeps writing while the original restarts twice": async (script) => {
+    const { production, copy } = await withCopy(script);
+    await script.puts(production, 3).then(() => script.rest(production));
+    script.startWriter(copy);
+    await script.rest(copy).then(() => script.puts(production, 1, 1000));
+    for (let count = 0; count < 2; count++) {
+      await script.uploaded(production).then(() => script.puts(copy, 3, 700));
+      await restartWriter(script, production);
+    }
+    await expectNoAlarm(script, production);
+  },
+  "a second copy finds that it lacks the writes of the first": async (script) => {
+    const { production, copy } = await withCopy(script);
+    await script.puts(production, 3).then(() => script.rest(production));
+    script.startWriter(copy);
+    await script.rest(copy).then(() => script.puts(copy, 3, 700));
+    await backedUp(script);
+    assert.equal((await reportsOf(script)).filter(({ lostBy }) => lostBy).length, 2);
+    await expectNoAlarm(script, production);
+  },
+  "the copy of an idle cluster continues its timeline": async (script) => {
+    const { production, copy } = await withCopy(script);
+    script.startWriter(copy);
+    await script.rest(copy).then(() => script.puts(copy, 3));
+    await expectNoAlarm(script, production);
+    const losses = (await reportsOf(script)).map(({ lostBy }) => lostBy);
+    hold(!losses.some(Boolean), noAlarm, () => "the original has recorded a loss");
+    assert.equal(losses.length, 2, "the original has begun a new timeline");
+    // Without a write of its own, production could be the copy's original after a revert.
+    await script.puts(production, 1).then(() => script.uploaded(production));
+    await script.puts(copy, 3, 700).then(() => restartWriter(script, production));
+    await expectNoAlarm(script, production);
+  },
+  "a copy that takes the place of its original is told of the loss after each restart": async (
+    script,
+  ) => {
+    const { production, copy } = await withCopy(script);
+    await script.puts(production, 3).then(() => script.rest(production));
+    script.startWriter(copy);
+    await script.rest(copy).then(() => script.puts(production, 3, 700));
+    await script.rest(production);
+    script.killWriters(production);
+    for (let count = 0; count < 2; count++) {
+      await script.puts(copy, 10).then(() => script.uploaded(copy));
+      await restartWriter(script, copy);
+      await script.run(6000);
+      assert.equal(copy.writers[0]!.status.dataLosses, 1);
+    }
+  },
+  "a machine is reverted to a snapshot with its memory": async (script) => {
+    // The paused writer stands for the snapshot, and the copy for the machine's life until the revert.
+    const { production, copy } = await withCopy(script);
+    production.writers[0]!.pause(8000);
+    script.startWriter(copy);
+    await script.rest(copy).then(() => script.puts(copy, 3));
+    await script.uploaded(copy).then(() => script.killWriters(copy));
+    await script.run(6000);
+    await expectLoss(script, production);
+  },
+  "the copy of an idle cluster starts soon after its original was paused": async (script) => {
+    const { production, copy } = await withCopy(script);
+    production.writers[0]!.pause(8000);
+    await script.run(9000);
+    script.startWriter(copy);
+    await script.rest(copy).then(() => script.puts(copy, 3));
+    await expectNoAlarm(script, production);
+  },
+  "a cluster loses data after a copy was tested": async (script) => {
+    const { production, copy } = await withCopy(script);
+    await loseTestedCluster(script, production, copy);
+    await expectLoss(script, await backedUp(script));
+  },
+  "a cluster goes back to the image from which a copy was tested": async (script) => {
+    const { production, copy } = await withCopy(script);
+    await loseTestedCluster(script, production, copy);
+    script.startWriter(copy);
+    await expectLoss(script, copy);
+  },
+  "a cluster goes back to the image of a read-only copy": revertAfterReadOnlyCopy("production"),
+  "a cluster goes back to the image of a read-only copy that outlived it":
+    revertAfterReadOnlyCopy("copy"),
+  "a cluster loses data after it left its timeline to a copy": async (script) => {
+    const { production, copy } = await withCopy(script);
+    script.startWriter(copy);
+    await script.rest(copy).then(() => script.puts(copy, 3));
+    await script.run(reviewMs).then(() => script.puts(production, 1));
+    await script.rest(production).then(() => script.killWriters(production));
+    await script.puts(copy, 3, 700).then(() => script.rest(copy));
+    await script.run(3000).then(() => script.killWriters(copy));
+    await expectLoss(script, await backedUp(script));
+    const left = (await reportsOf(script)).find(({ beside }) => beside !== undefined)!;
+    hold(isLost(left), lossReported, () => "only the copy's timeline is shown as lost");
+  },
+  "the original of a read-only copy restarts": async (script) => {
+    const { production } = await withReadOnlyCopy(script);
+    script.killWriters(production);
+    await script.run(reviewMs).then(() => restartWriter(script, production));
+    await script.puts(production, 1).then(() => expectNoAlarm(script, production));
+    assert.equal((await oldestReport(script)).lastRevision, production.history.at(-1)!.revision);
+  },
+  "a cluster loses data while a copy writes, whose loss was acknowledged": async (script) => {
+    const { production, copy } = await withCopy(script);
+    await script.puts(production, 1).then(() => script.rest(production));
+    script.startWriter(copy);
+    await script.rest(copy).then(() => script.puts(production, 3, 1000));
+    await script.rest(production).then(() => script.killWriters(production));
+    const { archive } = restoreContext(script, script.store);
+    assert.ok(await acknowledgeDataLoss(archive, (await oldestReport(script)).id));
+    await script.puts(copy, 3, 700).then(() => script.rest(copy));
+    await expectLoss(script, await backedUp(script));
+  },
+  "a copy that has the lost writes does not end the alarm, but the operator does": async (
+    script,
+  ) => {
+    const { production, copy } = await afterLoss(script);
+    script.startWriter(copy);
+    await script.run(15_000).then(() => script.killWriters(copy));
+    await expectLoss(script, production);
+    const { archive } = restoreContext(script, script.store);
+    await acknowledgeDataLoss(archive, (await oldestReport(script)).id);
+    await script.run(6000).then(() => restartWriter(script, production));
+    await expectNoAlarm(script, production);
+  },
+  "a cluster that has compacted loses data while a read-only copy keeps running": async (
+    script,
+  ) => {
+    const { production, copy } = await withCopy(script);
+    const image = await script.found();
+    await script.put(image, { key: "a", value: "same" });
+    script.startWriter(copy);
+    await script.rest(copy);
+    for (const cluster of [production, image]) {
+      for (const key of ["b", "c"]) await script.put(cluster, { key, value: "same" });
+      await script.run(2000).then(() => script.compact(cluster));
+    }
+    await script.run(reviewMs).then(() => script.puts(production, 3));
+    await script.rest(production).then(() => script.killWriters(production));
+    await script.run(reviewMs);
+    script.startWriter(image);
+    await script.rest(image).then(() => expectLoss(script, image));
+  },
+  "an original that left its timeline restarts after retention has removed its writes": async (
+    script,
+  ) => {
+    script.retention = { count: 2 };
+    const { production, copy } = await withCopy(script);
+    script.startWriter(copy);
+    await script.rest(copy).then(() => script.puts(copy, 1));
+    await script.rest(copy).then(() => script.killWriters(copy));
+    await script.run(reviewMs).then(() => script.puts(production, 3));
+    await script.uploaded(production).then(() => restartWriter(script, production));
+    await script.run(4 * reviewMs).then(() => restartWriter(script, production));
+    assert.equal(
+      await timelineCount(script),
+      2,
+      "it continues its timeline, and the copy's is kept",
+    );
+    await expectNoAlarm(script, production);
+  },
+};
