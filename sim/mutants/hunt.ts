@@ -1,5 +1,6 @@
 // Runs each mutant in its own process and reports how many seeds it took to catch it.
 import { spawnSync } from "node:child_process";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { Mutant } from "./mutant.ts";
 import { mutants } from "./mutants.ts";
@@ -12,6 +13,7 @@ export interface HuntResult {
 }
 
 const main = join(import.meta.dirname, "../main.ts");
+const plans = join(import.meta.dirname, "../../test/sim/plans");
 const timeoutMs = 1_800_000;
 
 /** A seed that fails with no bug planted, and so says nothing about the mutant. */
@@ -72,17 +74,23 @@ function simulate(args: readonly string[]): Failure | undefined {
 /** The arguments with which the unmutated code has passed. Many bugs are caught by the same seed. */
 const passed = new Set<string>();
 
-/** Runs seeds from 1 with this bug planted until one fails, and checks that the seed passes without it. */
+/**
+ * Runs seeds from 1 with this bug planted until one fails, and checks that the seed passes without it.
+ * A bug that only one seed in thousands finds has a recorded plan, which is run instead.
+ */
 export function hunt(mutant: Mutant, seedsMax = suites[mutant.net].seedsMax): HuntResult {
+  const plan = join(plans, `${mutant.name}.json`);
+  const hasPlan = existsSync(plan);
   const members = mutant.members === undefined ? [] : ["--members", String(mutant.members)];
   const flags = [...suites[mutant.net].flags, ...members];
-  const failure = simulate(["--mutant", mutant.name, "--seeds", String(seedsMax), ...flags]);
+  const cases = hasPlan ? ["--plan", plan] : ["--seeds", String(seedsMax), ...flags];
+  const failure = simulate(["--mutant", mutant.name, ...cases]);
   if (failure === undefined) return { seeds: undefined, invariant: "" };
-  const control = ["--from", String(failure.seed), "--seeds", "1", ...flags];
+  const control = hasPlan ? cases : ["--from", String(failure.seed), "--seeds", "1", ...flags];
   const own = passed.has(control.join(" ")) ? undefined : simulate(control);
   if (own !== undefined) throw new UnmutatedFailure(own, control);
   passed.add(control.join(" "));
-  return { seeds: failure.seed, invariant: failure.invariant };
+  return { seeds: hasPlan ? 1 : failure.seed, invariant: failure.invariant };
 }
 
 /** Hunts the bugs whose names contain `filter`, and prints a row for each. Returns whether one survived. */
