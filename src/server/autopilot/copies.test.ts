@@ -161,6 +161,9 @@ test("a list with some of the members' addresses does not count if it also names
   const replacement = { ...mixed, name: "c" };
   assert.deepEqual(exclusionsOf([replacement, b]), [], "the copy's machine will replace b next");
   assert.deepEqual(exclusionsOf([replacement, b, atX]), ["lists-copy"]);
+  const remaining = a.cluster!.members.filter(({ name }) => name !== "c");
+  const afterRemoval = { ...a, cluster: { ...a.cluster!, members: remaining } };
+  assert.deepEqual(exclusionsOf([replacement, b], [claim], afterRemoval), []);
   const emptied = { ...empty("b", ""), peerUrls: atX.peerUrls, list: mixed.list };
   assert.deepEqual(exclusionsOf([emptied]), [], "an emptied clone replaces its original");
   assert.deepEqual(exclusionsOf([empty("x", "abcx")]), [], "a new member has a copy's address");

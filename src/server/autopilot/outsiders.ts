@@ -48,7 +48,9 @@ export function exclusionOf(report: Report, view: OutsiderView): Exclusion | und
   // A staging list may still have some of production's addresses, but it also names a copy. Any other
   // unknown address proves nothing, because its member may be the next to move or to be replaced.
   // A replacement must not wait for a copy that is gone, because its cluster is short of a voter.
-  const isReplacement = isListed(recorded, report.name);
+  // The member that it replaces is removed first, and is then named only by the members' lists.
+  const named = [...recorded, ...removed, ...members.flatMap(({ list }) => list)];
+  const isReplacement = isListed(named, report.name);
   const responds = (url: string): boolean => answers.get(bareUrl(url))?.report?.isEmpty === false;
   const isCopy = (listed: Listed): boolean =>
     !overlap(own, listed.peerUrls) &&
