@@ -5,7 +5,7 @@
 // that the newest stored state is part of the cluster's history. It compares the last stored
 // changes with those that the cluster still has or, if they are compacted, compares a stored hash.
 import { assert } from "../../base/index.ts";
-import type { Manifest } from "../archive/manifest.ts";
+import { type Manifest, readManifest } from "../archive/manifest.ts";
 import { heartbeatMs, type Mark } from "../archive/batch.ts";
 import { isCopyOf, runPeriodsOf } from "../archive/copies.ts";
 import {
@@ -270,10 +270,20 @@ async function originalsOf(
   last: Timeline,
   timelines: readonly Timeline[],
 ): Promise<Timeline[]> {
+  const besideOf = async (timeline: Timeline): Promise<readonly string[]> =>
+    await readManifest(context.archive, timeline).then(
+      (manifest) => manifest?.beside ?? [],
+      (error: unknown) => {
+        if (error instanceof DamagedObjectError || error instanceof KeyError) return [];
+        throw error;
+      },
+    );
+  const besideLast = timelines.length === 0 ? [] : await besideOf(last);
   const originals: Timeline[] = [];
   for (const one of timelines) {
-    const beside = (await readStored(context, one)).manifest?.beside;
-    if (isCopyOf(last.id, { id: one.id, runs: runPeriodsOf(one), beside })) originals.push(one);
+    const original = { id: one.id, runs: runPeriodsOf(one), beside: await besideOf(one) };
+    // Retention may have removed the run during which the copy began, but the copy's manifest stays.
+    if (isCopyOf(last.id, original) || besideLast.includes(one.id)) originals.push(one);
   }
   return originals;
 }
