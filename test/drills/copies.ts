@@ -1,5 +1,6 @@
 // A clone of a production machine, which the operator tries to turn into a staging cluster.
 import assert from "node:assert/strict";
+import { untilTrue } from "../until.ts";
 import type { Machine } from "./machine.ts";
 import { agree, backedUp, refuses } from "./recover.ts";
 import { block } from "./shell.ts";
@@ -51,11 +52,11 @@ export const clone: Drills = {
     await spare.paste(`${quorate} install s1.setup`);
     await backedUp(site);
     const [key] = site.writer.record.keys();
+    const get = `cd staging; . ./admin.env; etcdctl --command-timeout=60s --dial-timeout=60s get ${key}`;
+    // The restore refuses if the empty cluster bootstraps after the plan was shown.
+    await untilTrue("staging serves", async () => (await workstation.attempt(get)).isOk);
     await agree(spare, block("Make a staging copy 2").replace("quorate", quorate));
-    const staged = await workstation.paste(
-      `cd staging; . ./admin.env; etcdctl --command-timeout=60s --dial-timeout=60s get ${key}`,
-    );
-    assert.equal(staged, `${key}\n${key}\n`);
+    assert.equal(await workstation.paste(get), `${key}\n${key}\n`);
 
     // The copy would take over while its original is down.
     await m1.paste("systemctl stop etcd");

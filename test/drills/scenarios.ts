@@ -110,8 +110,8 @@ try {
   }
   for (const { journal } of machines) assert.doesNotMatch(journal, /exit status -31/, "no SIGSYS");
 } catch (error) {
-  for (const { name, journal } of machines) console.log(`${name}: ${journal.slice(-3000)}`);
   console.log(error);
+  for (const { name, journal } of machines) console.log(`${name}: ${journal.slice(-3000)}`);
   process.exit(1);
 }
 // This is process 1, so the machines and servers end with it.
