@@ -56,10 +56,10 @@ interface ValidEntry extends ReportEntry {
   readonly hasEnded: boolean;
 }
 
-function groupBy<Item>(items: readonly Item[], idOf: (item: Item) => string[]): Item[][] {
+function groupBy<Item>(items: readonly Item[], idOf: (item: Item) => string): Item[][] {
   const groups = new Map<string, Item[]>();
   for (const item of items) {
-    const id = JSON.stringify(idOf(item));
+    const id = idOf(item);
     if (!groups.has(id)) groups.set(id, []);
     groups.get(id)!.push(item);
   }
@@ -90,6 +90,9 @@ const wasNeverDelivered = (entries: readonly ValidEntry[]): boolean =>
   entries.every(({ hasEnded, report }) => hasEnded && report.revision === 0);
 
 const machineIdOf = ({ report }: ValidEntry): string => JSON.stringify([report.name, report.host]);
+
+const fileIdOf = ({ report }: ValidEntry): string =>
+  JSON.stringify([report.name, report.host, report.file]);
 
 /** Returns a function that tells whether a renderer reads any of the keys. */
 function readerTest(keys: readonly Uint8Array[]): (report: Report) => boolean {
@@ -141,11 +144,11 @@ export function deliveryOf(
     all.filter(({ hasEnded, report }) => !hasEnded && readsKeys(report)).map(machineIdOf),
   );
   // A restart may change the prefixes, so restarts are matched before the prefixes are looked at.
-  const readers = groupBy(all, ({ report }) => [report.name, report.host, report.file])
+  const readers = groupBy(all, fileIdOf)
     .filter((entries) => !(wasNeverDelivered(entries) && running.has(machineIdOf(entries[0]!))))
     .flatMap(withoutRestarted)
     .filter(({ report }) => readsKeys(report));
-  const machines = groupBy(readers, ({ report }) => [report.name, report.host])
+  const machines = groupBy(readers, machineIdOf)
     .map((entries) => machineOf(entries, change))
     .toSorted((a, b) => compareStates(a, b) || nameOrder.compare(a.name, b.name));
   const invalidKeys = live.filter(({ report }) => report === undefined).map(({ key }) => key);

@@ -80,21 +80,20 @@ export class Overrides {
           this.isIncomplete = true;
           break;
         }
-        if (this.#needsLookup(key)) batch.push({ key, found });
+        // A change that sets both keys is not overridden by itself.
+        if (this.#isChanged(key)) continue;
+        const mayRead = this.#options.readable?.some((range) => contains(range, key)) ?? true;
+        if (mayRead) batch.push({ key, found });
+        // An item of a list is also overridden by a later list that has no such item.
+        if (!mayRead || key.includes(openingBracket)) this.isIncomplete = true;
       }
     }
     for (const [revision, batch] of lookups) await this.#lookUp(batch, revision);
   }
 
-  #needsLookup(key: Uint8Array): boolean {
-    const { changed, readable } = this.#options;
-    // A change that sets both keys is not overridden by itself.
-    const [first] = keysBelow(changed, key);
-    if (first !== undefined && equalBytes(first, key)) return false;
-    const mayRead = readable?.some((range) => contains(range, key)) ?? true;
-    // An item of a list is also overridden by a later list that has no such item.
-    if (!mayRead || key.includes(openingBracket)) this.isIncomplete = true;
-    return mayRead;
+  #isChanged(key: Uint8Array): boolean {
+    const [first] = keysBelow(this.#options.changed, key);
+    return first !== undefined && equalBytes(first, key);
   }
 
   async #lookUp(

@@ -39,8 +39,8 @@ function namedBy({ list, cluster, split, restore }: Report): string[] {
 /** Returns why the cluster ignores this process, or undefined if it may act on its report. */
 export function exclusionOf(report: Report, view: OutsiderView): Exclusion | undefined {
   const { answers, recorded, members, removed, copies } = view;
-  const expected = urlsOf([...recorded, ...members.flatMap(({ list }) => list)]);
-  if (overlap(expected, addressesOf(report, answers))) return undefined;
+  const expected = [...recorded, ...members.flatMap(({ list }) => list)];
+  if (overlap(urlsOf(expected), addressesOf(report, answers))) return undefined;
   // A member that has lost its disk is removed before it is added again, and all lists may be outdated.
   if (isListedAt(removed, report)) return undefined;
   const own = [...urlsOf(recorded), ...members.flatMap((one) => addressesOf(one, answers))];
@@ -49,8 +49,7 @@ export function exclusionOf(report: Report, view: OutsiderView): Exclusion | und
   // unknown address proves nothing, because its member may be the next to move or to be replaced.
   // A replacement must not wait for a copy that is gone, because its cluster is short of a voter.
   // The member that it replaces is removed first, and is then named only by the members' lists.
-  const named = [...recorded, ...removed, ...members.flatMap(({ list }) => list)];
-  const isReplacement = isListed(named, report.name);
+  const isReplacement = isListed([...expected, ...removed], report.name);
   const responds = (url: string): boolean => answers.get(bareUrl(url))?.report?.isEmpty === false;
   const isCopy = (listed: Listed): boolean =>
     !overlap(own, listed.peerUrls) &&

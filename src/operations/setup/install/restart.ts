@@ -26,6 +26,9 @@ const startedAfterMs = 20_000;
 export const phaseOf = ({ unit }: MemberFacts): UnitState["phase"] | "unknown" =>
   unit.state === "known" ? unit.value.phase : "unknown";
 
+const knownPeers = ({ peers }: MemberFacts): Peers | undefined =>
+  peers.state === "known" ? peers.value : undefined;
+
 function selfText({ peers }: MemberFacts): string {
   if (peers.state === "known") return peerText(peers.value.self);
   return peers.state === "unknown" ? peers.reason : "the member was not asked";
@@ -36,7 +39,7 @@ function selfText({ peers }: MemberFacts): string {
  * that it is down.
  */
 function isServing(facts: MemberFacts): boolean | "unknown" {
-  const self = facts.peers.state === "known" ? facts.peers.value.self : undefined;
+  const self = knownPeers(facts)?.self;
   const phase = phaseOf(facts);
   if (self?.kind === "running") return self.hasLeader;
   if (self?.kind === "empty" || self?.kind === "split") return false;
@@ -77,7 +80,7 @@ export function formerUrls(
 /** Why the member must not be started. Empty if it may be. */
 export function reasonToStayDown(facts: InstallFacts): string[] {
   const { name, formerPeers = [] } = facts;
-  const peers = facts.peers.state === "known" ? facts.peers.value : undefined;
+  const peers = knownPeers(facts);
   const isHeld = isDisabled(facts) && isDown(facts);
   if (peers === undefined && !isHeld && formerPeers.length === 0) return [];
   if (peers !== undefined && isRunning(peers.self)) return [];
@@ -114,7 +117,7 @@ export function reasonToStayDown(facts: InstallFacts): string[] {
 /** Refuses a restart that could stop the cluster. Returns what a member with data must reach afterwards. */
 export function checkRestart(facts: InstallFacts): Goal {
   const { name, flags } = facts;
-  const peers = facts.peers.state === "known" ? facts.peers.value : undefined;
+  const peers = knownPeers(facts);
   const self = peers !== undefined && isRunning(peers.self) ? peers.self : undefined;
   if (flags.get("force-new-cluster") === "true" && !self?.isForceSpent)
     throwRefusal(
@@ -165,7 +168,7 @@ function refuseWithoutQuorum({ self, others }: Peers): never {
 }
 
 function hasReached(goal: Goal, facts: MemberFacts): boolean {
-  const self = facts.peers.state === "known" ? facts.peers.value.self : undefined;
+  const self = knownPeers(facts)?.self;
   switch (self?.kind) {
     case "running":
       return goal !== "serving" || (self.hasLeader && (self.isReady || self.isLearner));
@@ -213,7 +216,7 @@ export function judgeComeback(
     (oldPid !== 0 && facts.unit.state === "known" && facts.unit.value.pid === oldPid);
   // While systemd does not respond, the response may still be that of the old process.
   const isCertain = oldPid === 0 || phase !== "unknown";
-  const self = facts.peers.state === "known" ? facts.peers.value.self : undefined;
+  const self = knownPeers(facts)?.self;
   // After a declared move, the member counts as a copy until it has checked its old address.
   if (!isOld && self?.kind === "unknown" && self.isCopy === true)
     return elapsedMs < startedAfterMs ? "wait" : copyWaits(name);
