@@ -138,14 +138,15 @@ export class EtcdMember implements MemberState {
       },
     });
     this.compactions = new CompactionRunner(this.store, clock, log, {
-      ...deps,
+      failpoint: deps.failpoint,
       sleepMs: options.compactionSleepMs,
       batchLimit: options.compactionBatchLimit,
-      quota: {
+      backend: () => this.backend,
+      quota: () => ({
         bytes: options.quotaBackendBytes,
-        host: deps.backend,
+        host: this.backend,
         isAlarmRaised: () => this.alarms.isRaised(AlarmType.NOSPACE),
-      },
+      }),
     });
     checkLogReaches(booted, this.cluster.members(), this.#records.consistentIndex());
     this.raft = startRaft(deps);

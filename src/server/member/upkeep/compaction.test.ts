@@ -86,7 +86,7 @@ test("near the quota, a compaction does not wait for a snapshot, because writers
   };
   const durable = { leaves, openSnapshots: 1, commit: (done: () => void) => done() };
   const host = { durable, sizeBytes: () => 99e6 } as unknown as BackendHost;
-  const quota = { bytes: 100e6, host, isAlarmRaised: () => false };
+  const quota = () => ({ bytes: 100e6, host, isAlarmRaised: () => false });
   new CompactionRunner(store, clock, silentLog, { sleepMs: 10, quota }).run();
   clock.advance(5000);
   assert.equal(store.left, 0);
@@ -95,7 +95,7 @@ test("near the quota, a compaction does not wait for a snapshot, because writers
 test("a compaction logs the same lines as in etcd", () => {
   const clock = new ManualClock();
   const lines: Line[] = [];
-  const backend = { sizeBytes: () => 24_576, inUseBytes: () => 20_480 };
+  const backend = () => ({ sizeBytes: () => 24_576, inUseBytes: () => 20_480 });
   new CompactionRunner(sliced(2), clock, recordingLog(lines), { sleepMs: 10, backend }).run();
   clock.advance(10);
   assert.deepEqual(

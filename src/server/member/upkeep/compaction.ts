@@ -27,9 +27,10 @@ export interface CompactionOptions {
   readonly sleepMs: number;
   /** etcd's `--compaction-batch-limit`: records looked at between two pauses. */
   readonly batchLimit?: number | undefined;
-  readonly backend?: DatabaseSize;
+  /** Returns the current database, which a snapshot from the leader replaces. */
+  readonly backend?: () => DatabaseSize;
   /** With a quota, the compaction commits often enough to keep the file below it. */
-  readonly quota?: Quota;
+  readonly quota?: () => Quota;
   readonly failpoint?: Failpoint | undefined;
 }
 
@@ -131,7 +132,8 @@ export class CompactionRunner {
 
   /** Runs the store's compaction steps, with etcd's failpoints and metric around each. */
   *#slices(): Job {
-    const { failpoint, batchLimit, quota } = this.#options;
+    const { failpoint, batchLimit } = this.#options;
+    const quota = this.#options.quota?.();
     const store = this.#store;
     const isAwaited = (): boolean => this.#waiting.length > 0 || store.pendingCompactions > 1;
     const pace = new CompactionPace({
@@ -140,7 +142,7 @@ export class CompactionRunner {
       batchLimit,
       isAwaited,
       workUnits: store.compactionUnits,
-      fileBytes: this.#options.backend?.sizeBytes(),
+      fileBytes: this.#options.backend?.().sizeBytes(),
     });
     const budget = new Budget(() => pace.nextBudget());
     const commits = quota && new CompactionCommits(quota);
@@ -169,7 +171,7 @@ export class CompactionRunner {
   #logFinished(tookMs: number, records: number): void {
     const revision = this.#store.compactedRevision;
     const made = this.#store.compactionHashes().find((hash) => hash.revision === revision);
-    const { backend } = this.#options;
+    const backend = this.#options.backend?.();
     this.#log.info("finished scheduled compaction", {
       "compact-revision": revision,
       took: formatDuration(tookMs),
