@@ -17,16 +17,17 @@ test("the result is that of a stable sort, whatever the keys' range and the budg
   );
 });
 
-test("a step looks at a bounded number of items", () => {
+test("a step looks at a bounded number of items, also if its budget has a fraction", () => {
   let looked = 0;
   const keyOf = (item: number): number => {
     looked++;
     return 100_000 - item;
   };
   const items = Uint32Array.from({ length: 100_000 }, (_, index) => index);
-  const job = radixSort(items, keyOf, new Budget(() => 100));
+  const job = radixSort(items, keyOf, new Budget(() => 99.3));
   while (job.next().done !== true) {
     assert.ok(looked <= 3300, `${looked} items`);
     looked = 0;
   }
+  assert.ok(looked <= 3300, `${looked} items in the last step`);
 });

@@ -12,7 +12,7 @@ export function* inRanges(
 ): Job {
   for (let from = 0; from < count;) {
     if (budget.left <= 0) yield* budget.pause();
-    const to = Math.min(count, from + Math.ceil(budget.left * itemsPerUnit));
+    const to = Math.min(count, from + Math.ceil(budget.left) * itemsPerUnit);
     work(from, to);
     budget.left -= Math.floor((to - from) / itemsPerUnit);
     from = to;
