@@ -81,6 +81,25 @@ async function withReadOnlyCopy(script: Script): Promise<{ production: Cluster; 
   return { production, copy };
 }
 
+/**
+ * Runs a copy that lacks a write, until retention has removed the run of production during which it began.
+ * The copy's own alarm is acknowledged.
+ */
+async function withLongLivedCopy(script: Script): Promise<{ production: Cluster; copy: Cluster }> {
+  script.retention = { count: 2 };
+  const { production, copy } = await withCopy(script);
+  await script.puts(production, 1).then(() => script.rest(production));
+  script.startWriter(copy);
+  await script.rest(copy).then(() => script.puts(production, 3, 1000));
+  await script.uploaded(production).then(() => restartWriter(script, production));
+  await script.run(4 * reviewMs).then(() => script.puts(production, 1));
+  await script.rest(production);
+  assert.equal((await oldestReport(script)).runs!.length, 1, "the first run is gone");
+  const { archive } = restoreContext(script, script.store);
+  assert.ok(await acknowledgeDataLoss(archive, (await oldestReport(script)).id));
+  return { production, copy };
+}
+
 /** Production goes back to the image of a read-only copy. Either of the two has made the last upload. */
 const revertAfterReadOnlyCopy =
   (last: "production" | "copy"): Sequence =>
@@ -251,6 +270,45 @@ export const copySequences: Readonly<Record<string, Sequence>> = {
     await script.run(reviewMs);
     script.startWriter(image);
     await script.rest(image).then(() => expectLoss(script, image));
+  },
+  "a copy leaves the shared timeline before its original does": async (script) => {
+    const { production, copy } = await withCopy(script);
+    // A review follows each scheduled snapshot, so the writer whose clock is ahead leaves first.
+    script.startWriter(copy, { wallOffsetMs: 5000 });
+    await script.rest(copy).then(() => script.puts(copy, 1));
+    await script.puts(production, 2);
+    await script.run(2 * reviewMs);
+    assert.equal(await timelineCount(script), 3, "both have begun a new timeline");
+    await script.puts(production, 1).then(() => script.uploaded(production));
+    await script.puts(copy, 3, 700).then(() => restartWriter(script, production));
+    await expectNoAlarm(script, production);
+  },
+  "a cluster leaves its timeline to a copy, after an older copy was only read": async (script) => {
+    const { production, copy: older } = await withCopy(script);
+    const fresh = await script.found();
+    await script.put(fresh, { key: "a", value: "same" });
+    for (const cluster of [production, fresh]) await script.put(cluster, { key: "b", value: "b" });
+    await script.rest(production);
+    for (const copy of [older, fresh]) {
+      script.startWriter(copy);
+      await script.run(10_000).then(() => script.puts(copy, copy === fresh ? 3 : 0));
+      await script.uploaded(copy).then(() => script.killWriters(copy));
+    }
+    await script.run(reviewMs).then(() => script.puts(production, 1));
+    await script.uploaded(production).then(() => restartWriter(script, production));
+    await expectNoAlarm(script, production);
+    assert.equal(await timelineCount(script), 3, "it has begun a timeline of its own");
+  },
+  "a copy outlives the run during which it began": async (script) => {
+    const { production, copy } = await withLongLivedCopy(script);
+    await script.puts(copy, 3, 700).then(() => restartWriter(script, production));
+    await expectNoAlarm(script, production);
+  },
+  "a cluster loses data while a copy writes, which has outlived a run": async (script) => {
+    const { production, copy } = await withLongLivedCopy(script);
+    script.killWriters(production);
+    await script.puts(copy, 3, 700).then(() => script.rest(copy));
+    await expectLoss(script, await backedUp(script));
   },
   "an original that left its timeline restarts after retention has removed its writes": async (
     script,

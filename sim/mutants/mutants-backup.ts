@@ -27,7 +27,14 @@ export const backupMutants: readonly Mutant[] = mutantsOf("backup sequences", [
     "backup-takes-shared-timeline-for-loss",
     "a writer records a loss when a copy has continued its timeline",
     "backup/record/lineage.ts",
-    "lost.id !== sharedTimeline &&",
+    "!knownCopies.includes(lost.id) &&",
+    "",
+  ],
+  [
+    "backup-forgets-copies",
+    "a copy is forgotten when the cluster leaves its timeline, or retention removes the run",
+    "backup/archive/copies.ts",
+    " || original.knownCopies?.includes(id)",
     "",
   ],
   [

@@ -21,6 +21,8 @@ export interface TimelineReport {
   readonly memberIds?: MemberIds | undefined;
   /** The timelines that other clusters were seen to be writing at the same time. */
   readonly beside?: readonly string[] | undefined;
+  /** The timelines that its manifest attributes to copies. */
+  readonly knownCopies?: readonly string[] | undefined;
   /** The revision at which it began. Releases up to 0.6 did not record it. */
   readonly startRevision?: number | undefined;
   /** True if its cluster's revision is higher than its Raft index, which only a restore can cause. */
@@ -166,10 +168,11 @@ export async function inspectTimeline(
     const manifest = await readManifest(archive, timeline);
     if (manifest !== undefined) {
       const { mark, members, writer: lastWriter, intervalMs, lastGapMs } = manifest;
-      const { peerUrls, beside, memberIds, startRevision } = manifest;
+      const { peerUrls, beside, knownCopies, memberIds, startRevision } = manifest;
       const isRestored = mark.revision > (mark.raftIndex ?? Infinity);
       const cluster = { clusterId: mark.clusterId, members, peerUrls, memberIds, isRestored };
-      return { ...listed, ...cluster, beside, startRevision, lastWriter, intervalMs, lastGapMs };
+      const others = { beside, knownCopies };
+      return { ...listed, ...cluster, ...others, startRevision, lastWriter, intervalMs, lastGapMs };
     }
     const snapshot = timeline.snapshots.at(-1);
     if (snapshot === undefined) return { ...listed, unreadable: "it has no complete snapshot" };

@@ -93,8 +93,7 @@ async function withOwnTimeline(
   own: TimelineReport,
 ): Promise<TimelineReport[]> {
   const copies = new Set<TimelineReport>();
-  const running = { ...own, runs: withOpenEnd(own.runs) };
-  for (const other of copiesOf(running, reports)) {
+  for (const other of copiesOf(withOpenEnd(own), reports)) {
     // A second writer of the same cluster can also begin a timeline, for example after a gap.
     const isAhead = other.lastRevision > own.lastRevision;
     if (!isAhead || (await compareWith(other)).is !== "same") copies.add(other);

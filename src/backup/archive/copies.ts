@@ -2,6 +2,7 @@
 // virtual machine, has the cluster's ID and backup settings. To its own writer it looks like a cluster that
 // has lost data, so that writer records a loss and begins a new timeline. The difference is that a cluster
 // must stop before it can lose data: a timeline that began while the cluster was being backed up is a copy's.
+import type { Manifest } from "./manifest.ts";
 import { jitterMs, timelineStartMs } from "./names.ts";
 import type { Timeline } from "./timeline.ts";
 
@@ -19,7 +20,10 @@ export interface Original {
    * timeline which the cluster left because a copy wrote to it.
    */
   readonly beside?: readonly string[] | undefined;
+  readonly knownCopies?: readonly string[] | undefined;
 }
+
+const knownCopiesMax = 256;
 
 /** Returns the periods of the runs that stored changes, in the order of their last uploads. */
 export function runPeriodsOf(timeline: Timeline): RunPeriod[] {
@@ -39,13 +43,32 @@ export function runPeriodsOf(timeline: Timeline): RunPeriod[] {
  * Treats the last run as still going on. Use this if that is known to be true, because an idle
  * writer uploads only once a minute, so its last upload understates its end.
  */
-export const withOpenEnd = (runs: readonly RunPeriod[] = []): RunPeriod[] =>
-  runs.map((run) => (run === runs.at(-1) ? { ...run, endMs: Infinity } : run));
+export function withOpenEnd<Open extends Original>(original: Open): Open {
+  const { runs = [] } = original;
+  return {
+    ...original,
+    runs: runs.map((run) => (run === runs.at(-1) ? { ...run, endMs: Infinity } : run)),
+  };
+}
+
+/** Returns what is known about the cluster that writes `timeline`. */
+export const originalOf = (timeline: Timeline, manifest: Manifest | undefined): Original => ({
+  id: timeline.id,
+  runs: runPeriodsOf(timeline),
+  beside: manifest?.beside,
+  knownCopies: manifest?.knownCopies,
+});
+
+/** Returns the `knownCopies` for the original's next manifest. `ids` are all timelines in the storage. */
+export function copiesAmong(ids: readonly string[], original: Original): string[] | undefined {
+  const copies = ids.filter((id) => isCopyOf(id, original)).toSorted();
+  return copies.length === 0 ? undefined : copies.slice(-knownCopiesMax);
+}
 
 /** Returns true if a copy wrote the timeline `id`. Both timelines must have the same cluster ID. */
 export function isCopyOf(id: string, original: Original): boolean {
   if (id === original.id) return false;
-  if (original.beside?.includes(id) === true) return true;
+  if (original.beside?.includes(id) || original.knownCopies?.includes(id)) return true;
   const secondMs = timelineStartMs(id);
   if (secondMs === undefined) return false;
   // A timeline's name tells only the second in which it began.

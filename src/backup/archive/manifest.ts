@@ -23,6 +23,11 @@ export interface Manifest {
   readonly memberIds?: MemberIds | undefined;
   /** The timelines of other clusters that a writer saw growing while it wrote this one. */
   readonly beside?: readonly string[] | undefined;
+  /**
+   * The timelines that copies of the cluster have written. They are remembered because retention removes the runs
+   * that show it, and because the cluster may move to a new timeline. Releases up to 0.6 did not record them.
+   */
+  readonly knownCopies?: readonly string[] | undefined;
   /** The revision at which the timeline began, which retention may have removed. Releases up to 0.6 did not record it. */
   readonly startRevision?: number | undefined;
   /** A member's name, or a command and its host. */

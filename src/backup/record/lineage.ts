@@ -7,7 +7,13 @@
 import { assert } from "../../base/index.ts";
 import { type Manifest, readManifest } from "../archive/manifest.ts";
 import { heartbeatMs, type Mark } from "../archive/batch.ts";
-import { isCopyOf, runPeriodsOf } from "../archive/copies.ts";
+import {
+  copiesAmong,
+  isCopyOf,
+  type Original,
+  originalOf,
+  withOpenEnd,
+} from "../archive/copies.ts";
 import {
   type DataLoss,
   readDataLosses,
@@ -115,7 +121,8 @@ async function chooseBeginning(
   const own = { ...(await source.members()), memberIds, writer, intervalMs, keepsHead: true };
   const run = { id: randomId(host.random), parent: noParent, sequence: 0 };
   const unlinked = { authVersion: 0, base: undefined, unproved: undefined, hasData: false };
-  const found = await findOwnTimeline(context, ids, own, sharedTimeline);
+  const knownCopies = await copiesWhenLeaving(context, ids, sharedTimeline);
+  const found = await findOwnTimeline(context, ids, own, knownCopies ?? []);
   const { timeline, verdict, live } = found ?? {};
   if (timeline && live && verdict?.is === "same") {
     const [{ stored, revision }, { authVersion: _, ...position }] = [verdict, live];
@@ -132,6 +139,7 @@ async function chooseBeginning(
       lastGapMs: Math.max(status.lastGapMs, stored.manifest?.lastGapMs ?? 0),
       holes: stored.manifest?.holes ?? [],
       beside: stored.manifest?.beside,
+      knownCopies: stored.manifest?.knownCopies,
       startRevision: stored.manifest?.startRevision,
     };
     const joined = { run: { ...run, timeline: timeline.id, revision }, hasData: hasData(timeline) };
@@ -158,9 +166,30 @@ async function chooseBeginning(
       lastGapMs: isGap ? host.clock.wallMs() : status.lastGapMs,
       holes: [],
       beside: sharedTimeline === undefined ? undefined : [sharedTimeline],
+      knownCopies,
       startRevision: revision,
     },
   };
+}
+
+/** Returns the timeline that the writer is leaving to a copy, and the copies that it has met there. */
+async function copiesWhenLeaving(
+  context: Context,
+  ids: readonly string[],
+  sharedTimeline: string | undefined,
+): Promise<string[] | undefined> {
+  if (sharedTimeline === undefined) return undefined;
+  const shared = await context.archive.recent(sharedTimeline);
+  const met = shared && copiesAmong(ids, withOpenEnd(await readOriginal(context, shared)));
+  return [...(met ?? []), sharedTimeline].toSorted();
+}
+
+async function readOriginal({ archive }: Context, timeline: Timeline): Promise<Original> {
+  const manifest = await readManifest(archive, timeline).catch((error: unknown) => {
+    if (error instanceof DamagedObjectError || error instanceof KeyError) return undefined;
+    throw error;
+  });
+  return originalOf(timeline, manifest);
 }
 
 const hasData = ({ objects, manifests }: Timeline): boolean => objects.length > manifests.length;
@@ -180,7 +209,7 @@ async function findOwnTimeline(
   context: Context,
   ids: readonly string[],
   members: Members,
-  sharedTimeline: string | undefined,
+  knownCopies: readonly string[],
 ): Promise<Compared | undefined> {
   let newest: Compared | undefined;
   let own: Compared | undefined;
@@ -198,6 +227,8 @@ async function findOwnTimeline(
     const asked = instantOf(context.host.clock);
     const live = await liveMarkOf(context);
     const verdict = await compareTimeline(context, timeline, live);
+    // A copy that got no writes still matches the cluster, but its timeline is not the cluster's.
+    if (verdict.is === "same" && knownCopies.includes(id)) continue;
     if (verdict.is === "same" && (await matchesEitherSide(context, verdict.stored, live))) continue;
     // An unreadable timeline, such as an archived one, is not a gap if a later timeline exists.
     if (verdict.is === "damaged" && others.last !== undefined) continue;
@@ -224,13 +255,13 @@ async function findOwnTimeline(
     if (own !== undefined || ++count === comparedTimelinesMax) break;
   }
   // If a copy wrote last, the writes that matter are in the timeline of its original.
-  if (lost !== undefined && lost.id !== sharedTimeline && !wasWrittenByCopy(lost, own)) {
+  if (lost !== undefined && !knownCopies.includes(lost.id) && !wasWrittenByCopy(lost, own)) {
     for (const timeline of [lost, ...(await originalsOf(context, lost, different))])
       await reportDataLoss(context, timeline, newest!.live);
   } else if (lost === undefined && own === undefined && newest !== undefined) {
     // The copy's timeline could not be compared, for example because the cluster has compacted its revisions.
     for (const timeline of await originalsOf(context, newest.timeline, different))
-      if (timeline.id !== sharedTimeline) await reportDataLoss(context, timeline, newest.live);
+      if (!knownCopies.includes(timeline.id)) await reportDataLoss(context, timeline, newest.live);
   }
   for (const loss of regained) {
     const otherIds = ids.filter((id) => id !== loss.timeline && id !== own?.timeline.id);
@@ -270,28 +301,15 @@ async function originalsOf(
   last: Timeline,
   timelines: readonly Timeline[],
 ): Promise<Timeline[]> {
-  const besideOf = async (timeline: Timeline): Promise<readonly string[]> =>
-    await readManifest(context.archive, timeline).then(
-      (manifest) => manifest?.beside ?? [],
-      (error: unknown) => {
-        if (error instanceof DamagedObjectError || error instanceof KeyError) return [];
-        throw error;
-      },
-    );
-  const besideLast = timelines.length === 0 ? [] : await besideOf(last);
   const originals: Timeline[] = [];
-  for (const one of timelines) {
-    const original = { id: one.id, runs: runPeriodsOf(one), beside: await besideOf(one) };
-    // Retention may have removed the run during which the copy began, but the copy's manifest stays.
-    if (isCopyOf(last.id, original) || besideLast.includes(one.id)) originals.push(one);
-  }
+  for (const one of timelines)
+    if (isCopyOf(last.id, await readOriginal(context, one))) originals.push(one);
   return originals;
 }
 
 function wasWrittenByCopy(other: Timeline, own: Compared | undefined): boolean {
   if (own?.verdict.is !== "same") return false;
-  const { beside } = own.verdict.stored.manifest ?? {};
-  return isCopyOf(other.id, { id: own.timeline.id, runs: runPeriodsOf(own.timeline), beside });
+  return isCopyOf(other.id, originalOf(own.timeline, own.verdict.stored.manifest));
 }
 
 /**

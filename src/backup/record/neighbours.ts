@@ -19,6 +19,8 @@ const silenceMs = 660_000;
 export class Neighbours {
   readonly #context: Context;
   readonly #own: { readonly timeline: string; readonly clusterId: string };
+  /** All other timelines at the last check. Undefined before the first. */
+  listed: readonly string[] | undefined;
   #earlier: readonly string[] | undefined;
   /** The names of each timeline's heads at the last check. */
   #heads = new Map<string, Set<string>>();
@@ -43,6 +45,7 @@ export class Neighbours {
     const others = (ids: string[]): string[] =>
       ids.filter((id) => id !== this.#own.timeline && timelineStartMs(id) !== undefined);
     const newest = others(await archive.store.call("folders")).toSorted();
+    this.listed = newest;
     this.#earlier ??= others(await archive.store.call("listTimelines")).slice(0, watchedTimelines);
     const looked = new Map<string, Set<string>>();
     for (const id of new Set([...this.#earlier, ...newest.slice(-watchedTimelines)])) {

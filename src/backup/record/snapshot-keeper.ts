@@ -5,7 +5,13 @@
 // have disappeared from the backup storage, and a second cluster that writes to the same timeline.
 import { findFork } from "../archive/forks.ts";
 import type { Manifest } from "../archive/manifest.ts";
-import { isCopyOf, runPeriodsOf, withOpenEnd } from "../archive/copies.ts";
+import {
+  copiesAmong,
+  isCopyOf,
+  type Original,
+  originalOf,
+  withOpenEnd,
+} from "../archive/copies.ts";
 import { renewDataLosses } from "../archive/data-loss.ts";
 import { DamagedObjectError } from "../archive/envelope.ts";
 import {
@@ -184,12 +190,16 @@ export class SnapshotKeeper {
     if (status.dataLosses === 0 && host.clock.nowMs() < this.#lossesReadAtMs + reviewMs) return;
     const { position, run } = this.#journal;
     const losses = await renewDataLosses(archive, { ...run, clusterId: position.clusterId });
-    const runs = this.#reviewed === undefined ? [] : withOpenEnd(runPeriodsOf(this.#reviewed));
-    const own = { id: run.timeline, runs, beside: this.#manifest.beside };
+    const own = withOpenEnd(this.#originalIn(this.#reviewed));
     status.dataLosses = losses.filter(
       ({ timeline }) => !isCopyOf(timeline, own) && timeline !== run.timeline,
     ).length;
     this.#lossesReadAtMs = host.clock.nowMs();
+  }
+
+  #originalIn(timeline: Timeline | undefined): Original {
+    if (timeline !== undefined) return originalOf(timeline, this.#manifest);
+    return { ...this.#manifest, id: this.#journal.run.timeline };
   }
 
   #hasClockLeapt(): boolean {
@@ -302,11 +312,13 @@ export class SnapshotKeeper {
     const beside = [
       ...new Set([...(this.#manifest.beside ?? []), ...this.#neighbours.activeTimelines]),
     ];
+    const ids = this.#neighbours.listed ?? this.#manifest.knownCopies ?? [];
     const manifest = {
       ...this.#manifest,
       ...(await source.members()),
       memberIds: this.#context.local?.memberIds(),
       beside: beside.length === 0 ? undefined : beside.slice(-besideMax),
+      knownCopies: copiesAmong(ids, this.#originalIn(timeline)),
       lastGapMs: status.lastGapMs,
       holes,
     };
