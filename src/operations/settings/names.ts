@@ -69,10 +69,11 @@ export function indexesOf(property: string): Index[] {
   return indexes;
 }
 
-/** Spring treats `max-size` and `maxSize` as the same name, and also `pages[404]` and `pages.404`. */
+/** Spring treats `max-size` and `maxSize` as the same name, and also `pages[404]`, `pages.[404]` and `pages.404`. */
 export const relaxedName = (name: string): string =>
   name
-    .replaceAll("[", ".")
+    .replace(/\.$/, "")
+    .replaceAll(/\.?\[/g, ".")
     .replaceAll(/[-_\]]/g, "")
     .toLowerCase();
 

@@ -11,7 +11,7 @@ import { chooseSettings } from "./profiles.ts";
 import { readProperties } from "./properties.ts";
 import { adviceForOtherFormat } from "./other-formats.ts";
 import { hasFlatValues, tomlTree } from "./toml.ts";
-import { isRenderWarning, noteRenderLosses } from "./render-warnings.ts";
+import { isRenderWarning, noteRenderLosses, noteSeparator } from "./render-warnings.ts";
 
 export const importFormats = [
   "list",
@@ -173,7 +173,12 @@ function read(
   if (format === "properties") {
     const settings = chooseSettings(file, readProperties(file), { profiles, separator });
     noteRenderLosses(file, settings);
-    for (const { line, key, value } of settings) file.add(line, key, value);
+    for (const { line, key, value } of settings) {
+      // A name at the top level is usually a complete key.
+      const inner = key.replace(/^[^.[]*\.?/, "");
+      if (separator !== ".") noteSeparator(file, { line, name: inner }, separator);
+      file.add(line, key, value);
+    }
     return format;
   }
   if (format === "toml") {

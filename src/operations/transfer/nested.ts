@@ -3,7 +3,7 @@ import { type ImportFile, quoted } from "./import-file.ts";
 import { isRecord } from "./records.ts";
 import { literalInList, type Tree } from "./syntax-tree.ts";
 import { chooseSettings, type Setting } from "./profiles.ts";
-import { noteRenderLosses } from "./render-warnings.ts";
+import { noteRenderLosses, noteSeparator } from "./render-warnings.ts";
 
 interface NestedOptions {
   readonly separator: string;
@@ -47,13 +47,7 @@ function settingsOf(
     if (tree.kind === "map" && tree.entries.length > 0) {
       for (const [name, inner] of tree.entries) {
         if (name === "") noteEmptyName(file, inner.line);
-        // Rendering does not split text in square brackets.
-        if (name.replaceAll(/\[[^[\]]*\]/g, "").includes(separator))
-          file.note(
-            inner.line,
-            `a name contains the separator ${quoted(separator)}, so quorate render would split it. ` +
-              'To use a different --separator, see "Formats" in docs/import-export.md',
-          );
+        noteSeparator(file, { line: inner.line, name }, separator);
         read(join(key, name), `${property}.${name}`, inner);
       }
       return;

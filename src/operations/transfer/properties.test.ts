@@ -39,3 +39,22 @@ test("importing a properties file under another file name gives a note or an err
   );
   assert.deepEqual(imported("a='x\\:y'", { name, format: "env" }).keys, { a: "x\\:y" });
 });
+
+test("a separator of documents that Spring would ignore causes a note", () => {
+  for (const middle of ["# more\n#---", "#---\n\n! more"])
+    assert.match(imported(`a=1\n${middle}\nb=2`, { name }).notes, /Spring ignores a separator/);
+  for (const middle of ["#---", "! more\n#---", "# more\n\n#---"])
+    assert.doesNotMatch(imported(`a=1\n${middle}\nb=2`, { name }).notes, /Spring ignores/);
+});
+
+test("a name that render would split causes a note", () => {
+  assert.match(imported("labels.example.com/team=a", { name }).notes, /would split it/);
+  for (const key of ["app/db.host", "cors.[/api].origin", "cors[/a.b/c].origin"])
+    assert.equal(imported(`${key}=a`, { name }).notes, "", key);
+});
+
+test("an override with a dot before its brackets counts as another spelling", () => {
+  const text = "cors[a].origin=x\n#---\ncors.[a].origin=y";
+  assert.match(imported(text, { name }).notes, /"cors\.\[a\]\.origin" does not override/);
+  assert.match(imported('a=["x"]\n#---\na.[0]=y', { name }).notes, /does not override/);
+});

@@ -7,15 +7,32 @@ const escapes: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", f
 /** A name ends at the first separator or space that is not escaped. */
 const nameAndSeparator = /^([^\\=: \t\f]*(?:\\[^][^\\=: \t\f]*)*)[ \t\f]*[=:]?[ \t\f]*/;
 
+const isSeparator = (line: string): boolean => /^[#!]---\s*$/.test(line);
+
+function isNextToComment(lines: readonly string[], at: number): boolean {
+  const isAfterComment = lines[at - 1]?.trimStart()[0] === lines[at]![0];
+  let next = at + 1;
+  while (lines[next]?.trim() === "") next++;
+  return isAfterComment || (/^\s*[#!]/.test(lines[next] ?? "") && !isSeparator(lines[next]!));
+}
+
 /** Returns the settings of each document. */
 export function readProperties(file: ImportFile): Setting[][] {
   const documents: Setting[][] = [[]];
   let [joined, firstLine] = ["", 1];
   // The added line ends a last line that is continued.
-  for (const [at, whole] of [...file.text.split("\n"), ""].entries()) {
+  const lines = [...file.text.split("\n"), ""];
+  for (const [at, whole] of lines.entries()) {
     const text = whole.replace(/^[ \t\f]+/, "");
     if (joined === "") {
-      if (/^[#!]---\s*$/.test(whole)) documents.push([]);
+      if (isSeparator(whole)) {
+        documents.push([]);
+        if (isNextToComment(lines, at))
+          file.note(
+            at + 1,
+            "a new document begins here, but Spring ignores a separator next to a comment",
+          );
+      }
       if (/^(?:[#!]|$)/.test(text)) continue;
       firstLine = at + 1;
     }

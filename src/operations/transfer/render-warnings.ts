@@ -1,7 +1,7 @@
-// Warns if a file relies on types or on the order of names. etcd stores neither, so only an import
-// can notice that.
+// Warns if a file relies on types, on the order of names, or on a name that contains the separator.
+// etcd stores only keys and text, so only an import can notice that.
 import { isList, isTypedValue, quotedKeys } from "../settings/index.ts";
-import type { ImportFile } from "./import-file.ts";
+import { type ImportFile, quoted } from "./import-file.ts";
 import type { Setting } from "./profiles.ts";
 import { literalInList, type Tree } from "./syntax-tree.ts";
 
@@ -55,6 +55,21 @@ export function noteRenderLosses(file: ImportFile, settings: readonly Setting[])
   }
   for (const [loss, all] of affected)
     file.note(all[0]!.line, `quorate render ${warnings[loss]}: ${quotedKeys(all)}`);
+}
+
+/** `name` is meant as one part of a key. */
+export function noteSeparator(
+  file: ImportFile,
+  { line, name }: { readonly line: number; readonly name: string },
+  separator: string,
+): void {
+  // Rendering does not split text in square brackets.
+  if (!name.replaceAll(/\[[^[\]]*\]/g, "").includes(separator)) return;
+  file.note(
+    line,
+    `a name contains the separator ${quoted(separator)}, so quorate render would split it. ` +
+      'To use a different --separator, see "Formats" in docs/import-export.md',
+  );
 }
 
 export const isRenderWarning = (note: string): boolean =>
