@@ -1,5 +1,5 @@
 // Errors of the Disk port.
-import { errnoTexts } from "../../base/index.ts";
+import { errnoTexts, InvariantError } from "../../base/index.ts";
 
 /**
  * A failed disk operation. `message` has the form of Go's PathError: `open /a/b: no such file or
@@ -28,8 +28,12 @@ export const isDiskError = (error: unknown, code: string): boolean =>
 export const isOutOfSpace = (error: unknown): boolean =>
   isDiskError(error, "ENOSPC") || isDiskError(error, "EDQUOT");
 
-/** Converts an error of node:fs into a DiskError. */
+/**
+ * Converts an error of node:fs into a DiskError.
+ * @throws InvariantError, because a bug must not look like a damaged disk.
+ */
 export function asDiskError(operation: string, path: string, error: unknown): DiskError {
+  if (error instanceof InvariantError) throw error;
   if (error instanceof DiskError) return error;
   const code = (error as NodeJS.ErrnoException | undefined)?.code ?? "EIO";
   return new DiskError(operation, path, code, error);
