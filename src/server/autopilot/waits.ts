@@ -252,7 +252,7 @@ export const excludedWait = ({ name, peerUrls }: Report, exclusion: Exclusion): 
   wait(
     "admission",
     `${name} at ${peerUrls.join(",")} is not added, because its --initial-cluster ${exclusionTexts[exclusion]}`,
-    "if it belongs to another cluster, stop any clone of this cluster's machines, and then restart it. " +
+    "if it belongs to another cluster, stop it, and take this cluster's addresses off its list. Stop any clone of this cluster's machines before you start it again. " +
       "If it should join this cluster, start it with a list that has the addresses in etcdctl member list",
   );
 
