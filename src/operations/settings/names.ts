@@ -72,9 +72,8 @@ export function indexesOf(property: string): Index[] {
 /** Spring treats `max-size` and `maxSize` as the same name, and also `pages[404]`, `pages.[404]` and `pages.404`. */
 export const relaxedName = (name: string): string =>
   name
-    .replace(/\.$/, "")
-    .replaceAll(/\.?\[/g, ".")
-    .replaceAll(/[-_\]]/g, "")
+    .replaceAll(/[.[\]]+/g, ".")
+    .replaceAll(/[-_]|\.$/g, "")
     .toLowerCase();
 
 /** Says whether a property makes Spring apply its document only under a profile or on a platform. */

@@ -45,6 +45,8 @@ test("a separator of documents that Spring would ignore causes a note", () => {
     assert.match(imported(`a=1\n${middle}\nb=2`, { name }).notes, /Spring ignores a separator/);
   for (const middle of ["#---", "! more\n#---", "# more\n\n#---"])
     assert.doesNotMatch(imported(`a=1\n${middle}\nb=2`, { name }).notes, /Spring ignores/);
+  const withBanner = "#---\n# Shop\n#---\na=1\n# more\n#---\nb=2";
+  assert.match(imported(withBanner, { name }).notes, /:6: a new document begins/);
 });
 
 test("a name that render would split causes a note", () => {
@@ -56,5 +58,7 @@ test("a name that render would split causes a note", () => {
 test("an override with a dot before its brackets counts as another spelling", () => {
   const text = "cors[a].origin=x\n#---\ncors.[a].origin=y";
   assert.match(imported(text, { name }).notes, /"cors\.\[a\]\.origin" does not override/);
+  for (const other of ["a=x\n#---\na[]=y", "a[b].c=x\n#---\na[b]c=y"])
+    assert.match(imported(other, { name }).notes, /does not override/);
   assert.match(imported('a=["x"]\n#---\na.[0]=y', { name }).notes, /does not override/);
 });

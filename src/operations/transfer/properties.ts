@@ -26,12 +26,12 @@ export function readProperties(file: ImportFile): Setting[][] {
     const text = whole.replace(/^[ \t\f]+/, "");
     if (joined === "") {
       if (isSeparator(whole)) {
-        documents.push([]);
-        if (isNextToComment(lines, at))
+        if (documents.at(-1)!.length > 0 && isNextToComment(lines, at))
           file.note(
             at + 1,
-            "a new document begins here, but Spring ignores a separator next to a comment",
+            "a new document begins here, but Spring ignores a separator next to a comment. Remove one of the two",
           );
+        documents.push([]);
       }
       if (/^(?:[#!]|$)/.test(text)) continue;
       firstLine = at + 1;
