@@ -299,6 +299,30 @@ export const copySequences: Readonly<Record<string, Sequence>> = {
     await expectNoAlarm(script, production);
     assert.equal(await timelineCount(script), 3, "it has begun a timeline of its own");
   },
+  "both writers of a cluster leave their timeline to a copy": async (script) => {
+    const { production, copy } = await withCopy(script);
+    // A review follows each scheduled snapshot, so this writer leaves first.
+    script.startWriter(production, { wallOffsetMs: 5000 });
+    await script.run(7000);
+    script.startWriter(copy);
+    await script.rest(copy).then(() => script.puts(copy, 1));
+    await script.uploaded(copy).then(() => script.killWriters(copy));
+    await script.puts(production, 70, 1000);
+    assert.equal(await timelineCount(script), 2, "the second writer has joined the first");
+    await expectNoAlarm(script, production);
+  },
+  "a second copy begins just before the original records the first": async (script) => {
+    const { production, copy } = await withCopy(script);
+    await script.puts(production, 1).then(() => script.rest(production));
+    const first = await backedUp(script);
+    await script.puts(first, 1).then(() => script.uploaded(first));
+    script.killWriters(first);
+    // The original lists the timelines once a minute, and rewrites its manifest at the next review.
+    await script.run(54_000);
+    script.startWriter(copy);
+    await script.run(3 * reviewMs);
+    assert.equal((await oldestReport(script)).knownCopies?.length, 2);
+  },
   "a copy outlives the run during which it began": async (script) => {
     const { production, copy } = await withLongLivedCopy(script);
     await script.puts(copy, 3, 700).then(() => restartWriter(script, production));

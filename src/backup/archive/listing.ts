@@ -110,6 +110,8 @@ export class SnapshotTally {
 }
 
 interface RunEntry {
+  /** The first manifest, whose name has the time at which the run began. */
+  start?: Stored;
   end: Point;
   hasChanges: boolean;
   manifest?: Stored;
@@ -139,6 +141,7 @@ class RecentObjects {
     if (object.ending !== "") return;
     if (object.kind === "manifest") {
       if (run.manifest === undefined || byPoint(object, run.manifest) >= 0) run.manifest = object;
+      if (run.start === undefined || byPoint(object, run.start) < 0) run.start = object;
       return;
     }
     run.hasChanges = true;
@@ -164,7 +167,8 @@ class RecentObjects {
   objects(): Stored[] {
     this.trim();
     this.#trimRuns();
-    const ofRuns = [...this.#runs.values()].flatMap(({ manifest, summary }): Stored[] => [
+    const ofRuns = [...this.#runs.values()].flatMap(({ start, manifest, summary }): Stored[] => [
+      ...(start && start !== manifest ? [start] : []),
       ...(manifest ? [manifest] : []),
       ...(summary ? [{ ...summary.last, first: summary.first, isSummary: true } as const] : []),
     ]);

@@ -180,8 +180,23 @@ async function copiesWhenLeaving(
 ): Promise<string[] | undefined> {
   if (sharedTimeline === undefined) return undefined;
   const shared = await context.archive.recent(sharedTimeline);
-  const met = shared && copiesAmong(ids, withOpenEnd(await readOriginal(context, shared)));
-  return [...(met ?? []), sharedTimeline].toSorted();
+  if (shared === undefined) return [sharedTimeline];
+  const original = await readOriginal(context, shared);
+  const copies = [sharedTimeline];
+  for (const id of copiesAmong(ids, withOpenEnd(original)) ?? []) {
+    const isKnown = original.knownCopies?.includes(id) === true;
+    if (isKnown || !(await mayBeOfOwnWriter(context, id, sharedTimeline))) copies.push(id);
+  }
+  return copies.toSorted();
+}
+
+/** A cluster can have two writers, and the other one may have left the shared timeline first. */
+async function mayBeOfOwnWriter(context: Context, id: string, shared: string): Promise<boolean> {
+  const timeline = await context.archive.recent(id);
+  if (timeline === undefined) return false;
+  const { beside = [] } = await readOriginal(context, timeline);
+  if (!beside.includes(shared)) return false;
+  return (await compareTimeline(context, timeline, await liveMarkOf(context))).is !== "different";
 }
 
 async function readOriginal({ archive }: Context, timeline: Timeline): Promise<Original> {
