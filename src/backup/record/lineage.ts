@@ -233,7 +233,7 @@ async function findOwnTimeline(
   let refused: { timeline: Timeline; error: KeyError }[] = [];
   let count = 0;
   const different: Timeline[] = [];
-  const regained = await findRegained(context);
+  const { regained, lacking } = await compareLosses(context);
   for (const id of new Set([...regained.map(({ timeline }) => timeline), ...ids])) {
     const timeline = await context.archive.recent(id);
     if (timeline === undefined) continue;
@@ -278,6 +278,9 @@ async function findOwnTimeline(
     for (const timeline of await originalsOf(context, newest.timeline, different))
       if (!knownCopies.includes(timeline.id)) await reportDataLoss(context, timeline, newest.live);
   }
+  for (const { timeline, live } of lacking)
+    if (!knownCopies.includes(timeline.id) && !wasWrittenByCopy(timeline, own))
+      warnOfLoss(context, timeline, live);
   for (const loss of regained) {
     const otherIds = ids.filter((id) => id !== loss.timeline && id !== own?.timeline.id);
     await regainDataLoss(context.archive, loss, otherIds.slice(0, comparedTimelinesMax)).catch(
@@ -402,19 +405,22 @@ async function compareOrigin(
 
 /**
  * Returns the recorded losses whose timelines match the cluster again, for example because its volume
- * is back. Warns about the cluster's other losses.
+ * is back, and the timelines of the cluster's other losses.
  */
-async function findRegained(context: Context): Promise<DataLoss[]> {
+async function compareLosses(
+  context: Context,
+): Promise<{ regained: DataLoss[]; lacking: Pick<Compared, "timeline" | "live">[] }> {
   const { archive } = context;
   const regained: DataLoss[] = [];
+  const lacking: Pick<Compared, "timeline" | "live">[] = [];
   for (const loss of await readDataLosses(archive)) {
     const [timeline, live] = [await archive.recent(loss.timeline), await liveMarkOf(context)];
     if (timeline === undefined) continue;
     const { is } = await compareTimeline(context, timeline, live);
     if (is === "same" || is === "restored") regained.push(loss);
-    else if (loss.clusterId === live.clusterId) warnOfLoss(context, timeline, live);
+    else if (loss.clusterId === live.clusterId) lacking.push({ timeline, live });
   }
-  return regained;
+  return { regained, lacking };
 }
 
 /**

@@ -103,6 +103,20 @@ test("a lost timeline is not taken for the cluster's, even if a copy has just wr
   assert.doesNotMatch(findings, /different history/);
 });
 
+test("a loss names the other timeline too, if either of them may be a copy's", async () => {
+  const adviceFor = async (first: string[], second: string[]): Promise<string> => {
+    const lost = timeline(9, nowMs, { id: "t2", lostBy: "c1", copies: second, hasSuccessor: true });
+    const findings = await describeStore(async () => [
+      timeline(9, nowMs, { id: "t1", copies: first }),
+      lost,
+    ]);
+    return findings.at(-1)!.advice;
+  };
+  assert.match(await adviceFor(["t2"], []), /compared its keys with those of timeline t1$/);
+  assert.match(await adviceFor([], ["t1"]), /compared its keys with those of timeline t1$/);
+  assert.doesNotMatch(await adviceFor([], []), /compared its keys/);
+});
+
 test("without a cluster, a loss counts unless another cluster has written since", async () => {
   const lost = timeline(99, minutesAgo(60), { lostBy: "c1" });
   const severities = async (clusterId: string | undefined): Promise<string[]> =>

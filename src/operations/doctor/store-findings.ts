@@ -29,6 +29,7 @@ const uploadMs = 5000;
 const rereadMs = 1000;
 const snapshotAgeSecondsMax = 86_400;
 const gapAgeMsMax = 86_400_000;
+const namedRivalsMax = 4;
 const gapAdvice =
   "run `quorate backup list` to see what can be restored, and keep more history when you compact";
 const separateAdvice =
@@ -128,7 +129,8 @@ export function judgeStore(facts: StoreFacts): Outcome {
         "pass --encryption-key-file, or run `quorate backup verify`",
       ),
     );
-  findings.unshift(...timelines.filter(({ lostBy }) => lostBy === clusterId).map(judgeLoss));
+  const lost = timelines.filter(({ lostBy }) => lostBy === clusterId);
+  findings.unshift(...lost.map((one) => judgeLoss(one, timelines)));
   const last = timelines.at(-1);
   // A last timeline that cannot be decrypted may well belong to this cluster.
   if (timeline === undefined && last?.unreadable !== undefined && last.newestRestorable)
@@ -263,15 +265,28 @@ const copyFindings = (own: TimelineReport, { timelines, nowMs }: StoreFacts): Fi
         `This cluster writes timeline ${own.id}, so a restore needs --timeline ${own.id}`,
     }));
 
-const lossFinding = (timeline: TimelineReport): Finding => ({
-  severity: "critical",
-  what: `the cluster has lost data: it is missing writes from timeline ${endText(timeline)}`,
-  advice: lossAdvice.replace("TIMELINE", timeline.id),
-});
+/** The storage shows that one of two timelines is a copy's, but not which. So both are named. */
+function lossFinding(timeline: TimelineReport, timelines: readonly TimelineReport[]): Finding {
+  const rivals = timelines
+    .filter(({ id, copies }) => timeline.copies?.includes(id) || copies?.includes(timeline.id))
+    .slice(-namedRivalsMax)
+    .map(({ id }) => id);
+  const doubt =
+    rivals.length === 0
+      ? ""
+      : ". A copy of the cluster has also used the backup storage, so this timeline may hold the copy's writes. " +
+        `Do not restore it before you have compared its keys with those of timeline ${rivals.join(", ")}`;
+  return {
+    severity: "critical",
+    what: `the cluster has lost data: it is missing writes from timeline ${endText(timeline)}`,
+    advice: lossAdvice.replace("TIMELINE", timeline.id) + doubt,
+  };
+}
 
 /** If a copy has recorded the loss, only a comparison tells whether the examined cluster is that copy. */
-function judgeLoss(timeline: TimelineReport): Finding {
-  if (isLost(timeline) || timeline.uncompared === undefined) return lossFinding(timeline);
+function judgeLoss(timeline: TimelineReport, timelines: readonly TimelineReport[]): Finding {
+  if (isLost(timeline) || timeline.uncompared === undefined)
+    return lossFinding(timeline, timelines);
   return unchecked(
     `two clusters with this ID have written to the backup storage, and one of them lacks writes from timeline ${endText(timeline)}. ` +
       `This cluster could not be compared with that timeline: ${timeline.uncompared}`,
@@ -300,7 +315,7 @@ export async function describeStore(readStore: ReadBackupStorage): Promise<Findi
   const lost = timelines
     .filter(isLost)
     .filter(({ lostBy }) => lostBy === (last!.clusterId ?? lostBy));
-  return [note, ...lost.map(lossFinding)];
+  return [note, ...lost.map((one) => lossFinding(one, timelines))];
 }
 
 const endText = ({ id, newestRestorable: end }: TimelineReport): string =>
