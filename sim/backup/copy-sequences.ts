@@ -323,6 +323,20 @@ export const copySequences: Readonly<Record<string, Sequence>> = {
     await script.run(3 * reviewMs);
     assert.equal((await oldestReport(script)).knownCopies?.length, 2);
   },
+  "a reverted cluster starts with a clock that is behind the lost timeline": async (script) => {
+    const { production, copy: image } = await withCopy(script);
+    await script.puts(production, 3).then(() => script.rest(production));
+    script.killWriters(production);
+    await script.run(3000);
+    const { clock } = script.startWriter(image, { wallOffsetMs: -30_000 });
+    await script.run(5000).then(() => clock.jumpWall(30_000));
+    for (let starts = 0; starts < 2; starts++) {
+      await script.puts(image, 1).then(() => script.run(reviewMs + 6000));
+      hold(image.writers[0]!.status.dataLosses === 1, lossReported, () => "no loss is counted");
+      hold((await reportsOf(script)).some(isLost), lossReported, () => "no timeline is lost");
+      await restartWriter(script, image);
+    }
+  },
   "a copy outlives the run during which it began": async (script) => {
     const { production, copy } = await withLongLivedCopy(script);
     await script.puts(copy, 3, 700).then(() => restartWriter(script, production));

@@ -23,6 +23,8 @@ export interface TimelineReport {
   readonly beside?: readonly string[] | undefined;
   /** The timelines that its manifest attributes to copies. */
   readonly knownCopies?: readonly string[] | undefined;
+  /** The timelines that its manifest shows to be older than one of its runs, despite their dates. */
+  readonly earlier?: readonly string[] | undefined;
   /** The revision at which it began. Releases up to 0.6 did not record it. */
   readonly startRevision?: number | undefined;
   /** True if its cluster's revision is higher than its Raft index, which only a restore can cause. */
@@ -168,10 +170,10 @@ export async function inspectTimeline(
     const manifest = await readManifest(archive, timeline);
     if (manifest !== undefined) {
       const { mark, members, writer: lastWriter, intervalMs, lastGapMs } = manifest;
-      const { peerUrls, beside, knownCopies, memberIds, startRevision } = manifest;
+      const { peerUrls, beside, knownCopies, earlier, memberIds, startRevision } = manifest;
       const isRestored = mark.revision > (mark.raftIndex ?? Infinity);
       const cluster = { clusterId: mark.clusterId, members, peerUrls, memberIds, isRestored };
-      const others = { beside, knownCopies };
+      const others = { beside, knownCopies, earlier };
       return { ...listed, ...cluster, ...others, startRevision, lastWriter, intervalMs, lastGapMs };
     }
     const snapshot = timeline.snapshots.at(-1);

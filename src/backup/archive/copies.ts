@@ -21,6 +21,7 @@ export interface Original {
    */
   readonly beside?: readonly string[] | undefined;
   readonly knownCopies?: readonly string[] | undefined;
+  readonly earlier?: readonly string[] | undefined;
 }
 
 const knownCopiesMax = 256;
@@ -57,6 +58,7 @@ export const originalOf = (timeline: Timeline, manifest: Manifest | undefined): 
   runs: runPeriodsOf(timeline),
   beside: manifest?.beside,
   knownCopies: manifest?.knownCopies,
+  earlier: manifest?.earlier,
 });
 
 /** Returns the `knownCopies` for the original's next manifest. `ids` are all timelines in the storage. */
@@ -65,12 +67,22 @@ export function copiesAmong(ids: readonly string[], original: Original): string[
   return copies.length === 0 ? undefined : copies.slice(-knownCopiesMax);
 }
 
+/** Returns `earlier` for the manifest of a run that begins at `nowMs`. `ids` are all timelines in the storage. */
+export function earlierAmong(
+  ids: readonly string[],
+  nowMs: number,
+  inherited: readonly string[] = [],
+): string[] | undefined {
+  const earlier = ids.filter((id) => inherited.includes(id) || (timelineStartMs(id) ?? 0) > nowMs);
+  return earlier.length === 0 ? undefined : earlier;
+}
+
 /** Returns true if a copy wrote the timeline `id`. Both timelines must have the same cluster ID. */
 export function isCopyOf(id: string, original: Original): boolean {
   if (id === original.id) return false;
   if (original.beside?.includes(id) || original.knownCopies?.includes(id)) return true;
   const secondMs = timelineStartMs(id);
-  if (secondMs === undefined) return false;
+  if (secondMs === undefined || original.earlier?.includes(id)) return false;
   // A timeline's name tells only the second in which it began.
   return (original.runs ?? []).some(
     ({ startMs, endMs }) => startMs < secondMs && secondMs + 1000 + jitterMs < endMs,

@@ -28,6 +28,11 @@ export interface Manifest {
    * that show it, and because the cluster may move to a new timeline. Releases up to 0.6 did not record them.
    */
   readonly knownCopies?: readonly string[] | undefined;
+  /**
+   * The timelines that existed when a run began, although they are dated later, because the writer's clock was behind.
+   * Their dates do not show that a copy wrote them.
+   */
+  readonly earlier?: readonly string[] | undefined;
   /** The revision at which the timeline began, which retention may have removed. Releases up to 0.6 did not record it. */
   readonly startRevision?: number | undefined;
   /** A member's name, or a command and its host. */

@@ -9,6 +9,7 @@ import { type Manifest, readManifest } from "../archive/manifest.ts";
 import { heartbeatMs, type Mark } from "../archive/batch.ts";
 import {
   copiesAmong,
+  earlierAmong,
   isCopyOf,
   type Original,
   originalOf,
@@ -140,6 +141,7 @@ async function chooseBeginning(
       holes: stored.manifest?.holes ?? [],
       beside: stored.manifest?.beside,
       knownCopies: stored.manifest?.knownCopies,
+      earlier: earlierAmong(ids, host.clock.wallMs(), stored.manifest?.earlier),
       startRevision: stored.manifest?.startRevision,
     };
     const joined = { run: { ...run, timeline: timeline.id, revision }, hasData: hasData(timeline) };
@@ -167,6 +169,7 @@ async function chooseBeginning(
       holes: [],
       beside: sharedTimeline === undefined ? undefined : [sharedTimeline],
       knownCopies,
+      earlier: earlierAmong(ids, host.clock.wallMs()),
       startRevision: revision,
     },
   };
@@ -185,18 +188,18 @@ async function copiesWhenLeaving(
   const copies = [sharedTimeline];
   for (const id of copiesAmong(ids, withOpenEnd(original)) ?? []) {
     const isKnown = original.knownCopies?.includes(id) === true;
-    if (isKnown || !(await mayBeOfOwnWriter(context, id, sharedTimeline))) copies.push(id);
+    if (isKnown || !(await isOfOwnWriter(context, id, sharedTimeline))) copies.push(id);
   }
   return copies.toSorted();
 }
 
 /** A cluster can have two writers, and the other one may have left the shared timeline first. */
-async function mayBeOfOwnWriter(context: Context, id: string, shared: string): Promise<boolean> {
+async function isOfOwnWriter(context: Context, id: string, shared: string): Promise<boolean> {
   const timeline = await context.archive.recent(id);
   if (timeline === undefined) return false;
   const { beside = [] } = await readOriginal(context, timeline);
   if (!beside.includes(shared)) return false;
-  return (await compareTimeline(context, timeline, await liveMarkOf(context))).is !== "different";
+  return (await compareTimeline(context, timeline, await liveMarkOf(context))).is === "same";
 }
 
 async function readOriginal({ archive }: Context, timeline: Timeline): Promise<Original> {
