@@ -307,7 +307,7 @@ export const copySequences: Readonly<Record<string, Sequence>> = {
     script.startWriter(copy);
     await script.rest(copy).then(() => script.puts(copy, 1));
     await script.uploaded(copy).then(() => script.killWriters(copy));
-    await script.puts(production, 70, 1000);
+    await script.run(reviewMs).then(() => script.puts(production, 1));
     assert.equal(await timelineCount(script), 2, "the second writer has joined the first");
     await expectNoAlarm(script, production);
   },

@@ -245,9 +245,13 @@ async function findOwnTimeline(
     const asked = instantOf(context.host.clock);
     const live = await liveMarkOf(context);
     const verdict = await compareTimeline(context, timeline, live);
-    // A copy that got no writes still matches the cluster, but its timeline is not the cluster's.
-    if (verdict.is === "same" && knownCopies.includes(id)) continue;
-    if (verdict.is === "same" && (await matchesEitherSide(context, verdict.stored, live))) continue;
+    if (verdict.is === "same") {
+      // A copy that got no writes still matches the cluster, but its timeline is not the cluster's.
+      if (knownCopies.includes(id)) continue;
+      // A writer that is leaving the same timeline has seen the foreign write itself.
+      const leftToo = verdict.stored.manifest?.beside?.some((other) => knownCopies.includes(other));
+      if (leftToo !== true && (await matchesEitherSide(context, verdict.stored, live))) continue;
+    }
     // An unreadable timeline, such as an archived one, is not a gap if a later timeline exists.
     if (verdict.is === "damaged" && others.last !== undefined) continue;
     if (verdict.is === "refused") {

@@ -104,16 +104,21 @@ test("a lost timeline is not taken for the cluster's, even if a copy has just wr
 });
 
 test("a loss names the other timeline too, if either of them may be a copy's", async () => {
-  const adviceFor = async (first: string[], second: string[]): Promise<string> => {
+  const adviceFor = async (
+    first: string[],
+    second: string[],
+    endMs = minutesAgo(600),
+  ): Promise<string> => {
     const lost = timeline(9, nowMs, { id: "t2", lostBy: "c1", copies: second, hasSuccessor: true });
     const findings = await describeStore(async () => [
-      timeline(9, nowMs, { id: "t1", copies: first }),
+      timeline(9, endMs, { id: "t1", copies: first }),
       lost,
     ]);
     return findings.at(-1)!.advice;
   };
   assert.match(await adviceFor(["t2"], []), /compared its keys with those of timeline t1$/);
   assert.match(await adviceFor([], ["t1"]), /compared its keys with those of timeline t1$/);
+  assert.match(await adviceFor([], [], nowMs), /compared its keys with those of timeline t1$/);
   assert.doesNotMatch(await adviceFor([], []), /compared its keys/);
 });
 

@@ -265,10 +265,14 @@ const copyFindings = (own: TimelineReport, { timelines, nowMs }: StoreFacts): Fi
         `This cluster writes timeline ${own.id}, so a restore needs --timeline ${own.id}`,
     }));
 
+const isRelated = (one: TimelineReport, other: TimelineReport): boolean =>
+  one.copies?.includes(other.id) === true || wereWrittenConcurrently(one, other);
+
 /** The storage shows that one of two timelines is a copy's, but not which. So both are named. */
 function lossFinding(timeline: TimelineReport, timelines: readonly TimelineReport[]): Finding {
   const rivals = timelines
-    .filter(({ id, copies }) => timeline.copies?.includes(id) || copies?.includes(timeline.id))
+    .filter((other) => other !== timeline && other.clusterId === timeline.clusterId)
+    .filter((other) => isRelated(other, timeline) || isRelated(timeline, other))
     .slice(-namedRivalsMax)
     .map(({ id }) => id);
   const doubt =
