@@ -40,8 +40,8 @@ export const backupMutants: readonly Mutant[] = mutantsOf("backup sequences", [
   [
     "backup-continues-read-only-copy",
     "a reverted cluster continues the timeline of a read-only copy, and takes its own for a copy's",
-    "backup/record/lineage.ts",
-    "(await matchesEitherSide(context, verdict.stored, live))",
+    "backup/record/copy-timelines.ts",
+    "(await matchesEitherSide(context, stored, live))",
     "false",
   ],
   [

@@ -5,23 +5,16 @@
 // that the newest stored state is part of the cluster's history. It compares the last stored
 // changes with those that the cluster still has or, if they are compacted, compares a stored hash.
 import { assert } from "../../base/index.ts";
-import { type Manifest, readManifest } from "../archive/manifest.ts";
+import type { Manifest } from "../archive/manifest.ts";
 import { heartbeatMs, type Mark } from "../archive/batch.ts";
-import {
-  copiesAmong,
-  earlierAmong,
-  isCopyOf,
-  type Original,
-  originalOf,
-  withOpenEnd,
-} from "../archive/copies.ts";
+import { earlierAmong, isCopyOf, originalOf } from "../archive/copies.ts";
 import {
   type DataLoss,
   readDataLosses,
   recordDataLoss,
   regainDataLoss,
 } from "../archive/data-loss.ts";
-import { DamagedObjectError, KeyError, UnknownKeyError } from "../archive/envelope.ts";
+import type { KeyError } from "../archive/envelope.ts";
 import {
   manifestName,
   newTimeline,
@@ -35,19 +28,19 @@ import { isGivenUp } from "../archive/predecessor.ts";
 import { leadsTo, type Timeline } from "../archive/timeline.ts";
 import { isBeingWritten } from "../inspect.ts";
 import { sleep } from "../waiting.ts";
+import { compareTimeline } from "./compare-timeline.ts";
 import {
-  compare,
   compareChanges,
   comparedTimelinesMax,
   compareHash,
   type Comparison,
   liveMarkOf,
   positionOf,
-  readStored,
   type Stored,
   type Verdict,
 } from "./comparison.ts";
 import type { Context } from "./context.ts";
+import { copiesWhenLeaving, mayContinue, originalsOf } from "./copy-timelines.ts";
 import { type Instant, instantOf } from "./lag-tracker.ts";
 import type { Members, Position } from "./source.ts";
 import { reportFailure } from "./status.ts";
@@ -175,41 +168,6 @@ async function chooseBeginning(
   };
 }
 
-/** Returns the timeline that the writer is leaving to a copy, and the copies that it has met there. */
-async function copiesWhenLeaving(
-  context: Context,
-  ids: readonly string[],
-  sharedTimeline: string | undefined,
-): Promise<string[] | undefined> {
-  if (sharedTimeline === undefined) return undefined;
-  const shared = await context.archive.recent(sharedTimeline);
-  if (shared === undefined) return [sharedTimeline];
-  const original = await readOriginal(context, shared);
-  const copies = [sharedTimeline];
-  for (const id of copiesAmong(ids, withOpenEnd(original)) ?? []) {
-    const isKnown = original.knownCopies?.includes(id) === true;
-    if (isKnown || !(await isOfOwnWriter(context, id, sharedTimeline))) copies.push(id);
-  }
-  return copies.toSorted();
-}
-
-/** A cluster can have two writers, and the other one may have left the shared timeline first. */
-async function isOfOwnWriter(context: Context, id: string, shared: string): Promise<boolean> {
-  const timeline = await context.archive.recent(id);
-  if (timeline === undefined) return false;
-  const { beside = [] } = await readOriginal(context, timeline);
-  if (!beside.includes(shared)) return false;
-  return (await compareTimeline(context, timeline, await liveMarkOf(context))).is === "same";
-}
-
-async function readOriginal({ archive }: Context, timeline: Timeline): Promise<Original> {
-  const manifest = await readManifest(archive, timeline).catch((error: unknown) => {
-    if (error instanceof DamagedObjectError || error instanceof KeyError) return undefined;
-    throw error;
-  });
-  return originalOf(timeline, manifest);
-}
-
 const hasData = ({ objects, manifests }: Timeline): boolean => objects.length > manifests.length;
 
 interface Compared {
@@ -245,13 +203,8 @@ async function findOwnTimeline(
     const asked = instantOf(context.host.clock);
     const live = await liveMarkOf(context);
     const verdict = await compareTimeline(context, timeline, live);
-    if (verdict.is === "same") {
-      // A copy that got no writes still matches the cluster, but its timeline is not the cluster's.
-      if (knownCopies.includes(id)) continue;
-      // A writer that is leaving the same timeline has seen the foreign write itself.
-      const leftToo = verdict.stored.manifest?.beside?.some((other) => knownCopies.includes(other));
-      if (leftToo !== true && (await matchesEitherSide(context, verdict.stored, live))) continue;
-    }
+    if (verdict.is === "same" && !(await mayContinue(context, verdict.stored, live, knownCopies)))
+      continue;
     // An unreadable timeline, such as an archived one, is not a gap if a later timeline exists.
     if (verdict.is === "damaged" && others.last !== undefined) continue;
     if (verdict.is === "refused") {
@@ -288,48 +241,26 @@ async function findOwnTimeline(
   for (const { timeline, live } of lacking)
     if (!knownCopies.includes(timeline.id) && !wasWrittenByCopy(timeline, own))
       warnOfLoss(context, timeline, live);
-  for (const loss of regained) {
-    const otherIds = ids.filter((id) => id !== loss.timeline && id !== own?.timeline.id);
-    await regainDataLoss(context.archive, loss, otherIds.slice(0, comparedTimelinesMax)).catch(
-      (error: unknown) => reportFailure(context, error),
-    );
-  }
+  const otherIds = ids.filter((id) => id !== own?.timeline.id);
+  await removeMarkers(context, regained, otherIds);
   if (own !== undefined) return own;
   if (refused.length > 0) throw refused[0]!.error;
   if (newest === undefined) await checkPredecessor(context, others);
   return newest;
 }
 
-/**
- * Returns true if the timeline was begun to leave a shared one, and has had no write since. Its state is then
- * in the past of both clusters, and either may be the copy. A cluster that matches it need not be the one that
- * saw the other write, so it must not continue the timeline and inherit that claim.
- */
-async function matchesEitherSide(
+/** Removes the markers of losses whose writes the cluster has again. It writes none of the timelines `ids`. */
+async function removeMarkers(
   context: Context,
-  { timeline, manifest }: Stored,
-  live: Mark,
-): Promise<boolean> {
-  if (manifest?.startRevision !== timeline.newest.revision) return false;
-  for (const id of manifest.beside ?? []) {
-    const other = await context.archive.recent(id);
-    if (other === undefined) continue;
-    const { is } = await compareTimeline(context, other, live);
-    if (is === "same" || is === "different" || is === "unknown") return true;
+  regained: readonly DataLoss[],
+  ids: readonly string[],
+): Promise<void> {
+  for (const loss of regained) {
+    const otherIds = ids.filter((id) => id !== loss.timeline);
+    await regainDataLoss(context.archive, loss, otherIds.slice(0, comparedTimelinesMax)).catch(
+      (error: unknown) => reportFailure(context, error),
+    );
   }
-  return false;
-}
-
-/** Returns those of `timelines` whose cluster a copy may have left to write `last`. */
-async function originalsOf(
-  context: Context,
-  last: Timeline,
-  timelines: readonly Timeline[],
-): Promise<Timeline[]> {
-  const originals: Timeline[] = [];
-  for (const one of timelines)
-    if (isCopyOf(last.id, await readOriginal(context, one))) originals.push(one);
-  return originals;
 }
 
 function wasWrittenByCopy(other: Timeline, own: Compared | undefined): boolean {
@@ -460,24 +391,4 @@ function continuing(beginning: Beginning, { timeline, marks }: Stored): Beginnin
   const base = timeline.spans().findLast((span) => leadsTo(span, run))?.snapshot;
   const { authVersion, authKnownUntil = tip.revision } = marks.at(-1)!;
   return { ...beginning, run, base, authVersion, authKnownUntil, parentEndMs: tip.timeMs };
-}
-
-async function compareTimeline(context: Context, timeline: Timeline, live: Mark): Promise<Verdict> {
-  const { archive, host, log } = context;
-  try {
-    return await compare(context, await readStored(context, timeline), live);
-  } catch (error) {
-    // A forgotten key file must not turn an encrypted backup into a plain one.
-    if (error instanceof KeyError && !archive.isEncrypted) return { is: "refused", error };
-    if (!(error instanceof DamagedObjectError || error instanceof KeyError)) throw error;
-    if (error instanceof UnknownKeyError) {
-      // Another writer is active and has a newer key file. A second timeline would hide that
-      // mistake.
-      const written = { lastWriteMs: timeline.lastWrite.timeMs, intervalMs: undefined };
-      if (isBeingWritten(written, host.clock.wallMs())) return { is: "refused", error };
-      reportFailure(context, error);
-    }
-    log.warn("backup cannot continue a timeline", { timeline: timeline.id, error });
-    return { is: error instanceof DamagedObjectError ? "damaged" : "locked" };
-  }
 }
