@@ -40,21 +40,26 @@ for (const peers of ["quorate", "etcd"] as const) {
   });
 }
 
-test("a member stays out of an election among such peers", async () => {
-  await using cluster = await start("etcd");
-  const survivor = await foundAnew(cluster);
-  const others = cluster.members.slice(1);
-  const leader = await cluster.leader(others);
-  const earlier = survivor.log.length;
-  process.kill(leader.pid, "SIGSTOP");
-  const waits = nextLine(survivor, "to elect a leader");
-  const refused = assert.rejects(survivor.restart(), refusal);
-  await waits.finally(() => process.kill(leader.pid, "SIGCONT"));
-  await refused;
-  assert.doesNotMatch(survivor.log.slice(earlier), /is starting a new election|cast Msg/);
-  for (const member of others)
-    assert.equal(await cluster.ask(member, "get", "", "--prefix"), "new\ndata\n");
-});
+// The peers post their Raft messages to a member that has no streams yet. Go's leader panics if that
+// member responds with an index beyond the leader's own log.
+for (const role of ["leader", "follower"]) {
+  test(`a member stays out of Raft among such peers while their ${role} is paused`, async () => {
+    await using cluster = await start("etcd");
+    const survivor = await foundAnew(cluster);
+    const others = cluster.members.slice(1);
+    const leader = await cluster.leader(others);
+    const paused = others.find((member) => (member === leader) === (role === "leader"))!;
+    const earlier = survivor.log.length;
+    process.kill(paused.pid, "SIGSTOP");
+    const waits = nextLine(survivor, "to elect a leader");
+    const refused = assert.rejects(survivor.restart(), refusal);
+    await waits.finally(() => process.kill(paused.pid, "SIGCONT"));
+    await refused;
+    assert.doesNotMatch(survivor.log.slice(earlier), /new election|cast Msg|elected leader/);
+    for (const member of others)
+      assert.equal(await cluster.ask(member, "get", "", "--prefix"), "new\ndata\n");
+  });
+}
 
 test("a member joins its only running peer, which stopped before it learned of that member", async () => {
   await using cluster = await start("etcd");

@@ -72,6 +72,7 @@ export class Peers implements RaftPort {
 
   /**
    * Passes a peer's message to the Raft loop, unless its sender or its recipient is not acceptable.
+   * Messages that arrive before `begin` are dropped.
    */
   process(message: Message, settled: (error: Error | undefined) => void): void {
     const { cluster, memberId, log } = this.#deps;
@@ -96,7 +97,8 @@ export class Peers implements RaftPort {
     }
     const loop = this.#deps.loop();
     if (loop.isStopped) return settled(new Error("raft: stopped"));
-    if (!this.#deps.lostLeader().admits(message)) return settled(undefined);
+    // The checks before the start decide whether this member's log may meet those of its peers.
+    if (!this.hasBegun || !this.#deps.lostLeader().admits(message)) return settled(undefined);
     this.#deps.onMessage?.(message);
     loop.receive(message, settled);
   }
