@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { createHash } from "node:crypto";
 import { testBackendHost, testServer } from "../../member/member.fixture.ts";
 import { ownBytes } from "../../../base/index.ts";
+import { Code } from "../../../core/errors/index.ts";
 import {
   decodeHealthCheckResponse,
   encodeHealthCheckRequest,
@@ -93,6 +94,15 @@ test("without that gate, a defragmentation begins at once and health stays SERVI
   begun[0]!(undefined);
   assert.equal(call.replies.length, 1);
   assert.deepEqual(heard(), [SERVING]);
+});
+
+test("a defragmentation fails as unavailable if a snapshot has replaced its database", () => {
+  const { server, begun, defragment } = defragmenting(false);
+  const call = defragment();
+  server.backend = testBackendHost();
+  begun[0]!(new Error("the backend is closed"));
+  assert.equal(call.status?.code, Code.Unavailable);
+  assert.match(call.status.message, /a snapshot replaced the database/);
 });
 
 test("a defragmentation waits for the accepted compactions, however long they take", () => {

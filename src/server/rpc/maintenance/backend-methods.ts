@@ -1,6 +1,6 @@
 // Maintenance.Snapshot and Maintenance.Defragment. Neither blocks other requests.
 import { formatDuration, humanSize, sizeCount, writeCount } from "../../../base/index.ts";
-import { Code } from "../../../core/errors/index.ts";
+import { Code, EtcdError } from "../../../core/errors/index.ts";
 import {
   encodeDefragmentResponse,
   encodeSnapshotResponse,
@@ -63,6 +63,12 @@ const defragment =
     clock.after(healthNoticeMs, run);
   };
 
+const replacedError = (): EtcdError =>
+  new EtcdError(
+    Code.Unavailable,
+    "quorate: a snapshot replaced the database during the defragmentation",
+  );
+
 function runDefragment(
   { member }: RpcContext,
   health: HealthService | undefined,
@@ -85,8 +91,9 @@ function runDefragment(
   durable.defragment((error, shortfall) => {
     cancelCheck();
     if (error !== undefined) {
-      member.log.warn("failed to defragment", { error });
-      return done(error);
+      const cause = member.backend.durable === durable ? error : replacedError();
+      member.log.warn("failed to defragment", { error: cause });
+      return done(cause);
     }
     logFinished(shortfall);
     member.log.info("finished defragment");
