@@ -127,6 +127,13 @@ test("a directory is given to the member only if it is new, or was the member's 
   }
 });
 
+test("an install that restarts a disabled machine says only that it will not start at boot", () => {
+  const setup = new TestSetup();
+  const unit = known({ phase: "stopped", pid: 0, isDisabled: true } as const);
+  setup.run(initCommand({ machines: ["m1=elsewhere"] }));
+  assert.match(succeeds(setup.install({ unit })).notes.join(), /at boot too.* enable etcd$/);
+});
+
 test("a disabled machine is started only when it is added again", () => {
   const setup = new TestSetup();
   const unit = known({ phase: "stopped", pid: 0, isDisabled: true } as const);

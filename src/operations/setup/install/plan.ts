@@ -273,7 +273,9 @@ function notesOf(
   if (warning.length > 0) return [...notes, ...warning];
   if (due !== "start" && isDisabled(facts))
     notes.push(
-      "The unit is disabled. To start the member now and at boot, run: systemctl enable --now etcd",
+      due === undefined
+        ? "The unit is disabled. To start the member now and at boot, run: systemctl enable --now etcd"
+        : "The unit is disabled. To start the member at boot too, run: systemctl enable etcd",
     );
   return notes;
 }
