@@ -1,4 +1,4 @@
-// Releases stored revision times, backups and exports. Every later version reads them whole.
+// Releases stored revision times, authors, backups and exports. Every later version reads them whole.
 import assert from "node:assert/strict";
 import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -15,6 +15,7 @@ import {
   type Release,
   startOn,
   unpack,
+  withAuthors,
   withAutopilot,
   withFirstBackups,
 } from "./released-data.ts";
@@ -120,6 +121,15 @@ for (const release of withAutopilot) {
       await using server = await restored(...store, `--at=${moment}`);
       assert.equal(await allKeys(server), keysOf(release.text("at-20.keys.json")));
     }
+  });
+}
+
+for (const release of withAuthors) {
+  test(`a directory of ${release.commit} keeps the authors of its changes`, async () => {
+    await using server = await startOn(release.path("authors.tar.gz"));
+    const history = await quorate("history", "key", "--user=ann:pw", ...at(server));
+    assert.match(history, /by ann/);
+    assert.equal(history, release.text("authors.history"));
   });
 }
 

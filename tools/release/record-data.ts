@@ -1,4 +1,4 @@
-// Records what a release's programs store: a data directory, four backups, the exports and a setup.
+// Records what a release's programs store: data directories, four backups, the exports and a setup.
 // test/released/README.md describes the files.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
@@ -10,6 +10,7 @@ import { longTimeouts, run } from "../../test/e2e/command.ts";
 import { freePorts, ServerProcess } from "../../test/e2e/server-process.ts";
 import { untilTrue } from "../../test/until.ts";
 import { output } from "./installed.ts";
+import { recordAuthors } from "./record-authors.ts";
 import { recordSetup } from "./record-setup.ts";
 
 interface Folders {
@@ -149,5 +150,6 @@ export async function recordData(folders: Folders): Promise<void> {
     [...tar, join(folder, "backups.tar.gz"), "encrypted", "compressed", "plain", "saved"],
     stores,
   );
+  await recordAuthors(folders);
   await recordSetup(folders);
 }
