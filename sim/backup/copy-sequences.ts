@@ -337,6 +337,21 @@ export const copySequences: Readonly<Record<string, Sequence>> = {
       await restartWriter(script, image);
     }
   },
+  "a second writer of a reverted cluster starts with a clock that is behind": async (script) => {
+    const { production, copy: image } = await withCopy(script);
+    await script.puts(production, 3).then(() => script.rest(production));
+    script.killWriters(production);
+    await script.run(3000);
+    script.startWriter(image);
+    await script.run(5000).then(() => script.puts(image, 1));
+    const { clock } = script.startWriter(image, { wallOffsetMs: -60_000 });
+    await script.run(5000).then(() => clock.jumpWall(60_000));
+    await script.puts(image, 3, 700).then(() => script.run(reviewMs + 6000));
+    image.writers.pop()!.kill();
+    await script.puts(image, 1).then(() => script.run(reviewMs + 6000));
+    hold(image.writers[0]!.status.dataLosses === 1, lossReported, () => "no loss is counted");
+    hold((await reportsOf(script)).some(isLost), lossReported, () => "no timeline is lost");
+  },
   "a copy outlives the run during which it began": async (script) => {
     const { production, copy } = await withLongLivedCopy(script);
     await script.puts(copy, 3, 700).then(() => restartWriter(script, production));

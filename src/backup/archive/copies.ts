@@ -31,11 +31,14 @@ export function runPeriodsOf(timeline: Timeline): RunPeriod[] {
   const startsMs = new Map(
     timeline.manifests.toReversed().map(({ run, timeMs }) => [run.id, timeMs]),
   );
+  // A writer whose clock is behind can date its run before the timeline that it joined.
+  const earliestMs = timelineStartMs(timeline.id) ?? 0;
   return timeline
     .changesOfRuns()
     .map((objects) => {
       const first = objects[0]!;
-      return { startMs: startsMs.get(first.run.id) ?? first.timeMs, endMs: objects.at(-1)!.timeMs };
+      const startMs = Math.max(earliestMs, startsMs.get(first.run.id) ?? first.timeMs);
+      return { startMs, endMs: objects.at(-1)!.timeMs };
     })
     .toSorted((a, b) => a.endMs - b.endMs);
 }

@@ -278,7 +278,7 @@ function lossFinding(timeline: TimelineReport, timelines: readonly TimelineRepor
   const doubt =
     rivals.length === 0
       ? ""
-      : ". A copy of the cluster has also used the backup storage, so this timeline may hold the copy's writes. " +
+      : ". A copy of the cluster seems to have used the backup storage too, so this timeline may hold the copy's writes. " +
         `Do not restore it before you have compared its keys with those of timeline ${rivals.join(", ")}`;
   return {
     severity: "critical",
