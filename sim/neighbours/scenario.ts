@@ -167,11 +167,17 @@ class Run {
   #writeWithoutQuorum(): void {
     const world = this.#world;
     for (const member of world.members.slice(1)) world.loop.pause(member.process!, Infinity);
-    const link = this.#connect();
-    // Two prefixes, so that they share the log and most have to queue.
-    const writes = Array.from({ length: 2500 }, (_, at) =>
-      link.open("KV/Put", put(`late${at % 2}/`, 1)),
-    );
+    const flood = (count: number): Call[] => {
+      const link = this.#connect();
+      // Two prefixes, so that they share the log and most have to queue.
+      return Array.from({ length: count }, (_, at) =>
+        link.open("KV/Put", put(`late${at % 2}/`, 1)),
+      );
+    };
+    const writes = flood(4000);
+    this.#runUntil(() => false, 3000);
+    // When the first writes time out, this client takes their permits, and the others stay queued.
+    writes.push(...flood(1500));
     const timeoutMs = this.#server.loop.settings.requestTimeoutMs + timeoutSlackMs;
     const isOverdue = ({ outcome, sentMs = Infinity }: Call): boolean =>
       outcome === undefined && this.#server.clock.nowMs() - sentMs > timeoutMs;
