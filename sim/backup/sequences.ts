@@ -246,8 +246,12 @@ export async function runSequences(
       tallies.push(await runLife(seed));
     }
   } catch (error) {
-    if (!(error instanceof Violation)) throw error;
-    print(`seed ${seed} fails\nVIOLATION ${error.message}`);
+    const violation =
+      error instanceof assert.AssertionError
+        ? new Violation("a sequence ends as expected", error.stack ?? error.message)
+        : error;
+    if (!(violation instanceof Violation)) throw error;
+    print(`seed ${seed} fails\nVIOLATION ${violation.message}`);
     return true;
   }
   print(`${compared} restores hold`);
