@@ -107,8 +107,8 @@ const mvccMutants = mutantsOf("seeds", [
     "tombstone-dropped-at-compaction",
     "etcd 18089, 19179: compaction drops the tombstone at its own revision",
     "core/mvcc/compaction/compactor.ts",
-    "tombstones.headMain() < revision; budget",
-    "tombstones.headMain() <= revision; budget",
+    "#deleteTombstonesBefore(revision, 0, budget)",
+    "#deleteTombstonesBefore(revision + 1, 0, budget)",
   ],
   [
     "compacted-is-readable",

@@ -11,7 +11,7 @@ interface CheckpointSink {
 /**
  * Writes a checkpoint of the index as it is at the first step. The budget counts keys. Compactions
  * wait until this is done. Do not start it while one is halfway through, because the index is then
- * only partly updated. Returns false if the index exceeds the limits of the file format.
+ * only partly updated. Returns false if the file format cannot represent the index.
  */
 export function* checkpointing(store: Store, sink: CheckpointSink, budget: Budget): Job<boolean> {
   const [revision, compacted] = [store.currentRevision, finishedCompaction(store.backend)];

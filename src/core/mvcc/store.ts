@@ -257,8 +257,12 @@ export class Store {
   }
 
   /** Deletes what the accepted compactions have made unreadable. Only one such job runs at a time. */
-  compacting(budget: Budget, onDeleted?: (main: number, sub: number) => void): Job {
-    return this.#compactor.compacting(budget, onDeleted);
+  compacting(
+    budget: Budget,
+    onDeleted?: (main: number, sub: number) => void,
+    sortedRecordsMax?: number,
+  ): Job {
+    return this.#compactor.compacting(budget, onDeleted, sortedRecordsMax);
   }
 
   /** Compactions accepted and not done. */

@@ -4,11 +4,14 @@
 //
 // 1. Compute the hash that members compare with each other.
 // 2. Copy the records that long reads still need into memory (pins.ts).
-// 3. Delete the records that a later write has superseded.
-// 4. Delete the tombstones. They go last, because a key whose tombstone was gone before its other
-//    records would come back to life after a crash.
+// 3. Delete the tombstones, and the records that a later write has superseded.
 //
 // The index queues each record when it becomes garbage, so nothing has to be searched.
+//
+// The database may be committed after any deletion, so each key must lose its records oldest first.
+// If a tombstone went before an older record, the key would come back to life after a crash. If it
+// outlasted a newer record, etcd would compute a wrong version and create revision, because at
+// startup it counts a key's records from the oldest one (kvstore.go restoreIntoIndex).
 import { assert, type Budget, type Job, stepWhen } from "../../../base/index.ts";
 import type { Backend } from "../backend.ts";
 import {
@@ -25,7 +28,7 @@ import type { RecordSums } from "../hash/record-sums.ts";
 import type { TreeIndex } from "../tree/index.ts";
 
 /** The most superseded records that are sorted together. Sorting takes 8 bytes for each. */
-const sortedRecordsMax = 2 * 1024 * 1024;
+const sortedRecordsDefault = 2 * 1024 * 1024;
 /** One unit of the budget pays for checking this many pinned ranges, or copying this many bytes. */
 const rangesPerUnit = 16;
 const copiedBytesPerUnit = 1024;
@@ -51,6 +54,7 @@ export class Compactor {
   readonly #delays = new Set<{ readonly after: number }>();
   #deleted = 0;
   #isRunning = false;
+  #sortedRecordsMax = sortedRecordsDefault;
   #onDeleted: ((main: number, sub: number) => void) | undefined;
 
   constructor(backend: Backend, index: TreeIndex, hashes: HashStorage, sums: RecordSums) {
@@ -113,10 +117,15 @@ export class Compactor {
   }
 
   /** Runs until no compaction is left. A job that is canceled halfway cannot be started again. */
-  *compacting(budget: Budget, onDeleted?: (main: number, sub: number) => void): Job {
+  *compacting(
+    budget: Budget,
+    onDeleted?: (main: number, sub: number) => void,
+    sortedRecordsMax = sortedRecordsDefault,
+  ): Job {
     assert(!this.#isRunning, "one job does all compactions of a store");
     this.#isRunning = true;
     this.#onDeleted = onDeleted;
+    this.#sortedRecordsMax = sortedRecordsMax;
     for (; this.#accepted.length > 0; this.#accepted.shift()) {
       yield* stepWhen(() => !this.isDelayed, this.#compact(this.#accepted[0]!, budget));
     }
@@ -129,7 +138,7 @@ export class Compactor {
     if (budget.left < 1) yield* budget.pause();
     yield* this.#keepPinned(revision, budget);
     yield* this.#deleteSuperseded(revision, budget);
-    while (!this.#deleteTombstones(revision, budget)) yield* budget.pause();
+    while (!this.#deleteTombstonesBefore(revision, 0, budget)) yield* budget.pause();
     setFinishedCompaction(this.#backend, revision);
     if (hash !== undefined) this.#hashes.store(hash);
   }
@@ -177,13 +186,18 @@ export class Compactor {
    * which they were written. They are sorted into the file's order, so that each page is read and
    * rewritten only once. The whole sorted batch stays queued until all of it is deleted, because a
    * HashKV that runs meanwhile uses the queue to skip the records that are still there.
+   *
+   * Before each record, the tombstones that precede it in the file are deleted. That is never too
+   * early. A key's records before such a tombstone were superseded before this record was written,
+   * so they are ahead of it both in the queue and in the file, and are already gone.
    */
   *#deleteSuperseded(revision: number, budget: Budget): Job {
     const { superseded, keys } = this.#index;
     while (superseded.headMain() <= revision) {
       const nodes = yield* this.#sortSuperseded(revision, budget);
-      for (let next = 0; next < nodes.length; next = this.#deleteNodes(nodes, next, budget)) {
+      for (let next = 0; next < nodes.length;) {
         if (budget.left <= 0) yield* budget.pause();
+        next = this.#deleteNodes(nodes, next, revision, budget);
       }
       yield* inRanges(nodes.length, budget, (from, to) => {
         for (let count = from; count < to; count++) {
@@ -196,7 +210,8 @@ export class Compactor {
 
   *#sortSuperseded(revision: number, budget: Budget): Job<Uint32Array> {
     const { superseded, keys } = this.#index;
-    const nodes = new Uint32Array(Math.min(superseded.countBelow(revision + 1), sortedRecordsMax));
+    const count = Math.min(superseded.countBelow(revision + 1), this.#sortedRecordsMax);
+    const nodes = new Uint32Array(count);
     yield* inRanges(nodes.length, budget, (from, to) => {
       for (let at = from; at < to; at++) nodes[at] = superseded.refAt(at);
     });
@@ -205,27 +220,34 @@ export class Compactor {
   }
 
   /** Deletes the records of the nodes from `from` on while the budget lasts. Returns the next position. */
-  #deleteNodes(nodes: Uint32Array, from: number, budget: Budget): number {
+  #deleteNodes(nodes: Uint32Array, from: number, revision: number, budget: Budget): number {
     const { keys } = this.#index;
     let at = from;
     for (; at < nodes.length && budget.left > 0; at++) {
-      budget.left--;
       const node = nodes[at]!;
+      const main = keys.main(node);
+      const sub = keys.sub(node);
+      // The tombstones of the compacted revision stay, because a watch may start there.
+      if (!this.#deleteTombstonesBefore(main, main < revision ? sub : 0, budget)) break;
+      budget.left--;
       // A tombstone's record is deleted through the queue of tombstones.
-      if (!keys.isDead(node)) this.#delete(keys.main(node), keys.sub(node), false);
+      if (!keys.isDead(node)) this.#delete(main, sub, false);
     }
     return at;
   }
 
   /** Returns false if the budget was used up. */
-  #deleteTombstones(revision: number, budget: Budget): boolean {
+  #deleteTombstonesBefore(endMain: number, endSub: number, budget: Budget): boolean {
     const { tombstones, released } = this.#index;
     // These come first, because a later tombstone of the same key would free their entry.
     for (; budget.left > 0 && released.size > 0; budget.left--, released.dropHead()) {
       this.#index.forget(released.refAt(0), released.mainAt(0), released.subAt(0));
     }
-    for (; budget.left > 0 && tombstones.headMain() < revision; budget.left--) {
-      const [main, sub, entry] = [tombstones.mainAt(0), tombstones.subAt(0), tombstones.refAt(0)];
+    for (; budget.left > 0 && tombstones.headMain() <= endMain; budget.left--) {
+      const main = tombstones.mainAt(0);
+      const sub = tombstones.subAt(0);
+      if (main === endMain && sub >= endSub) break;
+      const entry = tombstones.refAt(0);
       tombstones.dropHead();
       this.#delete(main, sub, true);
       this.#index.forget(entry, main, sub);

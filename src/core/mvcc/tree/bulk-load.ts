@@ -23,9 +23,10 @@ interface Child {
  * revision before they are queued.
  */
 interface Garbage {
+  /** The revision of the tombstone, or of the write that superseded the node. */
   readonly mains: number[];
   readonly subs: number[];
-  readonly refs: Ref[];
+  readonly entries: Ref[];
 }
 
 export class BulkLoad {
@@ -34,8 +35,9 @@ export class BulkLoad {
   readonly #arena: Arena;
   readonly #refs: Ref[] = [];
   readonly #children: Child[] = [];
-  readonly #superseded: Garbage = { mains: [], subs: [], refs: [] };
-  readonly #tombstones: Garbage = { mains: [], subs: [], refs: [] };
+  readonly #superseded: Garbage = { mains: [], subs: [], entries: [] };
+  readonly #supersededNodes: Ref[] = [];
+  readonly #tombstones: Garbage = { mains: [], subs: [], entries: [] };
   #lastOfLeaf: Ref = 0;
   size = 0;
   live = 0;
@@ -73,11 +75,13 @@ export class BulkLoad {
     let ref = entry;
     for (;;) {
       const main = this.#keys.main(ref);
-      if (this.#keys.isDead(ref)) note(this.#tombstones, main, this.#keys.sub(ref), entry);
+      const sub = this.#keys.sub(ref);
+      if (this.#keys.isDead(ref)) note(this.#tombstones, main, sub, entry);
       else if (ref === entry) this.live++;
       const older = this.#keys.older(ref);
       if (older === 0) break;
-      note(this.#superseded, main, entry, older);
+      note(this.#superseded, main, sub, entry);
+      this.#supersededNodes.push(older);
       ref = older;
     }
     if (this.#refs.length === leafFill) this.#closeLeaf();
@@ -144,28 +148,47 @@ export class BulkLoad {
   }
 
   fillQueues(superseded: GarbageQueue, tombstones: GarbageQueue): void {
-    queue(this.#superseded, superseded);
-    queue(this.#tombstones, tombstones);
+    const writes = this.#superseded;
+    for (const at of revisionOrderOf(writes)) {
+      superseded.push(writes.mains[at]!, writes.entries[at]!, this.#supersededNodes[at]!);
+    }
+    const deletions = this.#tombstones;
+    for (const at of revisionOrderOf(deletions)) {
+      tombstones.push(deletions.mains[at]!, deletions.subs[at]!, deletions.entries[at]!);
+    }
   }
 }
 
-function note(garbage: Garbage, main: number, sub: number, ref: Ref): void {
+function note(garbage: Garbage, main: number, sub: number, entry: Ref): void {
   garbage.mains.push(main);
   garbage.subs.push(sub);
-  garbage.refs.push(ref);
+  garbage.entries.push(entry);
 }
 
-/** Pushes the garbage onto the queue in ascending order of main revision. */
-function queue({ mains, subs, refs }: Garbage, into: GarbageQueue): void {
+/**
+ * Returns the indexes that sort the garbage by main and then by sub revision. That is the order in
+ * which the writes queued it, and a compaction relies on it.
+ */
+function revisionOrderOf({ mains, subs }: Garbage): Float64Array {
   const order = orderOf(mains);
-  for (const at of order) into.push(mains[at]!, subs[at]!, refs[at]!);
+  const bySub = (a: number, b: number): number => subs[a]! - subs[b]!;
+  for (let from = 0; from < order.length;) {
+    let to = from + 1;
+    let isSorted = true;
+    for (; to < order.length && mains[order[to]!] === mains[order[from]!]; to++) {
+      if (bySub(order[to - 1]!, order[to]!) > 0) isSorted = false;
+    }
+    if (!isSorted) order.subarray(from, to).sort(bySub);
+    from = to;
+  }
+  return order;
 }
 
 /**
  * Returns the indexes that sort `mains`. Each index is packed into its number's low bits for a native
  * sort.
  */
-export function orderOf(mains: readonly number[]): readonly number[] | Float64Array {
+export function orderOf(mains: readonly number[]): Float64Array {
   let least = Infinity;
   let most = 0;
   for (const main of mains) {
@@ -174,7 +197,7 @@ export function orderOf(mains: readonly number[]): readonly number[] | Float64Ar
   }
   const scale = 2 ** Math.ceil(Math.log2(mains.length + 1));
   if ((most - least + 1) * scale > Number.MAX_SAFE_INTEGER) {
-    return mains.map((_, at) => at).toSorted((a, b) => mains[a]! - mains[b]!);
+    return Float64Array.from(mains.keys()).toSorted((a, b) => mains[a]! - mains[b]!);
   }
   const packed = Float64Array.from(mains, (main, at) => (main - least) * scale + at);
   packed.sort();

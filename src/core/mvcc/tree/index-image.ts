@@ -30,6 +30,12 @@ export class IndexImageWriter {
   #block = 0;
   #unit = 1;
   #last: Uint8Array | undefined;
+  /**
+   * The queued tombstones that are not in the image yet. One that its own revision superseded stays
+   * in the file after a compaction at that revision, but has no node. An index from an image that
+   * lacks it would never delete its record.
+   */
+  #tombstonesLeft: number;
   isPossible = true;
 
   constructor(index: TreeIndex, revision: number, compacted: number) {
@@ -37,6 +43,8 @@ export class IndexImageWriter {
     this.#revision = revision;
     this.#compacted = compacted;
     this.#cursor = index.cursor();
+    const { tombstones } = index;
+    this.#tombstonesLeft = tombstones.countBelow(revision + 1) - tombstones.countBelow(compacted);
   }
 
   /**
@@ -50,6 +58,7 @@ export class IndexImageWriter {
     for (let left = count; left > 0; left--) {
       const next = this.#cursor.next();
       if (next === 0) {
+        this.isPossible = this.#tombstonesLeft <= 0;
         this.#close();
         return true;
       }
@@ -81,6 +90,7 @@ export class IndexImageWriter {
       // Compaction has freed the nodes behind a revision at or below the compacted one.
       const older = keys.main(ref) > this.#compacted ? this.#keptOlder(keys, ref) : 0;
       if (!this.#copyNode(keys.arena, ref)) return false;
+      if (keys.isDead(ref) && keys.main(ref) >= this.#compacted) this.#tombstonesLeft--;
       const slot = (this.#unit << 1) + 5;
       this.#unit += units;
       if (older === 0) {
