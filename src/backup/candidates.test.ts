@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { candidatesOf } from "./candidates.ts";
+import { candidatesOf, irreplaceable } from "./candidates.ts";
 import type { TimelineReport } from "./inspect.ts";
 
 const hourMs = 3_600_000;
@@ -45,4 +45,30 @@ test("a timeline whose writes were lost is a candidate until a restore follows",
   const lost = [{ ...timeline("p1", 0, 1), lostBy: "p2" }, timeline("p2", 2, 3)];
   assert.deepEqual(idsOf(lost), ["p1", "p2"]);
   assert.deepEqual(idsOf([...lost, timeline("p3", 4, 5)]), ["p3"]);
+});
+
+const sparedOf = (...reports: TimelineReport[]): string[] => [...irreplaceable(reports).keys()];
+const original = { ...timeline("p1", 0, 2), copies: ["p1-copy"] };
+const copy = timeline("p1-copy", 1, 50);
+
+test("retention spares a cluster's timeline when its copy has written last", () => {
+  assert.deepEqual(sparedOf(original, copy), ["p1", "p1-copy"]);
+  assert.deepEqual(sparedOf(original, copy, timeline("p2", 51, 52)), ["p1", "p1-copy", "p2"]);
+});
+
+test("a gap in the backup of a copy does not replace the original, although they share an ID", () => {
+  const reports = [original, copy, timeline("p1-gap", 51, 52), timeline("p1-last", 53, 54)];
+  assert.deepEqual(idsOf(reports), ["p1", "p1-copy", "p1-last"]);
+  assert.deepEqual(sparedOf(...reports), idsOf(reports));
+});
+
+test("retention spares what a restore offers only at the original's address", () => {
+  const elsewhere = { ...timeline("p1-copy", 3, 50), peerUrls: ["s"] };
+  assert.deepEqual(sparedOf(timeline("p1", 0, 2), elsewhere), ["p1", "p1-copy"]);
+});
+
+test("a timeline before a gap can expire, also while a copy is running", () => {
+  const next = timeline("p1-gap", 3, 51);
+  assert.deepEqual(sparedOf(timeline("p1", 0, 2), next), ["p1-gap"]);
+  assert.deepEqual(sparedOf(original, copy, next), ["p1-copy", "p1-gap"]);
 });

@@ -39,6 +39,21 @@ export const hasPeerUrl = (report: TimelineReport, peerUrls: readonly string[] =
   report.peerUrls?.some((url) => peerUrls.includes(url)) === true;
 
 /**
+ * A cluster and its copy have the same ID and peer URLs. So a timeline that begins after both have
+ * stopped may continue either, and succeeds neither.
+ */
+const mayContinueRival = (
+  next: TimelineReport,
+  earlier: TimelineReport,
+  reports: readonly TimelineReport[],
+): boolean =>
+  next.clusterId === earlier.clusterId &&
+  reports.some((rival) => areRivals(rival, earlier) && !wereWrittenConcurrently(rival, next));
+
+const areRivals = (one: TimelineReport, other: TimelineReport): boolean =>
+  one.copies?.includes(other.id) === true || other.copies?.includes(one.id) === true;
+
+/**
  * Returns the last timeline of each cluster that has keys and no successor, in the order of
  * `reports`. It also includes the last timeline that was written from one of `peerUrls`, and any
  * timeline whose writes a candidate has lost.
@@ -55,6 +70,7 @@ export function candidatesOf(
     const isOnlyOne = last.length === 1 && last[0]!.endsMisdated !== true;
     const isSucceeded = (earlier: TimelineReport): boolean =>
       !wereWrittenConcurrently(earlier, next) &&
+      !mayContinueRival(next, earlier, withKeys) &&
       (isOnlyOne ||
         hasPeerUrl(earlier, next.peerUrls) ||
         (earlier.clusterId !== undefined && earlier.clusterId === next.clusterId));
@@ -66,6 +82,36 @@ export function candidatesOf(
   const isLost = ({ lostBy }: TimelineReport): boolean =>
     lostBy !== undefined && last.some(({ clusterId }) => clusterId === lostBy);
   return withKeys.filter((report) => last.includes(report) || report === own || isLost(report));
+}
+
+/** Returns what a restore would offer on any of the machines, or for any one cluster ID. */
+function everyCandidateOf(reports: readonly TimelineReport[]): Set<TimelineReport> {
+  const urls = new Set(reports.flatMap(({ peerUrls = [] }) => peerUrls));
+  const clusterIds = new Set(reports.map(({ clusterId }) => clusterId));
+  return new Set([
+    ...candidatesOf(reports),
+    ...[...urls].flatMap((url) => candidatesOf(reports, [url])),
+    ...[...clusterIds].flatMap((id) => candidatesOf(reports.filter((one) => one.clusterId === id))),
+  ]);
+}
+
+/** Returns the timelines that may be the only copy of a history, each with the reason. */
+export function irreplaceable(reports: readonly TimelineReport[]): Map<string, string> {
+  const restorable = reports.filter(({ newestRestorable }) => newestRestorable !== undefined);
+  const newest = new Map(restorable.map((report) => [report.clusterId, report]));
+  const offered = everyCandidateOf(reports);
+  const reasons = new Map<string, string>();
+  for (const report of restorable) {
+    const { id, clusterId, lostBy, unreadable } = report;
+    if (clusterId === undefined)
+      reasons.set(id, `may contain the only backup of a cluster: ${unreadable}`);
+    else if (lostBy !== undefined) reasons.set(id, "contains writes that its cluster has lost");
+    else if (newest.get(clusterId) === report)
+      reasons.set(id, `contains the newest backup of ${timelineText(report)}`);
+    else if (offered.has(report))
+      reasons.set(id, `may contain the only backup of a history: ${timelineText(report)}`);
+  }
+  return reasons;
 }
 
 export const findCandidates = async (

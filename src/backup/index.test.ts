@@ -191,9 +191,9 @@ test("another timeline expires by its own rule, unless it may be the only copy o
   );
   const days = [
     [1, 2],
-    [1, 2],
-    [1, 12],
-    [1, 2],
+    [3, 4],
+    [5, 12],
+    [5, 6],
     [10, 11, 12],
   ];
   const expired = async (rules: object): Promise<string[]> => {

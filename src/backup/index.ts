@@ -12,7 +12,6 @@ export {
   inspectStore,
   inspectTimeline,
   inspectTimelines,
-  irreplaceable,
   isBeingWritten,
   isLost,
   lossText,
@@ -27,6 +26,7 @@ export {
   hasPeerUrl,
   peerUrlsText,
   identityText,
+  irreplaceable,
 } from "./candidates.ts";
 export { relateToCluster } from "./own-timeline.ts";
 export { findPredecessors, type Predecessors } from "./predecessors.ts";

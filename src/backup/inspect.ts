@@ -198,22 +198,6 @@ export const follows = (later: TimelineReport, earlier: TimelineReport): boolean
     ? earlier.lastRevision <= later.firstRevision
     : earlier.lastRevision === later.firstRevision && later.firstRevision > 1);
 
-/** Returns the timelines that may be the only copy of a history, each with the reason. */
-export function irreplaceable(reports: readonly TimelineReport[]): Map<string, string> {
-  const restorable = reports.filter(({ newestRestorable }) => newestRestorable !== undefined);
-  const newest = new Map(restorable.map((report) => [report.clusterId, report]));
-  const reasons = new Map<string, string>();
-  for (const report of restorable) {
-    const { id, clusterId, lostBy, unreadable } = report;
-    if (clusterId === undefined)
-      reasons.set(id, `may contain the only backup of a cluster: ${unreadable}`);
-    else if (lostBy !== undefined) reasons.set(id, "contains writes that its cluster has lost");
-    else if (newest.get(clusterId) === report)
-      reasons.set(id, `contains the newest backup of ${timelineText(report)}`);
-  }
-  return reasons;
-}
-
 /** Whether the timeline was written so recently that it may have a running writer. */
 export const isBeingWritten = (
   { lastWriteMs, intervalMs = 0 }: Pick<TimelineReport, "lastWriteMs" | "intervalMs">,

@@ -12,7 +12,8 @@ import {
   trustedNowMs,
 } from "../archive/retention.ts";
 import type { Timeline } from "../archive/timeline.ts";
-import { inspectTimelines, irreplaceable } from "../inspect.ts";
+import { irreplaceable } from "../candidates.ts";
+import { inspectTimelines } from "../inspect.ts";
 import type { Context } from "./context.ts";
 
 /**

@@ -7,6 +7,7 @@ import {
   type Retention,
   type Rules,
 } from "../archive/retention.ts";
+import { irreplaceable } from "../candidates.ts";
 import { follows, inspectTimelines } from "../inspect.ts";
 import { Scratch } from "../scratch.ts";
 import { forEachConcurrently, parallelRequests } from "../waiting.ts";
@@ -51,12 +52,14 @@ export async function pruneSaved(archive: Archive, current: string, rules: Rules
   const reports = await inspectTimelines(archive, timelines);
   let oldest = reports.find(({ id }) => id === current);
   if (oldest === undefined) throw new Error(`the snapshot no longer exists in ${archive.location}`);
+  const spared = irreplaceable(reports);
   const history = new Set([current]);
   for (const report of reports.toReversed()) {
     if (report.id === current || report.clusterId !== oldest.clusterId || !report.newestRestorable)
       continue;
     if (!follows(oldest, report)) break;
-    history.add((oldest = report).id);
+    oldest = report;
+    if (!spared.has(report.id)) history.add(report.id);
   }
   const expired = expiredOnDemand(
     timelines.filter(({ id }) => history.has(id)),

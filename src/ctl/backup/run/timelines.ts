@@ -135,7 +135,7 @@ export const acknowledge = (call: Call): Promise<void> =>
     call.out(
       isJson(call)
         ? jsonLine({ timeline })
-        : `acknowledged the loss of timeline ${timeline}; its backups stay\n`,
+        : `acknowledged the loss of timeline ${timeline}; its backups stay for now, but can expire if --timeline-retention-age is set\n`,
     );
   });
 
