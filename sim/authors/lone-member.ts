@@ -88,7 +88,8 @@ export class LoneMember {
       ...host,
       options: serverOptions(this.#plan, "m0"),
       booted,
-      backend: database.host,
+      databaseFile: database,
+      verifies: true,
       snapshotter,
       authors:
         program === "recording" ? { disk, path: authorsPath, sizes: smallAuthorSizes } : undefined,
@@ -97,7 +98,6 @@ export class LoneMember {
       fail,
     });
     this.#server = server;
-    database.setBeforeCommit(() => server.beforeCommit());
     this.wait((done) => server.start(done));
   }
 

@@ -220,18 +220,16 @@ export class Machine {
       ...host,
       options: { ...serverOptions, name: this.name, clientUrls: [`http://${this.name}:2379`] },
       booted,
-      backend: database.host,
+      databaseFile: database,
+      verifies: true,
       snapshotter,
       log: silentLog,
       connect: (port) => (life.transport = new AddressTransport(this.#site, this, port)),
-      installDatabase: (index) => database.install(index),
-      openReceived: (index) => database.openReceived(index),
       removed: () => autopilot.removed(),
       send: () => {},
       endTurn: () => {},
       fail,
     });
-    database.setBeforeCommit(() => server.beforeCommit());
     autopilot.run(server, booted);
     Object.assign(life, { server, snapshotter });
     const serve = (): void => {

@@ -357,10 +357,16 @@ export class SimMember implements Endpoint {
   ): EtcdMember {
     const { plan } = this.#scope;
     const random = repeatableRandom(seedFor(plan.seed, `raft ${this.name} ${this.lives}`));
+    const install = database.install.bind(database);
+    database.install = (index) => {
+      this.installs++;
+      return install(index);
+    };
     const server = new EtcdMember({
       options: serverOptions(plan, this.name),
       booted,
-      backend: database.host,
+      databaseFile: database,
+      verifies: true,
       snapshotter: this.#snapshotter,
       authors: plan.cluster.recordsAuthors && {
         disk: this.#disk,
@@ -373,18 +379,12 @@ export class SimMember implements Endpoint {
       log: silentLog,
       sha1,
       connect: (port: RaftPort) => this.#connect({ port, booted, clock, process }),
-      installDatabase: (index) => {
-        this.installs++;
-        return database.install(index);
-      },
-      openReceived: (index) => database.openReceived(index),
       send: () => {},
       endTurn: () => {},
       fail: (error) => {
         if (!process.isDead) this.#scope.stopped(this, error);
       },
     });
-    database.setBeforeCommit(() => server.beforeCommit());
     this.#scope.authorChecks?.follow(this.name, server);
     const { ids } = server.loop;
     const takeId = ids.nextSuffix.bind(ids);

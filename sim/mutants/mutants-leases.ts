@@ -170,18 +170,6 @@ const installMutants = bugs("server/member/etcd-member.ts", [
     "    this.hub.storeReplaced();\n",
     "",
   ],
-  [
-    "installed-without-leases",
-    "after a snapshot is installed the member has the leases it had before",
-    "    else this.lessor.replaceBy(prepared.lessor);\n",
-    "",
-  ],
-  [
-    "installed-without-store",
-    "after a snapshot is installed entries are applied to the store before it",
-    "    this.#machine.store = this.store;\n",
-    "",
-  ],
 ]);
 
 const receivedMutants = bugs("server/member/snapshot/received-database.ts", [
@@ -202,12 +190,26 @@ const sentMutants = bugs("server/member/snapshot/snapshot-sending.ts", [
   ],
 ]);
 
-const restartMutants = [
-  ...bugs("server/member/etcd-member.ts", [
+const restoreMutants = [
+  ...bugs("server/member/member-machine.ts", [
+    [
+      "installed-without-store",
+      "after a snapshot is installed entries are applied to the store before it",
+      "return this.#member.store;",
+      "return (this.first ??= this.#member.store);",
+    ],
+  ]),
+  ...bugs("server/member/replicated-state.ts", [
+    [
+      "installed-without-leases",
+      "after a snapshot is installed the member has the leases it had before",
+      "    else this.lessor.replaceBy(prepared.lessor);\n",
+      "",
+    ],
     [
       "restored-leases-have-no-keys",
       "after a start a lease does not know its keys",
-      "    this.store.visitLeases((key, lease) => this.lessor.setLease(key, lease));\n",
+      "    store.visitLeases((key, lease) => this.lessor.setLease(key, lease));\n",
       "",
     ],
   ]),
@@ -232,5 +234,5 @@ export const leaseMutants: readonly Mutant[] = [
   ...receivedMutants,
   ...sentMutants,
   ...leaseRecordMutants,
-  ...restartMutants,
+  ...restoreMutants,
 ];

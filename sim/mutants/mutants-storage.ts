@@ -76,8 +76,8 @@ const databaseMutants = mutantsOf("seeds", [
     "index-ahead-of-data",
     "etcd 13766: the consistent index in a commit is one ahead of the data beside it",
     "server/member/etcd-member.ts",
-    "this.#records.saveConsistentIndex(index, term);",
-    "this.#records.saveConsistentIndex(index + 1, term);",
+    "records.saveConsistentIndex(index, term);",
+    "records.saveConsistentIndex(index + 1, term);",
   ],
   [
     "applied-again",
@@ -89,9 +89,16 @@ const databaseMutants = mutantsOf("seeds", [
   [
     "leases-forgotten",
     "leases of the database are not taken up after a start",
-    "server/member/etcd-member.ts",
-    "    this.#restoreLeases();\n    this.credentials",
-    "    this.credentials",
+    "server/member/replicated-state.ts",
+    "    this.#restoreLeases();\n    this.auth =",
+    "    this.auth =",
+  ],
+  [
+    "compaction-keeps-first-database",
+    "as in 0.6.0, compactions use the database of the start after a snapshot has replaced it",
+    "server/member/upkeep/compaction-setup.ts",
+    'const backend = (): MemberState["backend"] => owner.backend;',
+    "const first = owner.backend;\n  const backend = () => first;",
   ],
   [
     "unwritten-database-is-not-sent",

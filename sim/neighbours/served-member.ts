@@ -65,5 +65,5 @@ export function coolPages({ store, clock }: EtcdMember, random: RandomSource): v
       else go();
     },
   };
-  Object.defineProperty(store, "loader", { value: loader });
+  Object.defineProperty(store, "loader", { value: loader, configurable: true });
 }

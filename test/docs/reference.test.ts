@@ -53,6 +53,8 @@ test("each variable that the source names is on a page", () => {
     "QUORATE_EXTRA_CA_CERTS",
     // The chart sets this, so that advice names its steps.
     "QUORATE_HELM_CHART",
+    // The tests set it.
+    "QUORATE_VERIFY",
     // These are the codes of warnings.
     "QUORATE_REGISTRATION_FAILED",
     "QUORATE_INCOMPLETE_LOGIN",

@@ -175,7 +175,7 @@ export class ServerProcess {
     const [command = "", ...args] = [...(this.#options.wrapper ?? []), program, ...flags];
     const child = spawn(command, args, {
       stdio: ["ignore", "pipe", "pipe"],
-      env: { ...process.env, ...this.#options.environment },
+      env: { ...process.env, QUORATE_VERIFY: "true", ...this.#options.environment },
     });
     this.#child = child;
     this.#options.onSpawn?.(child);

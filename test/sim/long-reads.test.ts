@@ -9,7 +9,9 @@ import { coolPages, serve } from "../../sim/neighbours/served-member.ts";
 import { QuietCluster } from "../../sim/quiet-cluster.ts";
 import { encodeUtf8, type RandomSource, runToEnd, seededRandom } from "../../src/base/index.ts";
 import { Code } from "../../src/core/errors/index.ts";
+import { Store } from "../../src/core/mvcc/index.ts";
 import * as proto from "../../src/core/proto/index.ts";
+import { FileBackend } from "../../src/io/backend/index.ts";
 import { hashAt } from "../../src/server/member/index.ts";
 import { scaled } from "../scale.ts";
 import { seedOr } from "../seed.ts";
@@ -165,6 +167,7 @@ for (let count = 0; count < 2 * scaled(4); count++) {
     const run = new Run(seed);
     const { cluster, follower } = run;
     const { store, backend } = follower.server!;
+    const file = backend.durable;
     const whole = run.open("KV/Range", range(), fullSpeed);
     cluster.passUntil(() => whole.call.outcome !== undefined);
     const expected = messagesOf(whole.parts).flatMap(listed);
@@ -211,8 +214,11 @@ for (let count = 0; count < 2 * scaled(4); count++) {
     }
 
     cluster.pass(200);
-    assert.equal(store.isPinned, false);
-    const closed = cluster.call(follower, (_server, done) => backend.durable.commit(done));
+    // The replaced objects refuse any use, so they are inspected through their classes.
+    assert.equal(Reflect.get(Store.prototype, "isPinned", store), false);
+    const closed = cluster.call(follower, (_server, done) =>
+      FileBackend.prototype.commit.call(file, done),
+    );
     assert.match(String(closed), /closed/, "the last read has closed the replaced file");
   });
 }

@@ -34,8 +34,8 @@ export interface Effects {
 
 export interface Machine {
   /** Both are replaced when a snapshot is installed. */
-  store: Store;
-  records: ClusterRecords;
+  readonly store: Store;
+  readonly records: ClusterRecords;
   readonly lessor: Lessor;
   readonly cluster: Cluster;
   readonly alarms: Alarms;

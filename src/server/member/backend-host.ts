@@ -80,3 +80,21 @@ export interface BackendHost {
   readonly durable: DurableBackend;
   readonly checkpoints?: CheckpointFile | undefined;
 }
+
+/** A received database that is opened for reading and not yet installed. */
+export interface ReceivedReader {
+  readonly backend: Backend;
+  close(): void;
+}
+
+/** The file member/snap/db. Unlike a `BackendHost`, this stays valid when a snapshot replaces the file. */
+export interface DatabaseFile {
+  /** The database that is there now. */
+  readonly host: BackendHost;
+  /** Sets the hook that runs before each commit of this database and its successors. */
+  setBeforeCommit(hook: () => void): void;
+  /** Opens the database received for the snapshot at `index`. It must be closed before `install`. */
+  openReceived(index: number): ReceivedReader;
+  /** Puts the database received for the snapshot at `index` in place. The caller closes the old one. */
+  install(index: number): BackendHost;
+}

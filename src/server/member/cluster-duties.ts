@@ -1,7 +1,6 @@
 // A member's background work for its cluster: leadership, membership, versions and consistency checks.
 import { dropSpareBuffers } from "../../core/mvcc/index.ts";
 import type { Member as ClusterMember } from "../../core/membership/index.ts";
-import { Checkpoints } from "./snapshot/checkpoints.ts";
 import { CorruptionDuty } from "./upkeep/corruption-duty.ts";
 import { ElectionAdvance } from "./cluster/election-advance.ts";
 import { HungDisk } from "./cluster/hung-disk.ts";
@@ -32,7 +31,6 @@ export class ClusterDuties {
   readonly versions: VersionMonitor;
   readonly corruption: CorruptionDuty;
   readonly lostLeader: LostLeader;
-  readonly checkpoints: Checkpoints;
   readonly #advance: ElectionAdvance;
   readonly #hungDisk: HungDisk;
   readonly #state: MemberState;
@@ -76,7 +74,6 @@ export class ClusterDuties {
       holdsClusterVersion: options.holdsClusterVersion === true,
       downgrade: () => state.downgradeInfo(),
     });
-    this.checkpoints = new Checkpoints(state);
     this.corruption = new CorruptionDuty(state, options, ask);
     this.#advance = new ElectionAdvance({
       ...shared,
@@ -100,7 +97,7 @@ export class ClusterDuties {
     this.#cancels = [
       loop.ticker.every(versionIntervalMs, () => this.versions.check()),
       loop.ticker.every(downgradeIntervalMs, () => this.versions.cancelDowngradeWhenDone()),
-      loop.ticker.every(checkpointIntervalMs, () => this.checkpoints.consider()),
+      loop.ticker.every(checkpointIntervalMs, () => this.#state.database.checkpoints.consider()),
       loop.ticker.every(options.electionMs / 2, () => this.#hungDisk.check()),
       loop.ticker.every(trimIntervalMs, () => this.#trimCaches()),
     ];
@@ -114,7 +111,7 @@ export class ClusterDuties {
   stop(): void {
     for (const cancel of this.#cancels) cancel();
     this.corruption.stop();
-    this.checkpoints.stop();
+    this.#state.database.checkpoints.stop();
     this.#advance.stop();
   }
 }

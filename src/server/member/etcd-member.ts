@@ -1,25 +1,14 @@
 // EtcdMember owns a member's log, store, watches, leases and membership. It starts them in order,
 // publishes the member to the cluster, and is what the RPC services call (etcdserver.EtcdServer).
-import { enumName, type Id64, id64Hex, seededRandom } from "../../base/index.ts";
-import {
-  Alarms,
-  Applier,
-  ClusterRecords,
-  HeaderTemplate,
-  type Machine,
-} from "../../core/apply/index.ts";
-import { AuthStore } from "../../core/auth/index.ts";
-import { errors, EtcdError } from "../../core/errors/index.ts";
+import { enumName, type Id64, seededRandom } from "../../base/index.ts";
+import { type Alarms, Applier, ClusterRecords, HeaderTemplate } from "../../core/apply/index.ts";
+import type { AuthStore } from "../../core/auth/index.ts";
+import { errors } from "../../core/errors/index.ts";
 import type { Lessor } from "../../core/lease/index.ts";
-import { Cluster } from "../../core/membership/index.ts";
-import { Store } from "../../core/mvcc/index.ts";
+import type { Cluster } from "../../core/membership/index.ts";
+import type { Store } from "../../core/mvcc/index.ts";
 import { WatchHub } from "../../core/mvcc/watch/index.ts";
-import {
-  type AlarmMember,
-  AlarmType,
-  encodeCompactionRequest,
-  makeCompactionRequest,
-} from "../../core/proto/index.ts";
+import { AlarmType } from "../../core/proto/index.ts";
 import { type Message, type RawNode, type Snapshot, snapshotIndex } from "../../core/raft/index.ts";
 import { committingUntil } from "../../io/backend/index.ts";
 import { type Cancel, type Clock, drive, type Log } from "../../io/host/index.ts";
@@ -27,21 +16,18 @@ import { AuthorRecord } from "../authors/index.ts";
 import { Authenticator } from "./authenticator.ts";
 import type { BackendDone, BackendHost, DurableBackend } from "./backend-host.ts";
 import { checkDatabaseReaches, checkLogReaches } from "./snapshot/committed-state.ts";
-import { CompactionRunner, startAutoCompaction } from "./upkeep/compaction.ts";
+import type { CompactionRunner } from "./upkeep/compaction.ts";
+import { compactByRetention, compactionRunnerOf } from "./upkeep/compaction-setup.ts";
 import { ClusterDuties } from "./cluster-duties.ts";
-import {
-  clusterVersionChanged,
-  followByStorage,
-  invalidDowngrade,
-  isLessMinor,
-} from "./cluster/cluster-version.ts";
 import { type Credentials, noCredentials } from "./credentials.ts";
 import { FullDiskPolicy } from "./upkeep/full-disk.ts";
 import { GuardedWrites } from "./guarded-writes.ts";
-import { lessorFor } from "./leases/lease-clock.ts";
-import { LongReads } from "./long-reads.ts";
+import type { LongReads } from "./long-reads.ts";
+import type { MemberDatabase } from "./member-database.ts";
+import { MemberMachine } from "./member-machine.ts";
+import { ReplicatedState } from "./replicated-state.ts";
 import { RaftLoop } from "./turn/raft-loop.ts";
-import { endRemoved, logMemberChange, membersConfState } from "./cluster/membership-log.ts";
+import { endRemoved, membersConfState } from "./cluster/membership-log.ts";
 import { Peers } from "./cluster/peers.ts";
 import { publish, type Publishing } from "./start/publishing.ts";
 import type { Prepared } from "./snapshot/received-database.ts";
@@ -61,12 +47,9 @@ export class EtcdMember implements MemberState {
   readonly clock: Clock;
   readonly memberId: Id64;
   readonly clusterId: Id64;
-  store: Store;
-  backend: BackendHost;
-  longReads: LongReads;
   readonly lessor: Lessor;
   readonly cluster: Cluster;
-  readonly alarms = new Alarms();
+  readonly alarms: Alarms;
   readonly auth: AuthStore;
   readonly credentials: Credentials;
   readonly authenticator: Authenticator;
@@ -85,8 +68,7 @@ export class EtcdMember implements MemberState {
   /** If set, readiness probes fail with this reason, even if the member has a quorum. */
   unreadyReason: string | undefined;
   readonly #deps: MemberDeps;
-  #records: ClusterRecords;
-  readonly #machine: Machine;
+  readonly #state: ReplicatedState;
   readonly #applier: Applier;
   readonly #commitSteps: CommitSteps;
   readonly #snapshots: SnapshotService;
@@ -98,32 +80,24 @@ export class EtcdMember implements MemberState {
   #stopAutoCompaction: Cancel = () => {};
   #publishing: Publishing | undefined;
   #isRemoved = false;
-  #consistentIndex = 0;
-  #consistentTerm = 0;
 
   constructor(deps: MemberDeps) {
-    const { options, booted, backend, clock, log } = deps;
+    const { options, booted, databaseFile, clock, log } = deps;
     this.#deps = deps;
     this.options = options;
     this.log = log;
     this.clock = clock;
     this.memberId = booted.id;
     this.clusterId = booted.clusterId;
-    this.backend = backend;
     this.header = new HeaderTemplate(booted.clusterId, booted.id, 0);
-    this.#records = new ClusterRecords(backend.backend);
-    checkDatabaseReaches(booted.snapshotIndex, this.#records.consistentIndex());
-    this.cluster = new Cluster({ learnersMax: options.maxLearners });
-    this.lessor = lessorFor(options);
-    this.store = new Store(backend.backend, backend.checkpoints?.load());
-    this.longReads = this.#makeLongReads();
-    this.#restoreLeases();
+    const consistentIndex = new ClusterRecords(databaseFile.host.backend).consistentIndex();
+    checkDatabaseReaches(booted.snapshotIndex, consistentIndex);
+    this.#state = new ReplicatedState(deps, () => this.loop.isStopped);
+    this.lessor = this.#state.lessor;
+    this.cluster = this.#state.cluster;
+    this.alarms = this.#state.alarms;
+    this.auth = this.#state.auth;
     this.credentials = deps.credentials ?? noCredentials;
-    const { tokens } = this.credentials;
-    this.auth = new AuthStore({ backend: backend.backend, tokens, log });
-    log.info("kvstore restored", { "current-rev": this.store.currentRevision });
-    this.alarms.restore(this.#records.alarms());
-    this.#restoreCluster();
     // The database is newer than the log's start, so raft starts with its members (ADR 0017).
     if (booted.peers.length === 0 && this.cluster.members().length > 0) {
       booted.storage.setConfState(membersConfState(this.cluster.members()));
@@ -137,56 +111,46 @@ export class EtcdMember implements MemberState {
         else clock.after(inMs, () => this.loop.wake());
       },
     });
-    this.compactions = new CompactionRunner(this.store, clock, log, {
-      failpoint: deps.failpoint,
-      sleepMs: options.compactionSleepMs,
-      batchLimit: options.compactionBatchLimit,
-      backend: () => this.backend,
-      quota: () => ({
-        bytes: options.quotaBackendBytes,
-        host: this.backend,
-        isAlarmRaised: () => this.alarms.isRaised(AlarmType.NOSPACE),
-      }),
-    });
-    checkLogReaches(booted, this.cluster.members(), this.#records.consistentIndex());
+    this.compactions = compactionRunnerOf(this, deps.failpoint);
+    checkLogReaches(booted, this.cluster.members(), consistentIndex);
     this.raft = startRaft(deps);
     this.#commitSteps = new CommitSteps(this.clock, () => this.loop.wake());
     this.#snapshots = new SnapshotService(this, deps);
     this.authors = this.#openAuthors();
-    this.#machine = this.#makeMachine();
-    this.#applier = new Applier(this.#machine);
+    const machine = new MemberMachine(this, {
+      removed: () => this.#removed(),
+      forceSnapshot: () => this.#snapshots.force(),
+    });
+    this.#applier = new Applier(machine);
     this.peers = this.#makePeers();
     this.#fullDisk = new FullDiskPolicy(this, deps);
     this.loop = this.#makeLoop();
     this.leases = new LeaseService(this, deps);
     this.authenticator = new Authenticator(this, deps.random);
     this.duties = new ClusterDuties(this, deps);
+    databaseFile.setBeforeCommit(() => this.#beforeCommit());
+  }
+
+  get database(): MemberDatabase {
+    return this.#state.database;
+  }
+
+  get store(): Store {
+    return this.database.store;
+  }
+
+  get backend(): BackendHost {
+    return this.database.backend;
+  }
+
+  get longReads(): LongReads {
+    return this.database.longReads;
   }
 
   #openAuthors(): AuthorRecord | undefined {
     const { authors, clock, random, log } = this.#deps;
     const database = { store: this.store, stamped: this.backend.durable };
     return authors && new AuthorRecord({ ...authors, clock, random, log }, database);
-  }
-
-  #makeLongReads(): LongReads {
-    const { store, backend, clock, log } = this;
-    return new LongReads(store, backend.durable, {
-      clock,
-      log,
-      isStopped: () => this.loop.isStopped,
-    });
-  }
-
-  #restoreCluster(): void {
-    this.cluster.restore(this.#records.members(), this.#records.removedIds());
-    const version = this.#records.clusterVersion();
-    this.cluster.version = version;
-    const { serverVersion } = this.options;
-    if (version !== undefined && isLessMinor(serverVersion, version)) {
-      throw invalidDowngrade(this, version);
-    }
-    if (version !== undefined) followByStorage(version, this.#records, this.log);
   }
 
   #makePeers(): Peers | undefined {
@@ -207,13 +171,6 @@ export class EtcdMember implements MemberState {
       limitInflightBytes: (bytesMax: number) => this.raft.limitInflightBytes(bytesMax),
     };
     return new Peers(deps, connect);
-  }
-
-  /** Loads the leases, and reattaches their keys from the store. */
-  #restoreLeases(): void {
-    this.lessor.restore(this.#records.leases());
-    if (this.lessor.size === 0) return;
-    this.store.visitLeases((key, lease) => this.lessor.setLease(key, lease));
   }
 
   #makeLoop(): RaftLoop {
@@ -242,49 +199,11 @@ export class EtcdMember implements MemberState {
     });
   }
 
-  #makeMachine(): Machine {
-    return {
-      store: this.store,
-      lessor: this.lessor,
-      cluster: this.cluster,
-      alarms: this.alarms,
-      auth: this.auth,
-      records: this.#records,
-      isOverQuota: (bytes) => this.isOverQuota(bytes),
-      beforeCompaction: (revision) => this.hub.deferred.keepHistory(this.store, revision),
-      authored: this.authors?.add.bind(this.authors),
-      discardsV2Data: this.options.discardsV2Data,
-      stepKeys: this.options.applyStepKeys,
-      nowMs: () => this.clock.nowMs(),
-      effects: {
-        published: (revision, events) => this.hub.publish(revision, events),
-        publishedLarge: (revision, range) => this.hub.publishLarge(revision, range),
-        applied: (index, term) => {
-          this.#consistentIndex = index;
-          this.#consistentTerm = term;
-        },
-        alarmChanged: (alarm, raised) => logAlarm(this.log, alarm, raised),
-        memberChanged: (id, member, isNew, previous) => {
-          logMemberChange(this, id, member, { isNew, previous });
-          this.peers?.memberChanged(id, member, isNew);
-          if (member === undefined && id === this.memberId) this.#removed();
-        },
-        clusterVersionChanged: (version, previous) => this.#versionChanged(version, previous),
-        compactionAccepted: () => {
-          this.duties.checkpoints.compactionAccepted();
-          this.compactions.run();
-        },
-        legacyDropped: (request) => this.log.info("dropping legacy v2 WAL request", { request }),
-      },
-    };
-  }
-
   /** The backend calls this in each commit, so the index is stored with the data it describes. */
-  beforeCommit(): void {
-    const index = this.#consistentIndex;
-    const term = this.#consistentTerm;
+  #beforeCommit(): void {
+    const { records, appliedIndex: index, appliedTerm: term } = this.database;
     if (index === 0) return;
-    this.#records.saveConsistentIndex(index, term);
+    records.saveConsistentIndex(index, term);
     this.#snapshots.committing(index, term);
     this.authors?.beforeCommit();
   }
@@ -352,7 +271,7 @@ export class EtcdMember implements MemberState {
     endRemoved(this, () => this.#deps.removed?.());
   }
 
-  /** Installs a snapshot atomically, in the order of EtcdServer.applySnapshot. */
+  /** Installs a snapshot atomically (EtcdServer.applySnapshot). */
   #installSnapshot(snapshot: Snapshot): void {
     const { log } = this;
     const index = snapshotIndex(snapshot);
@@ -361,60 +280,29 @@ export class EtcdMember implements MemberState {
       "incoming-leader-snapshot-index": index,
     };
     log.info("applying snapshot", fields);
-    this.#snapshots.install(snapshot, (backend, prepared) => this.#restoreFrom(backend, prepared));
+    this.#snapshots.install(snapshot, (backend, prepared) => this.restoreFrom(backend, prepared));
     this.#publishing?.snapshotInstalled();
     log.info("applied snapshot", fields);
   }
 
-  /** Replaces all replicated state by that of another database. */
-  #restoreFrom(backend: BackendHost, prepared?: Prepared): void {
-    const { log } = this;
-    this.backend = backend;
-    this.#records = new ClusterRecords(backend.backend);
-    const held = this.#records.consistentIndex();
-    this.#consistentIndex = held;
-    this.#consistentTerm = this.#records.term();
-    log.info("restoring mvcc store");
-    this.store = new Store(this.backend.backend, prepared?.restore);
-    this.longReads.closeWhenUnused();
-    this.longReads = this.#makeLongReads();
-    log.info("restored mvcc store", { "consistent-index": held });
-    log.info("restoring lease store");
-    if (prepared === undefined) this.#restoreLeases();
-    else this.lessor.replaceBy(prepared.lessor);
-    log.info("restored lease store");
-    this.#machine.store = this.store;
-    this.#machine.records = this.#records;
+  /** Replaces all replicated state by that of another database, and tells those who track it. */
+  restoreFrom(backend: BackendHost, prepared?: Prepared): void {
+    const old = this.#state.replace(backend, prepared);
     this.#applier.restored();
     this.authors?.databaseReplaced({ store: this.store, stamped: backend.durable });
-    this.duties.checkpoints.storeReplaced();
-    this.compactions.storeReplaced(this.store);
-    log.info("restoring alarm store");
-    this.alarms.restore(this.#records.alarms());
-    log.info("restored alarm store");
-    log.info("restoring auth store");
-    this.auth.recover(this.backend.backend);
-    log.info("restored auth store");
-    log.info("restoring cluster configuration");
-    this.#restoreCluster();
-    log.info("restored cluster configuration");
+    this.compactions.storeReplaced();
     this.peers?.replace();
     this.hub.storeReplaced();
-  }
-
-  #versionChanged(version: string, previous: string | undefined): void {
-    const { options, log, clusterId, memberId } = this;
-    const state = { options, log, clusterId, memberId, records: this.#records };
-    if (clusterVersionChanged(state, version, previous)) this.#snapshots.force();
+    old.retire();
   }
 
   downgradeInfo(): { enabled: boolean; targetVersion: string } {
-    const record = this.#records.downgrade();
+    const record = this.database.records.downgrade();
     return record?.enabled === true ? record : { enabled: false, targetVersion: "" };
   }
 
   get storageVersion(): string | undefined {
-    return this.#records.storageVersion();
+    return this.database.records.storageVersion();
   }
 
   #endTurn(): void {
@@ -472,28 +360,4 @@ function stopBackend(durable: DurableBackend, clock: Clock, done: BackendDone): 
     clock,
     committingUntil(() => isStopped, durable, { clock, idleMs: 1 }),
   );
-}
-
-function logAlarm(log: Log, { alarm, memberID }: AlarmMember, raised: boolean): void {
-  const fields = {
-    alarm: alarm === AlarmType.NOSPACE ? "NOSPACE" : "CORRUPT",
-    from: id64Hex(memberID),
-  };
-  if (raised) log.warn("alarm raised", fields);
-  else log.warn("alarm disarmed", fields);
-}
-
-/** Starts the automatic compactions for --auto-compaction-retention, which only the leader proposes. */
-function compactByRetention(owner: MemberState): Cancel {
-  return startAutoCompaction(owner.clock, owner.log, {
-    ...owner.options.autoCompaction,
-    currentRevision: () => owner.store.currentRevision,
-    isLeader: () => owner.loop.isLeader,
-    compact: (revision, done) => {
-      const request = encodeCompactionRequest(makeCompactionRequest({ revision }));
-      owner.loop.propose("upkeep", "compaction", request, (outcome) => {
-        done(outcome instanceof EtcdError ? outcome.message : undefined);
-      });
-    },
-  });
 }

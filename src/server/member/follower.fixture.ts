@@ -8,8 +8,8 @@ import {
   newEntry,
   newMessage,
 } from "../../core/raft/index.ts";
-import type { MemberDeps, ServerOptions } from "./member-deps.ts";
-import { testMemberId, type TestServer, testServer } from "./member.fixture.ts";
+import type { ServerOptions } from "./member-deps.ts";
+import { type TestDeps, testMemberId, type TestServer, testServer } from "./member.fixture.ts";
 
 export interface TestFollower extends TestServer {
   readonly sent: Message[];
@@ -22,7 +22,7 @@ export interface TestFollower extends TestServer {
 
 export function followingServer(
   options: Partial<ServerOptions> = {},
-  deps: Partial<MemberDeps> = {},
+  deps: TestDeps = {},
 ): TestFollower {
   const sent: Message[] = [];
   const send = (messages: readonly Message[]): void => void sent.push(...messages);

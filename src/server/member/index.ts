@@ -16,6 +16,8 @@ export {
   type BackendHost,
   type Digest,
   type DurableBackend,
+  type DatabaseFile,
+  type ReceivedReader,
 } from "./backend-host.ts";
 export { type Booted, bootstrap, type BootstrapOptions } from "./start/bootstrap.ts";
 export { logDefragmenting, sizeFields } from "../../io/backend/index.ts";
@@ -42,7 +44,6 @@ export { LongReads } from "./long-reads.ts";
 export { probeRead } from "./probe-read.ts";
 export type { PeerTransport } from "./cluster/peers.ts";
 export { type Settled } from "./turn/raft-loop.ts";
-export type { ReceivedReader } from "./snapshot/received-database.ts";
 export type { AnswerSize } from "./turn/answer-text.ts";
 export { type KindSeconds } from "./turn/meters.ts";
 export { messageText } from "./turn/request-text.ts";

@@ -39,6 +39,10 @@ export class LongReads {
     this.#deps = deps;
   }
 
+  get isReading(): boolean {
+    return this.#count > 0;
+  }
+
   /**
    * Runs the job that `read` creates. The job must use the store that it is given, and never get it
    * from the member again.

@@ -4,12 +4,11 @@ import type { Message } from "../../core/raft/index.ts";
 import type { AskPeer, RaftPort } from "../../io/rafthttp/index.ts";
 import type { Snapshotter } from "../../io/snap/index.ts";
 import type { AuthorsLocation } from "../authors/index.ts";
-import type { BackendHost } from "./backend-host.ts";
+import type { DatabaseFile } from "./backend-host.ts";
 import type { Booted } from "./start/bootstrap.ts";
 import type { Credentials } from "./credentials.ts";
 import type { Sha1 } from "../../io/initial-cluster/index.ts";
 import type { PeerTransport } from "./cluster/peers.ts";
-import type { ReceivedReader } from "./snapshot/received-database.ts";
 import type { CorruptionOptions } from "./upkeep/corruption.ts";
 
 export interface LeaseOptions {
@@ -63,7 +62,7 @@ export interface ServerOptions extends LeaseOptions, CorruptionOptions {
 export interface MemberDeps {
   readonly options: ServerOptions;
   readonly booted: Booted;
-  readonly backend: BackendHost;
+  readonly databaseFile: DatabaseFile;
   /** Keeps the snapshot files. Without it the member takes no snapshots. */
   readonly snapshotter: Snapshotter | undefined;
   /** Where the authors of changes are kept. Without it the member records none. */
@@ -83,13 +82,8 @@ export interface MemberDeps {
   readonly sha1?: Sha1 | undefined;
   /** Makes plain HTTP requests to the peer ports of other members. */
   readonly ask?: AskPeer | undefined;
-  /**
-   * Replaces the database by the one received for the snapshot at `index`, and opens it. The old one is
-   * closed after its last reader.
-   */
-  readonly installDatabase?: ((index: number) => BackendHost) | undefined;
-  /** Opens the database received for the snapshot at `index` for reading, without installing it. */
-  readonly openReceived?: ((index: number) => ReceivedReader) | undefined;
+  /** Makes any use of a replaced database fail an assertion. Tests and the simulator set it. */
+  readonly verifies?: boolean | undefined;
   /** Called when the member has been removed from the cluster. The process should then exit cleanly. */
   readonly removed?: (() => void) | undefined;
   /** Sends messages to other members if there is no transport, as in the simulator. */

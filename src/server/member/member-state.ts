@@ -9,6 +9,7 @@ import type { RawNode } from "../../core/raft/index.ts";
 import type { Clock, Log } from "../../io/host/index.ts";
 import type { BackendHost } from "./backend-host.ts";
 import type { LongReads } from "./long-reads.ts";
+import type { MemberDatabase } from "./member-database.ts";
 import type { RaftLoop } from "./turn/raft-loop.ts";
 import type { Peers } from "./cluster/peers.ts";
 import type { ServerOptions } from "./member-deps.ts";
@@ -19,7 +20,8 @@ export interface MemberState {
   readonly clock: Clock;
   readonly memberId: Id64;
   readonly clusterId: Id64;
-  /** Installing a snapshot replaces the store and the backend, so read them at each use. */
+  /** A snapshot replaces it, and with it `store`, `backend` and `longReads`. Read them at each use. */
+  readonly database: MemberDatabase;
   readonly store: Store;
   readonly backend: BackendHost;
   /**

@@ -109,6 +109,12 @@ export function testBackendHost(defer: (fn: () => void) => void = () => {}): Bac
   };
 }
 
+export type TestDeps = Partial<MemberDeps> & { readonly backend?: BackendHost };
+
+function noSnapshots(): never {
+  throw new Error("this member does not accept snapshots");
+}
+
 export interface TestServer {
   readonly server: EtcdMember;
   readonly clock: ManualClock;
@@ -121,7 +127,7 @@ export interface TestServer {
 /** Creates a member without starting it. Its cluster is `peerIds`, or by default only itself. */
 export function testServer(
   options: Partial<ServerOptions> = {},
-  deps: Partial<MemberDeps> & { readonly peerIds?: readonly bigint[] } = {},
+  deps: TestDeps & { readonly peerIds?: readonly bigint[] } = {},
 ): TestServer {
   const clock = new ManualClock();
   const wal = new ManualWal(clock);
@@ -144,7 +150,13 @@ export function testServer(
   const server = new EtcdMember({
     options: { ...optionsOfTest, ...options },
     booted,
-    backend,
+    databaseFile: {
+      host: backend,
+      setBeforeCommit: () => {},
+      openReceived: noSnapshots,
+      install: noSnapshots,
+    },
+    verifies: true,
     snapshotter: undefined,
     clock,
     random: repeatableRandom(1),
@@ -160,7 +172,7 @@ export function testServer(
 /** Starts a single-member cluster, and waits until it is the leader and has published itself. */
 export function leadingServer(
   options: Partial<ServerOptions> = {},
-  deps: Partial<MemberDeps> = {},
+  deps: TestDeps = {},
 ): TestServer {
   const test = testServer(options, deps);
   let isReady = false;

@@ -4,7 +4,7 @@ import type { EtcdMember } from "../member/index.ts";
 import type { MetricsRegistry } from "./registry.ts";
 
 export function feedStore(registry: MetricsRegistry, member: EtcdMember): void {
-  // Read the store and the lessor at each scrape, because a leader's snapshot may replace them.
+  // Read the database at each scrape, because a leader's snapshot may replace it.
   const values: Readonly<Record<string, () => number>> = {
     etcd_mvcc_put_total: () => member.store.counts.puts,
     etcd_mvcc_delete_total: () => member.store.counts.deletes,
@@ -26,7 +26,7 @@ export function feedStore(registry: MetricsRegistry, member: EtcdMember): void {
     etcd_debugging_lease_revoked_total: () => member.lessor.counts.revoked,
     etcd_debugging_auth_revision: () => member.auth.revision,
     etcd_debugging_server_lease_expired_total: () => member.loop.meters.leasesExpired,
-    etcd_debugging_mvcc_db_compaction_keys_total: () => member.store.compactedRecords,
+    etcd_debugging_mvcc_db_compaction_keys_total: () => member.database.compactedRecords,
     etcd_debugging_mvcc_db_compaction_last: () => member.compactions.lastSeconds,
   };
   for (const [name, read] of Object.entries(values)) registry.feedValue(name, read);

@@ -148,7 +148,7 @@ export async function bootMember(deps: BootDeps, ask: AskPeer): Promise<Booted> 
 }
 
 async function begin(deps: BootDeps, ask: AskPeer): Promise<Booted> {
-  const { config, host, log, backend, snapshotter, failpoint, walMeter, healer, admission } = deps;
+  const { config, host, log, backend, failpoint, walMeter, healer, admission } = deps;
   requireKnownStorage(backend, log);
   const walDirectory = walDirectoryOf(config);
   const isNew = !walExists(host.disk, walDirectory);
@@ -185,7 +185,7 @@ async function begin(deps: BootDeps, ask: AskPeer): Promise<Booted> {
     joined,
     ...(config.autopilot && bootstrapOptionsOf(admission)),
     forceNewCluster: deps.forceNewCluster,
-    recoverDatabase: (logBegins) => recoverDatabase(log, backend, snapshotter, logBegins),
+    recoverDatabase: (logBegins) => recoverDatabase(log, backend, logBegins),
   });
 }
 
@@ -259,12 +259,7 @@ async function joinIfExisting(
  * its database replaces ours, so the log may begin at an index (`logBegins`) that our database has
  * not reached. Returns the database's consistent index afterwards.
  */
-function recoverDatabase(
-  log: Log,
-  backend: OpenedBackend,
-  snapshotter: Snapshotter,
-  logBegins: number,
-): number {
+function recoverDatabase(log: Log, backend: OpenedBackend, logBegins: number): number {
   const readConsistentIndex = (): number =>
     new ClusterRecords(backend.host.backend).consistentIndex();
   const consistentIndex = readConsistentIndex();
@@ -275,7 +270,7 @@ function recoverDatabase(
   }
   log.info("Recovering from snapshot backend", fields);
   try {
-    backend.replace(snapshotter.databasePath(logBegins));
+    backend.install(logBegins);
   } catch (error) {
     const why = errorText(error);
     throw new DamageError(

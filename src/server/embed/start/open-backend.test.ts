@@ -33,12 +33,13 @@ test("a database that is replaced at any step of a commit stays readable, and le
     other.close();
     commit(old, "a");
     const random = repeatableRandom(1);
-    const opened = new OpenedBackend(path, { disk, clock, random }, open, old);
+    const snapshotter = { databasePath: () => received };
+    const opened = new OpenedBackend(path, { disk, clock, random, snapshotter }, open, old);
     old.put("lease", key, Buffer.alloc(9000, "b"));
     old.commit(() => (isCommitted = true));
     for (let left = steps; left > 0; left--) if (!old.maybeCommit(0)) host.step();
     const wasCommitted: boolean = isCommitted;
-    const current = opened.replace(received).backend as FileBackend;
+    const current = opened.install(7).backend as FileBackend;
     const reads = new LongReads(new Store(old), old, {
       clock,
       log: silentLog,

@@ -18,7 +18,8 @@ import {
   isDiskError,
   type Log,
 } from "../../../io/host/index.ts";
-import type { BackendHost, ReceivedReader } from "../../member/index.ts";
+import type { BackendHost, DatabaseFile, ReceivedReader } from "../../member/index.ts";
+import type { Snapshotter } from "../../../io/snap/index.ts";
 import type { Config } from "../../config/index.ts";
 
 // etcd retries the lock every 50 ms, and logs the wait after ten seconds (etcdserver/storage OpenBackend).
@@ -28,8 +29,11 @@ const lockWarningMs = 10_000;
 /** Opens a database. One received with a snapshot gets its checksums when it is installed. */
 type Open = (origin: "own" | "received", path?: string) => FileBackend;
 
+type ReceivedPaths = Pick<Snapshotter, "databasePath">;
+
 /** The member's database: the file at this path, or the one that replaced it. */
-export class OpenedBackend {
+export class OpenedBackend implements DatabaseFile {
+  readonly #snapshotter: ReceivedPaths;
   readonly #path: string;
   readonly #disk: Disk;
   readonly #clock: Clock;
@@ -38,7 +42,13 @@ export class OpenedBackend {
   #host: BackendHost;
   #beforeCommit: () => void = () => {};
 
-  constructor(path: string, { disk, clock }: Host, open: Open, file: FileBackend) {
+  constructor(
+    path: string,
+    { disk, clock, snapshotter }: Host & { readonly snapshotter: ReceivedPaths },
+    open: Open,
+    file: FileBackend,
+  ) {
+    this.#snapshotter = snapshotter;
     this.#path = path;
     this.#disk = disk;
     this.#clock = clock;
@@ -64,14 +74,13 @@ export class OpenedBackend {
     this.#file.setBeforeCommit(hook);
   }
 
-  /** Opens the file `received` at its temporary path. It must be closed before it is installed. */
-  openReceived(received: string): ReceivedReader {
-    const backend = this.#open("received", received);
+  openReceived(index: number): ReceivedReader {
+    const backend = this.#open("received", this.#snapshotter.databasePath(index));
     return { backend, close: () => backend.close() };
   }
 
-  /** Replaces the database with the file `received`. The member closes the old one. */
-  replace(received: string): BackendHost {
+  install(index: number): BackendHost {
+    const received = this.#snapshotter.databasePath(index);
     const old = this.#file;
     this.#indexFileOf(old).remove();
     this.#disk.rename(received, this.#path);
@@ -103,7 +112,17 @@ export class OpenedBackend {
 
 export async function openBackend(
   path: string,
-  { config, host, log }: { readonly config: Config; readonly host: Host; readonly log: Log },
+  {
+    config,
+    host,
+    log,
+    snapshotter,
+  }: {
+    readonly snapshotter: ReceivedPaths;
+    readonly config: Config;
+    readonly host: Host;
+    readonly log: Log;
+  },
   hooks: Pick<BackendOptions, "meter" | "wake" | "onFailure" | "failpoint">,
 ): Promise<OpenedBackend> {
   const { clock, disk } = host;
@@ -128,7 +147,7 @@ export async function openBackend(
   // The empty buckets are committed first, so that no tool finds a database without them (etcd's mvcc.NewStore).
   if (file.pendingOperations > 0) await finished(clock, committingAll(file, clock));
   log.info("opened backend db", { path, took: formatDuration(clock.nowMs() - startedMs) });
-  return new OpenedBackend(path, host, open, file);
+  return new OpenedBackend(path, { ...host, snapshotter }, open, file);
 }
 
 /** Writes are refused below this free space. It is reserved for the member's own records. */

@@ -136,7 +136,6 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   const hooks = { ...login, endTurn: () => flush(), fail, failpoint, hold, removed };
   const times = openRevisionTimes(deps);
   member = makeServer({ ...deps, times, autopilot }, hooks);
-  backend.setBeforeCommit(() => member!.beforeCommit());
   await checkFounding(healer, member, link);
   if (config.checksInitially && booted.members === undefined) await checkInitially(member, log);
   const extras = { sha256, watchFailpoints, timeline: times.timeline };
@@ -190,8 +189,8 @@ async function openFiles(deps: FileDeps): Promise<Files> {
   const correction = await checkOldDirectory(config, host.disk, log);
   const directory = join(config.dataDirectory, "member", "snap");
   const hooks = { meter, wake, onFailure: fail, failpoint };
-  const backend = await openBackend(join(directory, "db"), deps, hooks);
   const snapshotter = new Snapshotter({ ...host, log, directory, failpoint, meter });
+  const backend = await openBackend(join(directory, "db"), { ...deps, snapshotter }, hooks);
   snapshotter.removeTemporary();
   return { backend, snapshotter, correction, directoryLock };
 }
@@ -305,7 +304,8 @@ function makeServer(deps: ServerDeps, hooks: Hooks): EtcdMember {
       serverVersion: etcdVersion,
     },
     booted,
-    backend: backend.host,
+    databaseFile: backend,
+    verifies: process.env["QUORATE_VERIFY"] === "true",
     snapshotter,
     authors: config.recordsAuthors
       ? { disk: host.disk, path: join(config.dataDirectory, "member", "db.authors") }
@@ -321,8 +321,6 @@ function makeServer(deps: ServerDeps, hooks: Hooks): EtcdMember {
       peers.serve((request, response) => transport.handle(request, response));
       return transport;
     },
-    installDatabase: (index) => backend.replace(snapshotter.databasePath(index)),
-    openReceived: (index) => backend.openReceived(snapshotter.databasePath(index)),
     send: () => {},
     ...hooks,
     onMessage: (message) => times.onMessage(message),

@@ -57,9 +57,8 @@ test("a checkpoint is due after 256 MiB of puts", () => {
 });
 
 test("a checkpoint is due for the store of a received snapshot", () => {
-  const { state, checkpoints, saved, writeFor } = busyMember();
-  state.store = new Store(state.backend.backend);
-  checkpoints.storeReplaced();
-  writeFor(3);
-  assert.deepEqual(saved, [[6, -1]]);
+  const { state, clock, checkpoints, saved } = busyMember();
+  new Checkpoints({ ...state, store: new Store(state.backend.backend) }, checkpoints).consider();
+  clock.settle();
+  assert.deepEqual(saved, [[5, -1]]);
 });

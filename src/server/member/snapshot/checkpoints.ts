@@ -2,9 +2,9 @@
 // every record. A checkpoint is written at shutdown, when the member is idle, and often enough
 // under load to keep the startup after a crash short.
 import { Budget, type Job, runToEnd } from "../../../base/index.ts";
-import { checkpointing, finishedCompaction } from "../../../core/mvcc/index.ts";
-import { type Cancel, drive } from "../../../io/host/index.ts";
-import type { MemberState } from "../member-state.ts";
+import { checkpointing, finishedCompaction, type Store } from "../../../core/mvcc/index.ts";
+import { type Cancel, type Clock, drive, type Log } from "../../../io/host/index.ts";
+import type { BackendHost } from "../backend-host.ts";
 
 const MiB = 1024 * 1024;
 /** Below both of these sizes, the index is rebuilt quickly enough without a checkpoint. */
@@ -33,7 +33,12 @@ const stepsMax = 1000;
 /** Keys per step during a stop, when no requests wait. */
 const keysPerStepAtStop = 10_000;
 
-type Deps = Pick<MemberState, "store" | "backend" | "clock" | "log">;
+interface Deps {
+  readonly store: Store;
+  readonly backend: BackendHost;
+  readonly clock: Clock;
+  readonly log: Log;
+}
 
 /**
  * Decides when to write a checkpoint. Here the word means a saved copy of the key index, and has
@@ -44,17 +49,19 @@ export class Checkpoints {
   /** The revision of the checkpoint that is being written. */
   #writing: number | undefined;
   #cancel: Cancel = () => {};
-  #lastPutBytes = 0;
+  #lastPutBytes: number;
   #lastRevision: number;
   #lastCompacted: number;
   #lastMs: number;
   #seenRevision = 0;
 
-  constructor(deps: Deps) {
+  /** `previous` belongs to the database that this one has replaced. Its interval continues. */
+  constructor(deps: Deps, previous?: Checkpoints) {
     this.#deps = deps;
     this.#lastRevision = deps.store.checkpointRevision;
     this.#lastCompacted = deps.store.compactedRevision;
-    this.#lastMs = deps.clock.nowMs();
+    this.#lastPutBytes = deps.store.counts.putBytes;
+    this.#lastMs = previous === undefined ? deps.clock.nowMs() : previous.#lastMs;
     if (this.#lastRevision === 0) return;
     deps.log.debug("loaded the index from a checkpoint", { revision: this.#lastRevision });
   }
@@ -76,11 +83,9 @@ export class Checkpoints {
     if (store.pendingCompactions === 1) this.#start();
   }
 
-  /** A received snapshot has replaced the store, and has no checkpoint yet. */
-  storeReplaced(): void {
+  /** Abandons the checkpoint that is being written. */
+  cancel(): void {
     this.#cancel();
-    this.#lastRevision = 0;
-    this.#lastPutBytes = 0;
   }
 
   /**

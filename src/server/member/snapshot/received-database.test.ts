@@ -7,7 +7,8 @@ import { ClusterRecords } from "../../../core/apply/index.ts";
 import { Lessor } from "../../../core/lease/index.ts";
 import { encodeLease, makeLease, makeRangeRequest } from "../../../core/proto/index.ts";
 import type { Clock } from "../../../io/host/index.ts";
-import { ReceivedDatabase, type ReceivedReader } from "./received-database.ts";
+import type { ReceivedReader } from "../backend-host.ts";
+import { ReceivedDatabase } from "./received-database.ts";
 import { compactStep } from "../../../../test/jobs.ts";
 
 const text = bytesFromLatin1;

@@ -7,15 +7,10 @@ import type { Lessor } from "../../../core/lease/index.ts";
 import type { Member } from "../../../core/membership/index.ts";
 import { type Backend, IndexRestore } from "../../../core/mvcc/index.ts";
 import { type Cancel, type Clock, drive } from "../../../io/host/index.ts";
+import type { ReceivedReader } from "../backend-host.ts";
 
 /** Records per step. Each takes about 2 µs. */
 const stepRecords = 2048;
-
-/** A received database that is opened for reading and not yet installed. */
-export interface ReceivedReader {
-  readonly backend: Backend;
-  close(): void;
-}
 
 export interface ReceivedDeps {
   readonly clock: Clock;

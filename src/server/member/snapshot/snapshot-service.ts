@@ -45,7 +45,11 @@ export class SnapshotService {
     this.#deps = deps;
     this.#indexAtOpen = new ClusterRecords(owner.backend.backend).consistentIndex();
     this.#files = this.#makeFiles();
-    this.#received = new ReceivedDatabase({ ...deps, newLessor: () => lessorFor(deps.options) });
+    this.#received = new ReceivedDatabase({
+      clock: deps.clock,
+      openReceived: (index) => deps.databaseFile.openReceived(index),
+      newLessor: () => lessorFor(deps.options),
+    });
     this.#sending = new SnapshotSending({
       loop: () => owner.loop,
       clock: deps.clock,
@@ -121,10 +125,9 @@ export class SnapshotService {
   /** Puts a received database in place. `restore` rebuilds the member's state from it. */
   install(snapshot: Snapshot, restore: (backend: BackendHost, prepared?: Prepared) => void): void {
     const index = snapshotIndex(snapshot);
-    const { installDatabase, failpoint, log } = this.#deps;
-    if (installDatabase === undefined) throw new Error("this member does not accept snapshots");
+    const { databaseFile, failpoint, log } = this.#deps;
     failpoint?.("applyBeforeOpenSnapshot");
-    const backend = installDatabase(index);
+    const backend = databaseFile.install(index);
     failpoint?.("applyAfterOpenSnapshot");
     log.info("applySnapshot: opened snapshot backend");
     const records = new ClusterRecords(backend.backend);

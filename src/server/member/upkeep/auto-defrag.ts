@@ -76,6 +76,8 @@ export class AutoDefrag {
     backend.durable.defragment((error, shortfall) => {
       this.isRunning = false;
       this.#dueSinceMs = undefined;
+      // A snapshot has replaced the file, so the outcome says nothing about the current one.
+      if (backend !== this.#member.backend) return;
       const untilMs = clock.nowMs() + retryMs;
       if (error !== undefined) {
         this.#pause = { untilMs, freeBytes: Infinity };

@@ -45,7 +45,7 @@ function sliced(slices: number): SlicedStore {
 test("a compaction deletes in slices, with the configured pause between them", () => {
   const clock = new ManualClock();
   const store = sliced(3);
-  new CompactionRunner(store, clock, silentLog, { sleepMs: 10 }).run();
+  new CompactionRunner(() => store, clock, silentLog, { sleepMs: 10 }).run();
   assert.equal(store.left, 2);
   clock.advance(9);
   assert.equal(store.left, 2);
@@ -58,7 +58,7 @@ test("a compaction deletes in slices, with the configured pause between them", (
 test("a compaction is at full speed as soon as a caller waits for it", () => {
   const clock = new ManualClock();
   const store = sliced(9);
-  const runner = new CompactionRunner(store, clock, silentLog, { sleepMs: 10 });
+  const runner = new CompactionRunner(() => store, clock, silentLog, { sleepMs: 10 });
   runner.run();
   clock.advance(10);
   runner.whenDone(() => {});
@@ -70,7 +70,7 @@ test("the pauses are short while a caller waits, unless longer ones are configur
   const slicesIn20Ms = (sleepMs: number): number => {
     const clock = new ManualClock();
     const store = sliced(99);
-    new CompactionRunner(store, clock, silentLog, { sleepMs }).whenDone(() => {});
+    new CompactionRunner(() => store, clock, silentLog, { sleepMs }).whenDone(() => {});
     clock.advance(20);
     return store.budgets.length;
   };
@@ -87,7 +87,7 @@ test("near the quota, a compaction does not wait for a snapshot, because writers
   const durable = { leaves, openSnapshots: 1, commit: (done: () => void) => done() };
   const host = { durable, sizeBytes: () => 99e6 } as unknown as BackendHost;
   const quota = () => ({ bytes: 100e6, host, isAlarmRaised: () => false });
-  new CompactionRunner(store, clock, silentLog, { sleepMs: 10, quota }).run();
+  new CompactionRunner(() => store, clock, silentLog, { sleepMs: 10, quota }).run();
   clock.advance(5000);
   assert.equal(store.left, 0);
 });
@@ -96,7 +96,8 @@ test("a compaction logs the same lines as in etcd", () => {
   const clock = new ManualClock();
   const lines: Line[] = [];
   const backend = () => ({ sizeBytes: () => 24_576, inUseBytes: () => 20_480 });
-  new CompactionRunner(sliced(2), clock, recordingLog(lines), { sleepMs: 10, backend }).run();
+  const store = sliced(2);
+  new CompactionRunner(() => store, clock, recordingLog(lines), { sleepMs: 10, backend }).run();
   clock.advance(10);
   assert.deepEqual(
     lines.map(({ message, fields }) => [message, fields]),
@@ -123,7 +124,7 @@ test("a compaction logs the same lines as in etcd", () => {
 test("a second run while one is under way changes nothing", () => {
   const clock = new ManualClock();
   const store = sliced(3);
-  const runner = new CompactionRunner(store, clock, silentLog, { sleepMs: 10 });
+  const runner = new CompactionRunner(() => store, clock, silentLog, { sleepMs: 10 });
   runner.run();
   runner.run();
   assert.equal(store.left, 2);
@@ -132,7 +133,7 @@ test("a second run while one is under way changes nothing", () => {
 test("waiters are called when the compaction ends, or immediately if none is pending", () => {
   const clock = new ManualClock();
   const store = sliced(2);
-  const runner = new CompactionRunner(store, clock, silentLog, { sleepMs: 10 });
+  const runner = new CompactionRunner(() => store, clock, silentLog, { sleepMs: 10 });
   let answers = 0;
   const done = (): void => {
     answers++;
@@ -149,7 +150,7 @@ test("waiters are called when the compaction ends, or immediately if none is pen
 test("a caller does not wait for compactions that are accepted after its call", () => {
   const clock = new ManualClock();
   const store = sliced(100);
-  const runner = new CompactionRunner(store, clock, silentLog, { sleepMs: 10 });
+  const runner = new CompactionRunner(() => store, clock, silentLog, { sleepMs: 10 });
   const called: number[] = [];
   runner.whenDone(() => called.push(7));
   Object.assign(store, { compactedRevision: 9 });
@@ -166,7 +167,7 @@ test("a caller does not wait for compactions that are accepted after its call", 
 test("a stopped runner leaves the store alone and calls no waiter", () => {
   const clock = new ManualClock();
   const store = sliced(3);
-  const runner = new CompactionRunner(store, clock, silentLog, { sleepMs: 10 });
+  const runner = new CompactionRunner(() => store, clock, silentLog, { sleepMs: 10 });
   runner.whenDone(() => assert.fail("nothing is done"));
   runner.stop();
   clock.advance(1000);

@@ -36,7 +36,7 @@ export interface CompactionOptions {
 
 /** Deletes compacted records in slices, and notifies waiting callers. */
 export class CompactionRunner {
-  #store: Store;
+  readonly #store: () => Store;
   readonly #clock: Clock;
   readonly #log: Log;
   /** Each caller waits for the compactions up to `revision`. The oldest caller is first. */
@@ -51,7 +51,7 @@ export class CompactionRunner {
   /** When the last compaction finished, in Unix seconds. */
   lastSeconds = 0;
 
-  constructor(store: Store, clock: Clock, log: Log, options: CompactionOptions) {
+  constructor(store: () => Store, clock: Clock, log: Log, options: CompactionOptions) {
     this.#store = store;
     this.#clock = clock;
     this.#log = log;
@@ -78,16 +78,15 @@ export class CompactionRunner {
 
   /** Calls back when every compaction accepted so far has deleted what it could. */
   whenDone(done: () => void): void {
-    if (this.#store.pendingCompactions === 0) return done();
-    this.#waiting.push({ revision: this.#store.compactedRevision, done });
+    if (this.#store().pendingCompactions === 0) return done();
+    this.#waiting.push({ revision: this.#store().compactedRevision, done });
     this.run();
   }
 
   /** Switches to the store of an installed snapshot, which may contain an unfinished compaction. */
-  storeReplaced(store: Store): void {
+  storeReplaced(): void {
     this.#cancel();
-    this.#store = store;
-    if (store.pendingCompactions > 0 || this.#waiting.length > 0) this.run();
+    if (this.#store().pendingCompactions > 0 || this.#waiting.length > 0) this.run();
   }
 
   /**
@@ -102,9 +101,9 @@ export class CompactionRunner {
 
   *#compacting(): Job {
     const { failpoint } = this.#options;
-    const recordsBefore = this.#store.compactedRecords;
+    const recordsBefore = this.#store().compactedRecords;
     const startedMs = this.#clock.nowMs();
-    this.#log.info("compact tree index", { revision: this.#store.compactedRevision });
+    this.#log.info("compact tree index", { revision: this.#store().compactedRevision });
     // These failpoints surround nothing here: applying the entry has already put the
     // scheduled-compaction marker into the next commit's batch.
     failpoint?.("compactBeforeCommitScheduledCompact");
@@ -120,13 +119,13 @@ export class CompactionRunner {
     const tookMs = this.#clock.nowMs() - startedMs;
     this.totals.observe(tookMs);
     this.lastSeconds = Math.trunc(this.#clock.wallMs() / 1000);
-    this.#logFinished(tookMs, this.#store.compactedRecords - recordsBefore);
+    this.#logFinished(tookMs, this.#store().compactedRecords - recordsBefore);
     for (const { done } of this.#waiting.splice(0)) done();
   }
 
   /** Calls the callers whose compactions are done, so that they do not wait for later ones too. */
   #callFinished(): void {
-    while ((this.#waiting[0]?.revision ?? Infinity) < this.#store.nextCompactionRevision)
+    while ((this.#waiting[0]?.revision ?? Infinity) < this.#store().nextCompactionRevision)
       this.#waiting.shift()!.done();
   }
 
@@ -134,7 +133,7 @@ export class CompactionRunner {
   *#slices(): Job {
     const { failpoint, batchLimit } = this.#options;
     const quota = this.#options.quota?.();
-    const store = this.#store;
+    const store = this.#store();
     const isAwaited = (): boolean => this.#waiting.length > 0 || store.pendingCompactions > 1;
     const pace = new CompactionPace({
       clock: this.#clock,
@@ -169,8 +168,10 @@ export class CompactionRunner {
   }
 
   #logFinished(tookMs: number, records: number): void {
-    const revision = this.#store.compactedRevision;
-    const made = this.#store.compactionHashes().find((hash) => hash.revision === revision);
+    const revision = this.#store().compactedRevision;
+    const made = this.#store()
+      .compactionHashes()
+      .find((hash) => hash.revision === revision);
     const backend = this.#options.backend?.();
     this.#log.info("finished scheduled compaction", {
       "compact-revision": revision,

@@ -137,7 +137,7 @@ test("a stream that outlives a snapshot pins the store that it reads", () => {
   assert.ok(handler.kind === "stream");
   handler.open(call).message(encodeRangeRequest(everything()));
   clock.settle();
-  server.store = new Turns().test.server.store;
+  server.restoreFrom(new Turns().test.backend);
   let pinnedRounds = 0;
   for (let round = 0; round < 1000 && !call.ended; round++) {
     assert.equal(server.store.isPinned, false);

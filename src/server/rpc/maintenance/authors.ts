@@ -53,7 +53,7 @@ function* responding(context: RpcContext, call: Call, changes: readonly KeyChang
   // Names from a time when auth was on stay hidden, because anybody could ask for them now.
   if (!auth.isEnabled) return reply(AuthorsAvailability.AUTH_OFF);
   if (record === undefined) return reply(AuthorsAvailability.NOT_RECORDED);
-  const isChange = yield* findChanges(store, changes);
+  const isChange = yield* member.longReads.hold((held) => findChanges(held, changes));
   // The search takes several steps, between which anything may have been applied.
   requireKeys(context, call, keys);
   if (!auth.isEnabled) return reply(AuthorsAvailability.AUTH_OFF);

@@ -99,7 +99,7 @@ test("without that gate, a defragmentation begins at once and health stays SERVI
 test("a defragmentation fails as unavailable if a snapshot has replaced its database", () => {
   const { server, begun, defragment } = defragmenting(false);
   const call = defragment();
-  server.backend = testBackendHost();
+  server.restoreFrom(testBackendHost());
   begun[0]!(new Error("the backend is closed"));
   assert.equal(call.status?.code, Code.Unavailable);
   assert.match(call.status.message, /a snapshot replaced the database/);

@@ -78,7 +78,7 @@ function runDefragment(
   const logFinished = logDefragmenting(member.backend, member.log, member.clock);
   const { durable } = member.backend;
   const checkPause = (): void => {
-    if (durable.openSnapshots === 0) {
+    if (member.backend.durable.openSnapshots === 0) {
       cancelCheck = member.clock.after(pauseCheckMs, checkPause);
       return;
     }
@@ -90,8 +90,8 @@ function runDefragment(
   let cancelCheck = member.clock.after(pauseCheckMs, checkPause);
   durable.defragment((error, shortfall) => {
     cancelCheck();
-    if (error !== undefined) {
-      const cause = member.backend.durable === durable ? error : replacedError();
+    const cause = member.backend.durable === durable ? error : replacedError();
+    if (cause !== undefined) {
       member.log.warn("failed to defragment", { error: cause });
       return done(cause);
     }
