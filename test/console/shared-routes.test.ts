@@ -125,6 +125,7 @@ function callArguments(store: Store): Record<keyof Calls, object[]> {
       separator: "/",
       showsSecrets: true,
     })),
+    reveal: [{ after: { key: closedKey, revision } }],
     rowDraft: [{ key: closedKey }],
     search: ["key", "value", "prefix"].map((mode) => ({ text: "pr", mode })),
     services: ["", "prod/", "dev/"].map((prefix) => ({ prefix })),
@@ -166,7 +167,7 @@ async function shownBy(
 
 /** For root, these show the secret. That proves that their arguments reach it. */
 const revealing =
-  "accounts changes compare delivery environments exportKeys folder leases oldestVersion preview previewMore renderedFile rowDraft search services tree value valueAsFile watch whoMay".split(
+  "accounts changes compare delivery environments exportKeys folder leases oldestVersion preview previewMore renderedFile reveal rowDraft search services tree value valueAsFile watch whoMay".split(
     " ",
   );
 

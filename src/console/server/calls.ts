@@ -14,6 +14,7 @@ import { tree } from "./reads/key-tree.ts";
 import { leases } from "./reads/leases.ts";
 import { metrics } from "./reads/metrics.ts";
 import { renderedFile } from "./reads/rendered-file.ts";
+import { reveal } from "./reads/reveal.ts";
 import { services } from "./reads/services.ts";
 import { moment } from "./reads/times.ts";
 import { authors, changeAuthors } from "./authors.ts";
@@ -42,6 +43,7 @@ const calls = {
   preview,
   previewMore,
   renderedFile,
+  reveal,
   rowDraft,
   run,
   search,

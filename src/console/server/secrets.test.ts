@@ -8,15 +8,22 @@ const isHidden = (key: string, value = "x"): boolean =>
 test("the usual names of secrets are recognized in every spelling", () => {
   const names = `prod/spring.datasource.password prod/db/passwd PGPASSWORD DB_PASS MYSQL_PWD mail/smtpPass
     clientSecret oauth/client-secret APP_KEY stripe/apiKey OPENAI_APIKEY AWS_ACCESS_KEY_ID tls.key GITHUB_TOKEN
-    api-keys[0] api/keys/0 SENTRY_DSN /registry/secrets/default/db prod/credentials/db/user password2`;
+    api-keys[0] api/keys/0 SENTRY_DSN /registry/secrets/default/db prod/credentials/db/user password2
+    DBPASS redis/requirepass dbpwd`;
   for (const name of names.split(/\s+/)) assert.ok(isHidden(name), name);
 });
 
 test("ordinary settings are shown", () => {
   const names = `prod/db/host token-service/port auth/url cache/key-prefix keyboard bypass tokenizer author
-    passport/country monkey 42`;
+    passport/country monkey compass 42`;
   for (const name of names.split(/\s+/)) assert.ok(!isHidden(name), name);
-  for (const value of ["https://example.com:8080/a@b", '[{"key":"a"}]', "Forgot your password?"])
+  for (const value of [
+    "https://example.com:8080/a@b",
+    '[{"key":"a"}]',
+    "library/nginx@sha256:00",
+    "mailto:ops@example.com",
+    "Forgot your password?",
+  ])
     assert.ok(!isHidden("a", value), value);
   assert.ok(!isHidden("password", ""));
 });
@@ -24,6 +31,14 @@ test("ordinary settings are shown", () => {
 test("a file or a URL that contains a secret is hidden under any name", () => {
   for (const value of [
     "postgres://app:hunter2@db/shop",
+    "app:hunter2@tcp(db:3306)/shop",
+    "app:hunter2@/shop",
+    "app/hunter2@db",
+    "jdbc:oracle:thin:app/hunter2@//db:1521/shop",
+    "https://hooks.example.com/services/T0/B0/hunter2",
+    "https://example.com/api/webhooks/1/hunter2",
+    "port 6379\nrequirepass hunter2\n",
+    "- name: DB_PASSWORD\n  value: hunter2\n",
     "redis://:hunter2@cache",
     "jdbc:mysql://db/shop?user=app&password=hunter2",
     "db:\n  password: hunter2\n",
@@ -32,4 +47,11 @@ test("a file or a URL that contains a secret is hidden under any name", () => {
     "-----BEGIN RSA PRIVATE KEY-----\n",
   ])
     assert.ok(isHidden("prod/settings", value), value);
+});
+
+test("a number is shown only if its name says that it is a limit", () => {
+  assert.ok(!isHidden("jwt/expiration", "604800"));
+  assert.ok(!isHidden("password/min-length", "8"));
+  assert.ok(isHidden("jwt/secret", "604800"));
+  assert.ok(isHidden("secrets/ttl", "hunter2"));
 });

@@ -1,12 +1,14 @@
-// Guesses which values are secrets, so that a table or a file does not show them to everyone near the screen.
+// Guesses which values are secrets, so that no page shows them to everyone near the screen.
 // This is not access control: whoever may read a key can ask for its value.
 import { latin1FromBytes } from "../../base/index.ts";
 
 /** These count anywhere in a name, as in `PGPASSWORD` or `clientsecret`. */
 const secretPart =
-  /passw(?:or)?d|passphrase|secret|credential|(?:api|access|auth|private|refresh)(?:key|token)/;
-/** These count only as whole words, because `bypass` and `tokenizer` are harmless. */
-const secretWords = new Set(["pass", "pwd", "pw", "token", "salt", "pepper", "dsn", "pem"]);
+  /passw(?:or)?d|passphrase|secret|credential|(?:api|access|auth|private|refresh)(?:key|token)|masterauth/;
+/** Matches `DBPASS` and `requirepass`, but not the English words with that ending. */
+const joinedPassword = /(?<!by|com|sur|over|under|tres|low|high|band|multi)pass$|pwd$/;
+/** These count only as whole words, because `basalt` and `tokenizer` are harmless. */
+const secretWords = new Set(["pw", "token", "salt", "pepper", "dsn", "pem"]);
 /** These count only at the end, because `key-prefix` and `auth/url` are harmless. */
 const secretEndings = new Set(["key", "keys", "tokens", "auth", "authorization", "jwt", "pin"]);
 
@@ -17,9 +19,10 @@ const wordsOf = (name: string): string[] =>
     .toLowerCase()
     .match(/[a-z]+/g) ?? [];
 
-function isSecretName(name: string): boolean {
+export function isSecretName(name: string): boolean {
   const words = wordsOf(name);
-  const isSecretWord = (word: string): boolean => secretPart.test(word) || secretWords.has(word);
+  const isSecretWord = (word: string): boolean =>
+    secretPart.test(word) || joinedPassword.test(word) || secretWords.has(word);
   if (words.some(isSecretWord) || secretEndings.has(words.at(-1) ?? "")) return true;
   return /(?:api|access|private|signing|encryption) key\b/.test(words.join(" "));
 }
@@ -36,22 +39,52 @@ function isSecretKey(key: string): boolean {
 const assignedName = /(?<![\w.-])([\w.-]+)\\?["']?[ \t]*[:=]/g;
 /** An XML element that contains text. */
 const elementName = /<([\w.:-]+)>\s*(?:[^<\s]|<!\[CDATA\[)/g;
-const urlPassword = /:\/\/[^\s/:@]*:[^\s/@]+@/;
+/** A name that is followed by a field called "value", as in a container's variables or Spring's XML. */
+const pairedName = /\b(?:name|key)["']? ?[:=] ?["']?([\w.-]+)["',\s]+value\b/g;
+
+/** The repetitions are bounded or anchored, because a value may be a megabyte without a space. */
+const secretForms = [
+  /PRIVATE KEY(?: BLOCK)?-----/,
+  // A URL: postgres://app:pw@db
+  /:\/\/[^\s/:@]*:[^\s/@]+@/,
+  // Go's MySQL driver: app:pw@tcp(db)/shop
+  /@(?:(?:tcp[46]?|unix)?\(|\/)(?<=\w:\S{2,200})/,
+  // Oracle: app/pw@db. An image's digest and a package's version look similar.
+  /(?:^|[\s:="'])[A-Za-z]\w{0,128}\/[^\s/@]{1,128}@(?!sha256:|v\d)[\w(/]/,
+  // Whoever knows the URL of a webhook can post to it.
+  /https?:\/\/[^\s"']{0,200}?\b(?:web)?hooks?[./]\w/,
+  // Redis's configuration has only a space between a name and its value.
+  /\b(?:requirepass|masterauth) +\S/,
+];
 
 /** A whole file or a URL can contain a secret, although the name of its key is harmless. */
-function containsSecret(text: string): boolean {
-  if (urlPassword.test(text) || text.includes("PRIVATE KEY-----")) return true;
+export function containsSecret(text: string): boolean {
+  if (secretForms.some((form) => form.test(text))) return true;
   const names = new Set<string>();
-  for (const pattern of [assignedName, elementName])
+  for (const pattern of [assignedName, elementName, pairedName])
     for (const [, name] of text.matchAll(pattern)) names.add(name!);
   // Inside a document, a field that is called just "key" is usually one half of a key and a value.
   names.delete("key");
   return [...names].some(isSecretName);
 }
 
-export function looksSecret(key: Uint8Array, value: Uint8Array): boolean {
+const limitWord =
+  /^(?:expir[a-z]+|ttl|time|timeout|lifetime|validity|seconds|minutes|ms|length|enabled)$/;
+const limitValue = /^(?:\d{1,12}(?:ms|[smhd])?|true|false)$/;
+
+/** `jwt/expiration=604800` describes a secret. The value alone cannot tell, because a password may be a number. */
+const isLimit = (key: string, text: string): boolean =>
+  limitValue.test(text) && limitWord.test(wordsOf(key).at(-1) ?? "");
+
+/** Says whether the value is a secret as a whole, contains one in some part, or has none. */
+export function secrecyOf(keyBytes: Uint8Array, value: Uint8Array): "whole" | "part" | "none" {
+  const key = latin1FromBytes(keyBytes);
   const text = latin1FromBytes(value);
   // An empty map must stay as it is in a rendered file, where a later prefix may fill it.
-  if (text === "" || text === "{}") return false;
-  return isSecretKey(latin1FromBytes(key)) || containsSecret(text);
+  if (text === "" || text === "{}" || isLimit(key, text)) return "none";
+  if (isSecretKey(key) || (/webhook/i.test(key) && /^https?:\/\//.test(text))) return "whole";
+  return containsSecret(text) ? "part" : "none";
 }
+
+export const looksSecret = (key: Uint8Array, value: Uint8Array): boolean =>
+  secrecyOf(key, value) !== "none";

@@ -37,22 +37,36 @@ const editLinesMax = 500;
 
 type Side = Uint8Array | undefined;
 
-/** An undefined side is a key that does not exist. Equal values have no lines. */
-export function difference(before: Side, after: Side, size: DiffSize): DiffLine[] {
+/**
+ * An undefined side is a key that does not exist. Equal values have no lines. `display` returns the text to
+ * show for each line of one side, and does not affect which lines differ.
+ */
+export function difference(
+  before: Side,
+  after: Side,
+  size: DiffSize,
+  display = (lines: string[]): string[] => lines,
+): DiffLine[] {
   const extent = extents[size];
-  const [older, newer, format] = comparableLines(before, after);
+  const [realOlder, realNewer, format] = comparableLines(before, after);
+  const older = display(realOlder);
+  const newer = display(realNewer);
   const namesParents = size === "brief" && format === "Text";
   const parents = new Map<DiffLine, () => DiffLine[]>();
   let olderAt = 0;
   let newerAt = 0;
-  const runs = diffArrays(older, newer, { maxEditLength: editLinesMax }) ?? [
+  const realRuns = diffArrays(realOlder, realNewer, { maxEditLength: editLinesMax }) ?? [
     { value: older, removed: true, added: false },
     { value: newer, removed: false, added: true },
   ];
-  const lines = runs.flatMap(({ value, added, removed }, at) => {
+  const runs = realRuns.map(({ value, added, removed }) => {
     const start = added ? newerAt : olderAt;
     if (!added) olderAt += value.length;
     if (!removed) newerAt += value.length;
+    const side = added ? newer : older;
+    return { value: side.slice(start, start + value.length), added, removed, start };
+  });
+  const lines = runs.flatMap(({ value, added, removed, start }, at) => {
     if (!added && !removed)
       return contextLines(value, extent, { isFirst: at === 0, isLast: at === runs.length - 1 });
     const neighbour = runs[removed ? at + 1 : at - 1];

@@ -10,7 +10,7 @@ import { type Loaded, refresh, useCall, useSettled } from "../loading.ts";
 import { isOffered, mayWrite } from "../rights.ts";
 import { counted, Dialog, Pending } from "./basics.tsx";
 import { type Field, Fields, type Values } from "./fields.tsx";
-import { announce } from "./toast.tsx";
+import { announce, announceError } from "./toast.tsx";
 import { PlanView, type Respell } from "./action-preview.tsx";
 
 interface ActionRequest {
@@ -43,16 +43,21 @@ export function Action<Name extends ActionName>(
       isKeyboardStop?: boolean;
       /** Keys that the action is known to write. */
       writes?: readonly string[];
+      /** Replaces `args` when the button is pressed. */
+      loadArgs?: (() => Promise<object>) | undefined;
     },
 ) {
   if (!isOffered(props.action, props.args, props.writes)) return null;
+  const open = async (): Promise<void> => {
+    openAction.value = props.loadArgs ? { ...props, args: await props.loadArgs() } : props;
+  };
   return (
     <button
       class={props.class ?? (props.isDangerous === true ? "danger" : undefined)}
       aria-label={props["aria-label"]}
       aria-keyshortcuts={props["aria-keyshortcuts"]}
       data-stop={props.isKeyboardStop}
-      onClick={() => (openAction.value = props)}
+      onClick={() => open().catch(announceError)}
     >
       {props.children ?? props.title}
     </button>

@@ -27,9 +27,29 @@ interface Position {
   readonly request: Request;
   /** The place in the plan's list of keys. */
   readonly start: number;
+  readonly onChange: PlanProps["onChange"];
 }
 
-function PlannedEdit({ edit, request, start }: Position & { edit: Edit }) {
+/** One press shows all secrets of the dialog, because they are confirmed together. */
+function PlannedLines({ edit, request, onChange }: Omit<Position, "start"> & { edit: Edit }) {
+  const isShown = request.args["showsSecrets"] === true;
+  return (
+    <>
+      <DiffLines lines={edit.lines} />
+      {edit.isSecret && (
+        <button
+          type="button"
+          class="quiet whole"
+          onClick={() => onChange({ showsSecrets: !isShown })}
+        >
+          {isShown ? "Hide secrets" : "Show secrets"}
+        </button>
+      )}
+    </>
+  );
+}
+
+function PlannedEdit({ edit, request, start, onChange }: Position & { edit: Edit }) {
   const [isOpen, setOpen] = useState(false);
   const isEnabled = isOpen && edit.isCut;
   const whole = useCall("previewMore", { ...request, start, isWhole: true }, { isEnabled });
@@ -37,7 +57,7 @@ function PlannedEdit({ edit, request, start }: Position & { edit: Edit }) {
   return (
     <>
       <EditTitle edit={edit} isPlanned />
-      <DiffLines lines={(opened ?? edit).lines} />
+      <PlannedLines edit={opened ?? edit} request={request} onChange={onChange} />
       {isEnabled && <Pending {...whole} />}
       {edit.isCut && !isOpen && (
         <button type="button" class="quiet whole" onClick={() => setOpen(true)}>
@@ -49,16 +69,22 @@ function PlannedEdit({ edit, request, start }: Position & { edit: Edit }) {
 }
 
 function PlannedEdits(props: Position & { edits: readonly Edit[]; count: number }) {
-  const { edits, request, start, count } = props;
+  const { edits, request, start, count, onChange } = props;
   const next = start + edits.length;
   return (
     <>
       {edits.map((edit, at) => (
-        <PlannedEdit key={edit.key} edit={edit} request={request} start={start + at} />
+        <PlannedEdit
+          key={edit.key}
+          edit={edit}
+          request={request}
+          start={start + at}
+          onChange={onChange}
+        />
       ))}
       {next < count && (
         <More label={`Show more: ${counted(count - next, "key")} left`}>
-          <LaterEdits request={request} start={next} count={count} />
+          <LaterEdits request={request} start={next} onChange={onChange} count={count} />
         </More>
       )}
     </>
@@ -70,7 +96,7 @@ function LaterEdits(props: Position & { count: number }) {
   return later.data ? <PlannedEdits {...props} edits={later.data} /> : <Pending {...later} />;
 }
 
-function ConflictView({ plan: { conflict }, isCurrent, onChange }: PlanProps) {
+function ConflictView({ plan: { conflict }, request, isCurrent, onChange }: PlanProps) {
   if (conflict === undefined) return null;
   const { message, theirs, merge, override, discard } = conflict;
   return (
@@ -95,7 +121,7 @@ function ConflictView({ plan: { conflict }, isCurrent, onChange }: PlanProps) {
       </p>
       <section class="edits theirs" aria-label="Their change">
         <h3>Their change {theirs.note && <small class="note">{theirs.note}</small>}</h3>
-        <DiffLines lines={theirs.lines} />
+        <PlannedLines edit={theirs} request={request} onChange={onChange} />
       </section>
       <h3>What “Keep my version” would do</h3>
     </>
@@ -185,7 +211,13 @@ export function PlanView(props: PlanProps) {
       )}
       {edits && (
         <div class="edits">
-          <PlannedEdits edits={edits} request={request} start={0} count={count ?? 0} />
+          <PlannedEdits
+            edits={edits}
+            request={request}
+            start={0}
+            onChange={onChange}
+            count={count ?? 0}
+          />
         </div>
       )}
       {steps && (

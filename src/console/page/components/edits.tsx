@@ -3,6 +3,7 @@ import type { ComponentChildren } from "preact";
 import type { Edit } from "../../server/index.ts";
 import type { DiffLine } from "../../../operations/values/index.ts";
 import { counted, KeyLink } from "./basics.tsx";
+import { Revealable, sidesOf } from "./secrets.tsx";
 
 const tones = { created: "good", changed: "accent", deleted: "bad" };
 const plannedWords = { created: "create", changed: "change", deleted: "delete" };
@@ -80,18 +81,22 @@ export const EditTitle = ({
 export const Edits = ({
   edits,
   count,
+  revision,
   children,
 }: {
   children?: ComponentChildren;
   edits: readonly Edit[];
   count: number;
+  revision: number;
 }) => (
   <div class="edits">
     {children}
     {edits.map((edit) => (
       <>
         <EditTitle edit={edit} />
-        <DiffLines lines={edit.lines} />
+        <Revealable edit={edit} sides={sidesOf(edit.key, { from: revision - 1, to: revision })}>
+          {(lines) => <DiffLines lines={lines} />}
+        </Revealable>
       </>
     ))}
     {count > edits.length && <p class="muted">and {counted(count - edits.length, "more key")}</p>}

@@ -7,6 +7,7 @@ import { CopyCommand, Heading, More, Pending } from "../components/basics.tsx";
 import { EditTitle, SideBySide } from "../components/edits.tsx";
 import { DateAndTime } from "../components/time.tsx";
 import { bound, setting } from "../route.ts";
+import { Revealable, sidesOf } from "../components/secrets.tsx";
 
 export function Compare() {
   const isOneKey = setting("key") !== "";
@@ -118,7 +119,11 @@ const Differences = ({ page, selection }: PageProps) => (
             Revert this key
           </Action>
         </div>
-        <SideBySide lines={edit.lines} labels={[`Revision ${page.from}`, `Revision ${page.to}`]} />
+        <Revealable edit={edit} sides={sidesOf(edit.key, page)}>
+          {(lines) => (
+            <SideBySide lines={lines} labels={[`Revision ${page.from}`, `Revision ${page.to}`]} />
+          )}
+        </Revealable>
       </article>
     ))}
     {page.next !== undefined && (

@@ -3,11 +3,12 @@ import { useState } from "preact/hooks";
 import type { Answer } from "../api.ts";
 import { refresh, useCall, useSettled } from "../loading.ts";
 import { Action } from "../components/action-dialog.tsx";
-import { counted, Heading, Icon, More, Pending } from "../components/basics.tsx";
-import { Delivery } from "../components/delivery.tsx";
+import { counted, Heading, More, Pending } from "../components/basics.tsx";
+import { Released } from "../components/released.tsx";
 import { SideBySide } from "../components/edits.tsx";
 import { mayWrite, mayWriteSome } from "../rights.ts";
 import { bound, changeSettings, linkTo, setting } from "../route.ts";
+import { Revealable } from "../components/secrets.tsx";
 
 type Page = Answer<"environments">;
 type Item = Page["items"][number];
@@ -69,6 +70,16 @@ function useChoice({ at, items }: Page): [readonly Item[], (chosen: readonly Ite
   ];
 }
 
+const LeftOutSecrets = ({ items, onAdd }: { items: readonly Item[]; onAdd: () => void }) => (
+  <p class="notice warn row" role="status">
+    <span class="grow">
+      Not selected, because secrets usually differ on purpose:{" "}
+      <span class="key">{items.map(({ key }) => key).join(", ")}</span>
+    </span>
+    <button onClick={onAdd}>Add {counted(items.length, "secret")}</button>
+  </p>
+);
+
 function Comparison({ page }: { page: Page }) {
   const { source, target, items, at } = page;
   const [chosen, choose] = useChoice(page);
@@ -79,29 +90,27 @@ function Comparison({ page }: { page: Page }) {
   const copied = items.filter(
     ({ kind, key }) => kind !== "deleted" && mayWrite({ key: target + key }),
   );
+  // Secrets usually differ on purpose, so selecting everything leaves them out.
+  const [hasSelectedAll, setSelectedAll] = useState(false);
+  const leftOut = copied.filter(({ key, isSecret }) => isSecret && !names.includes(key));
+  const toggleAll = (): void => {
+    setSelectedAll(names.length === 0);
+    choose(names.length > 0 ? [] : copied.filter(({ isSecret }) => !isSecret));
+  };
   return (
     <>
       {revision !== undefined && (
-        <p class="notice good row">
-          <span class="grow">Promoted in revision {revision}.</span>
-          <Action
-            action="undo"
-            args={{ selection, revision }}
-            title={`Undo revision ${revision}`}
-            onDone={() => setRevision(undefined)}
-          >
-            <Icon name="undo" />
-            Undo
-          </Action>
-        </p>
-      )}
-      {revision !== undefined && (
-        <Delivery key={revision} selection={selection} revision={revision} />
+        <Released
+          verb="Promoted"
+          prefix={target}
+          revision={revision}
+          onUndone={() => setRevision(undefined)}
+        />
       )}
       <div class="row toolbar">
         <p class="grow">{summaryOf(page)}</p>
         {copied.length > 0 && (
-          <button onClick={() => choose(names.length > 0 ? [] : copied)}>
+          <button onClick={toggleAll}>
             {names.length > 0 ? "Select none" : "Select new and changed"}
           </button>
         )}
@@ -113,6 +122,7 @@ function Comparison({ page }: { page: Page }) {
             class="primary"
             onDone={(_values, last) => {
               choose([]);
+              setSelectedAll(false);
               setRevision(last.revision);
             }}
           >
@@ -123,6 +133,9 @@ function Comparison({ page }: { page: Page }) {
           <span class="muted">You do not have permission to change {target}</span>
         )}
       </div>
+      {hasSelectedAll && leftOut.length > 0 && (
+        <LeftOutSecrets items={leftOut} onAdd={() => choose([...chosen, ...leftOut])} />
+      )}
       {items.length > 0 && (
         <div class="halves sides wide-only">
           <h2>In {source}</h2>
@@ -142,7 +155,7 @@ interface ListProps {
 }
 
 function Difference({ edit, page, chosen, onChoice }: ListProps & { edit: Item }) {
-  const { key, kind, lines } = edit;
+  const { key, kind, sides } = edit;
   const [tone, text] = {
     created: ["good", `only in ${page.source}`],
     changed: ["accent", "differs"],
@@ -167,11 +180,15 @@ function Difference({ edit, page, chosen, onChoice }: ListProps & { edit: Item }
         </small>
         <a href={linkTo("keys", { key: existing })}>Open</a>
       </div>
-      <SideBySide
-        lines={lines}
-        labels={[`In ${page.source}`, `Now in ${page.target}`]}
-        isMirrored
-      />
+      <Revealable edit={edit} sides={sides}>
+        {(lines) => (
+          <SideBySide
+            lines={lines}
+            labels={[`In ${page.source}`, `Now in ${page.target}`]}
+            isMirrored
+          />
+        )}
+      </Revealable>
     </article>
   );
 }

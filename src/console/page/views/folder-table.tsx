@@ -17,6 +17,7 @@ import { useCall } from "../loading.ts";
 import { mayWrite } from "../rights.ts";
 import { linkWith } from "../route.ts";
 import { closeAllRows, closeRow, editedRows, isEdited, openRows, setRow } from "../row-edits.ts";
+import { ShowButton } from "../components/secrets.tsx";
 
 type Page = Answer<"folder">;
 type Row = Page["rows"][number];
@@ -195,16 +196,13 @@ function ShortValue({ value }: Pick<Row, "value">) {
 
 function ValueCell(props: { row: Row; onToggle: () => void; onEdit: () => void }) {
   const { key, value, isSecret } = props.row;
-  const verb = value === undefined ? "Show" : "Hide";
   return (
     <div class="cell">
       <div class="content">
         <ShortValue value={value} />
       </div>
       {isSecret && (
-        <button class="quiet" aria-label={`${verb} the value of ${key}`} onClick={props.onToggle}>
-          {verb}
-        </button>
+        <ShowButton name={key} isShown={value !== undefined} onToggle={props.onToggle} />
       )}
       {mayWrite({ key }) && (
         <button

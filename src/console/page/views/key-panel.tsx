@@ -16,6 +16,7 @@ import { announceError } from "../components/toast.tsx";
 import { isRoot, readsEverything } from "../rights.ts";
 import { linkTo } from "../route.ts";
 import { ExportButtons, MoveButtons } from "./transfer.tsx";
+import { Revealable } from "../components/secrets.tsx";
 
 export const valueField: Field = { name: "text", label: "Value", input: "editor" };
 export const leaseField: Field = {
@@ -33,7 +34,8 @@ export function KeyPanel({ name }: { name: string }) {
   const [format, setFormat] = useState<Format>();
   const feed = useFeed({ selection });
   const newest = feed.data?.items[0]?.revision;
-  const loaded = useCall("value", { key: name, format }, { version: newest });
+  const [showsSecrets, setShowsSecrets] = useState(false);
+  const loaded = useCall("value", { key: name, format, showsSecrets }, { version: newest });
   const value = loaded.data;
   return (
     <div class="stack">
@@ -44,7 +46,9 @@ export function KeyPanel({ name }: { name: string }) {
         </div>
         <Pending {...loaded} />
         {value === null && <p class="notice warn">This key does not currently exist.</p>}
-        {value && <ValueView name={name} value={value} onFormat={setFormat} />}
+        {value && (
+          <ValueView name={name} value={value} onFormat={setFormat} onShow={setShowsSecrets} />
+        )}
       </section>
       <div class="row">
         <h2>History</h2>
@@ -92,7 +96,7 @@ function OldestVersion({ name, compactedAt }: { name: string; compactedAt: numbe
   const changes = loaded.data ? [{ ...loaded.data, key: name }] : [];
   const { whyNone, authorOf } = useAuthors(changes);
   if (!loaded.data) return <Pending {...loaded} />;
-  const { revision, time, lines } = loaded.data;
+  const { revision, time } = loaded.data;
   return (
     <article class="card change" aria-label={`Revision ${revision}`}>
       <div class="when">
@@ -103,7 +107,9 @@ function OldestVersion({ name, compactedAt }: { name: string; compactedAt: numbe
       </div>
       <div class="edits">
         <p class="muted">Oldest available version</p>
-        <DiffLines lines={lines} />
+        <Revealable edit={changes[0]!} sides={{ after: { key: name, revision: compactedAt } }}>
+          {(lines) => <DiffLines lines={lines} />}
+        </Revealable>
       </div>
       <div class="change-buttons">
         <RestoreButton name={name} revision={revision} />
@@ -118,11 +124,22 @@ interface ValueProps {
   readonly value: NonNullable<Answer<"value">>;
 }
 
-const ValueButtons = ({ name: key, value: { draft, lease, modRevision } }: ValueProps) => (
+function editArguments(key: string, value: Answer<"value">) {
+  if (value === null) throw new Error(`${key} no longer exists.`);
+  const { draft = { encoding: "text", text: "" } as const, lease, modRevision } = value;
+  return { key, ...draft, lease, modRevision, opened: { ...draft, lease } };
+}
+
+/** The page does not have a hidden value until the user edits it. */
+const loadSecret = async (key: string) =>
+  editArguments(key, await call("value", { key, showsSecrets: true }));
+
+const ValueButtons = ({ name: key, value }: ValueProps) => (
   <div class="row">
     <Action
       action="put"
-      args={{ key, ...draft, lease, modRevision, opened: { ...draft, lease } }}
+      args={editArguments(key, value)}
+      loadArgs={value.draft ? undefined : () => loadSecret(key)}
       writes={[key]}
       title={`Edit ${key}`}
       verb="Save"
@@ -143,7 +160,8 @@ const ValueView = ({
   name,
   value,
   onFormat,
-}: ValueProps & { onFormat: (format: Format) => void }) => (
+  onShow,
+}: ValueProps & { onFormat: (format: Format) => void; onShow: (isShown: boolean) => void }) => (
   <>
     <div class="row links muted">
       <span>{humanSize(value.size)}</span>
@@ -157,7 +175,14 @@ const ValueView = ({
       {isRoot() && <a href={linkTo("access", { key: name })}>Who may write?</a>}
     </div>
     <div class="row">
-      <Choice label="Format" options={value.formats} chosen={value.format} onChoice={onFormat} />
+      {value.draft && (
+        <Choice label="Format" options={value.formats} chosen={value.format} onChoice={onFormat} />
+      )}
+      {value.isSecret && (
+        <button onClick={() => onShow(!value.draft)}>
+          {value.draft ? "Hide" : "Show"} the value
+        </button>
+      )}
       <ExportButtons selection={{ key: name }} />
       <button
         class="quiet"

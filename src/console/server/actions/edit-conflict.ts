@@ -2,7 +2,7 @@
 import { id64FromHex, id64Hex } from "../../../base/index.ts";
 import type { Pair } from "../../../client/index.ts";
 import { bytesOfDraft, type Draft, draftOf, textOf } from "../../../operations/values/index.ts";
-import { editOfVersions } from "../reads/edit.ts";
+import { editOfVersions, type EditOptions } from "../reads/edit.ts";
 import { mergeTexts } from "./merge.ts";
 import type { Conflict } from "./plan.ts";
 
@@ -39,12 +39,13 @@ export function conflictOf(
   key: Uint8Array,
   mine: Edited,
   now: Pair | undefined,
+  { showsSecrets }: Pick<EditOptions, "showsSecrets">,
 ): Conflict | undefined {
   const opened = mine.modRevision === 0 ? undefined : mine.opened;
   const modRevision = now?.modRevision ?? 0;
   if (mine.modRevision === modRevision) return undefined;
   const before = opened && { bytes: bytesOfDraft(opened), lease: id64FromHex(opened.lease || "0") };
-  const theirs = editOfVersions(key, [before, now], "whole");
+  const theirs = editOfVersions(key, [before, now], { size: "whole", showsSecrets });
   const override = { modRevision, opened: now && openedVersionOf(now) };
   if (mine.modRevision === 0) return { message: "This key already exists.", theirs, override };
   if (now === undefined)

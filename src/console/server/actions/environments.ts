@@ -26,10 +26,12 @@ async function promoteKeys(context: Context, args: Promotion): Promise<Plan> {
   const bothSides = [prefixes.target, prefixes.source].flatMap((prefix) =>
     names.map((name) => ({ key: concatBytes([prefix, name]) })),
   );
+  const sourceOf = (key: Uint8Array): Uint8Array =>
+    concatBytes([prefixes.source, key.subarray(prefixes.target.length)]);
   const tooLarge = whyTooLarge(changes);
   return {
     at: options.revision,
-    ...describeChanges(changes, await permissionsOf(context)),
+    ...describeChanges(changes, await permissionsOf(context), sourceOf),
     changedKeys: () => keysWrittenSince(etcd, bothSides, options.revision),
     isRefused: tooLarge !== undefined,
     warnings: tooLarge === undefined ? [] : [`${tooLarge}.`],

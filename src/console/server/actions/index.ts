@@ -61,9 +61,23 @@ const changedSinceReview = async ({ changedKeys }: Pick<Plan, "changedKeys">, { 
   args.at === undefined || changedKeys === undefined ? [] : changedKeys();
 
 export async function preview(context: Context, request: Request) {
-  const { run: _run, recipe, edits, changedKeys, ...plan } = await planOf(context, request);
+  const {
+    run: _run,
+    recipe,
+    edits,
+    changedKeys,
+    hasSecrets,
+    ...plan
+  } = await planOf(context, request);
   const changed = await changedSinceReview({ changedKeys }, request);
   const size = (plan.count ?? 1) === 1 ? "full" : "brief";
+  const showsSecrets = request.args["showsSecrets"] === true;
+  const listed = await edits?.({ start: 0, end: firstPageKeys, size, showsSecrets });
+  // A command contains the values that it writes.
+  const hidesRecipe =
+    recipe !== undefined &&
+    !showsSecrets &&
+    (hasSecrets?.() ?? listed?.some(({ isSecret }) => isSecret));
   return {
     ...plan,
     isRefused: plan.isRefused === true || plan.forbidden !== undefined || changed.length > 0,
@@ -71,10 +85,12 @@ export async function preview(context: Context, request: Request) {
       changed.length > 0
         ? `This comparison is out of date: ${keyList(changed)} changed after it was made.`
         : undefined,
-    typeWarnings: plan.typeWarnings?.slice(0, typeWarningsMax),
+    typeWarnings: plan.typeWarnings
+      ?.slice(0, typeWarningsMax)
+      .map((each) => (each.isSecret && !showsSecrets ? { ...each, spelling: undefined } : each)),
     typeWarningCount: plan.typeWarnings?.length,
-    commands: commandsFor(context, recipe),
-    edits: await edits?.({ start: 0, end: firstPageKeys, size }),
+    commands: hidesRecipe ? undefined : commandsFor(context, recipe),
+    edits: listed,
   };
 }
 
@@ -89,7 +105,10 @@ export async function previewMore(
   const plan = await planOf(context, request);
   checkFingerprint(plan, request.fingerprint);
   const end = start + (isWhole ? 1 : laterPageKeys);
-  return (await plan.edits?.({ start, end, size: isWhole ? "whole" : "brief" })) ?? [];
+  const showsSecrets = request.args["showsSecrets"] === true;
+  return (
+    (await plan.edits?.({ start, end, size: isWhole ? "whole" : "brief", showsSecrets })) ?? []
+  );
 }
 
 export async function* run(context: Context, request: Request): AsyncGenerator<Progress> {

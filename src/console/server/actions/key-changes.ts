@@ -26,6 +26,7 @@ import {
 } from "../../../operations/history/index.ts";
 import { escapeBytes } from "../../../operations/values/index.ts";
 import type { Context } from "../context.ts";
+import { secrecyOfAll } from "../masking.ts";
 import { editOf } from "../reads/edit.ts";
 import { writesRecipe } from "../recipes.ts";
 import { type Plan, type PlanOption, type Progress } from "./plan.ts";
@@ -69,14 +70,20 @@ const sentenceOf = ({ kind, text }: PlanNote): string =>
 const rankOf = ({ current, wanted }: Change): number =>
   current === undefined ? 2 : wanted === undefined ? 1 : 0;
 
+/** Returns the key from which a changed key gets its value. */
+type SourceOf = (key: Uint8Array) => Uint8Array;
+
 const editsOf =
-  (changes: readonly Change[]): NonNullable<Plan["edits"]> =>
-  ({ start, end, size }) =>
+  (changes: readonly Change[], sourceOf?: SourceOf): NonNullable<Plan["edits"]> =>
+  ({ start, end, ...options }) =>
     changes
       .toSorted((a, b) => rankOf(a) - rankOf(b))
       .slice(start, end)
       .map((change) => ({
-        ...editOf(change.key, [change.current?.value, change.wanted?.value], size),
+        ...editOf(change.key, [change.current?.value, change.wanted?.value], {
+          ...options,
+          source: sourceOf?.(change.key),
+        }),
         note: leaseNote(change),
       }));
 
@@ -106,10 +113,16 @@ const hiddenKeysRemark =
 export const describeChanges = (
   changes: readonly Change[],
   permissions: Permissions | undefined,
+  sourceOf?: SourceOf,
 ): Omit<Plan, "run"> => ({
   count: changes.length,
   deletedCount: changes.filter(({ wanted }) => wanted === undefined).length,
-  edits: editsOf(changes),
+  edits: editsOf(changes, sourceOf),
+  hasSecrets: () =>
+    changes.some(
+      ({ key, current, wanted }) =>
+        secrecyOfAll([key, sourceOf?.(key) ?? key], [current?.value, wanted?.value]) !== "none",
+    ),
   forbidden: forbiddenText(unwritable(changes, permissions)),
   fingerprint: fingerprintOf(
     changes.flatMap(({ key, current, wanted }) => [
@@ -138,6 +151,7 @@ const changedKeysOf = async ({ etcd }: Context, plan: KeyPlan) => [
 
 interface Extras extends Pick<ApplyOptions, "onConflict"> {
   readonly permissions: Permissions | undefined;
+  readonly sourceOf?: SourceOf;
   readonly warnings?: readonly string[];
   /** The label of the option `isWhole`, which includes the other keys of the transaction. */
   readonly wholeLabel?: string;
@@ -152,7 +166,7 @@ export async function actionPlanOf(
   context: Context,
   plan: KeyPlan,
   args: PlanArguments & { readonly isWhole?: boolean },
-  { permissions, warnings = [], wholeLabel, expiredLabel, onConflict }: Extras,
+  { permissions, warnings = [], wholeLabel, expiredLabel, onConflict, sourceOf }: Extras,
 ): Promise<Plan> {
   await checkLimits(context.etcd, plan);
   const allNotes = planNotes(plan);
@@ -190,7 +204,7 @@ export async function actionPlanOf(
     });
   const skips = maySkip && args.skipsChanged === true;
   return {
-    ...describeChanges(changes, permissions),
+    ...describeChanges(changes, permissions, sourceOf),
     changedKeys: skips ? undefined : () => changedKeysOf(context, plan),
     at: plan.revision,
     warnings: [

@@ -22,6 +22,7 @@ export interface Put extends Draft {
   readonly opened?: OpenedVersion | undefined;
   /** The text comes from a merge that left conflict markers in it. */
   readonly hadConflicts?: boolean;
+  readonly showsSecrets?: boolean;
 }
 
 /** A program that reads a JSON document may depend on its syntax, and on its being one line. */
@@ -91,9 +92,9 @@ async function put({ etcd }: Context, args: Put): Promise<Plan> {
     warnings: isUnresolved ? [unresolvedText] : warnings,
     typeWarnings: typeWarning && [typeWarning],
     isRefused: isUnresolved,
-    conflict: conflictOf(key, args, now),
-    edits({ size }) {
-      const edit = editOfVersions(key, [now, { bytes: value, lease }], size);
+    conflict: conflictOf(key, args, now, args),
+    edits(options) {
+      const edit = editOfVersions(key, [now, { bytes: value, lease }], options);
       if (ttlSeconds === undefined) return [edit];
       return [{ ...edit, note: `with a new lease: it expires after ${ttlSeconds} s` }];
     },

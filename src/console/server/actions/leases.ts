@@ -32,11 +32,11 @@ async function revokeLease({ etcd }: Context, args: { id: string; at?: number })
   // The user may have no permission for any particular key. An empty transaction needs none.
   const at = args.at ?? (await etcd.txn().commit({ idempotent: true })).revision;
   const keys = (await etcd.leases.get(id64FromHex(id)))?.keys.toSorted(compareBytes) ?? [];
-  const edits: Plan["edits"] = ({ start, end, size }) =>
+  const edits: Plan["edits"] = ({ start, end, ...options }) =>
     Promise.all(
       keys
         .slice(start, end)
-        .map(async (key) => editOf(key, [(await etcd.get(key))?.bytes, undefined], size)),
+        .map(async (key) => editOf(key, [(await etcd.get(key))?.bytes, undefined], options)),
     );
   return {
     at,

@@ -1,12 +1,11 @@
-import type { DiffSize, Recipe } from "../../../operations/values/index.ts";
-import type { Edit } from "../reads/edit.ts";
+import type { Recipe } from "../../../operations/values/index.ts";
+import type { Edit, EditOptions } from "../reads/edit.ts";
 import type { TypeWarning } from "./type-warnings.ts";
 
 /** A part of a plan's list of keys: from position `start` up to, but not including, `end`. */
-export interface EditPage {
+export interface EditPage extends EditOptions {
   readonly start: number;
   readonly end: number;
-  readonly size: DiffSize;
 }
 
 /** What an action will do. Making a plan changes nothing. */
@@ -25,6 +24,8 @@ export interface Plan {
   readonly forbidden?: string | undefined;
   /** Lists the changes, with overwrites and deletions before new keys. */
   readonly edits?: (page: EditPage) => readonly Edit[] | Promise<readonly Edit[]>;
+  /** Whether any change has a secret, including those beyond the first page of `edits`. */
+  readonly hasSecrets?: () => boolean;
   /** The keys that stay as they are, if the warnings do not name them all. */
   readonly leftOut?: readonly string[] | undefined;
   readonly steps?: readonly string[];

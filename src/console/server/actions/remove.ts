@@ -59,11 +59,12 @@ export async function remove(
     // The transaction's guard finds written keys. Only the count shows that a key has been deleted.
     changedKeys: async () =>
       (await countKeys(context, ranges)) === count ? [] : changedKeysIn(context, ranges, at),
-    async edits({ start, end, size }) {
+    async edits({ start, end, ...options }) {
       const edits: Edit[] = [];
       let position = 0;
       for await (const pair of listRanges(etcd, ranges, { revision: at, limit: end })) {
-        if (position >= start) edits.push(editOfVersions(pair.keyBytes, [pair, undefined], size));
+        if (position >= start)
+          edits.push(editOfVersions(pair.keyBytes, [pair, undefined], options));
         if (++position === end) break;
       }
       return edits;

@@ -27,6 +27,11 @@ export interface RowEdit extends Draft {
   readonly opened?: OpenedVersion | undefined;
 }
 
+export interface Rows {
+  readonly edits: readonly RowEdit[];
+  readonly showsSecrets?: boolean;
+}
+
 interface Row {
   readonly edit: RowEdit;
   readonly key: Uint8Array;
@@ -56,8 +61,9 @@ const changeOf = ({ key, value, now }: Row): Change => ({
 });
 
 /** The user resolves one conflict at a time. Each choice replaces that row in the list of edits. */
-function conflictOfRow({ edit, key, now }: Row, edits: readonly RowEdit[]): Conflict | undefined {
-  const conflict = conflictOf(key, { ...edit, lease: edit.opened?.lease ?? "" }, now);
+function conflictOfRow({ edit, key, now }: Row, args: Rows): Conflict | undefined {
+  const { edits } = args;
+  const conflict = conflictOf(key, { ...edit, lease: edit.opened?.lease ?? "" }, now, args);
   if (conflict === undefined) return undefined;
   const withRow = (changed: object) => ({
     edits: edits.map((each) => (each === edit ? { ...each, ...changed } : each)),
@@ -104,7 +110,8 @@ async function write(etcd: Etcd, rows: readonly Row[]): Promise<number> {
   );
 }
 
-async function saveRows(context: Context, { edits }: { edits: readonly RowEdit[] }): Promise<Plan> {
+async function saveRows(context: Context, args: Rows): Promise<Plan> {
+  const { edits } = args;
   if (edits.length > changesMax)
     throw new Error(
       `One transaction can change ${keyCount(changesMax)}, and you have edited ${edits.length}. Discard some of your edits.`,
@@ -123,7 +130,7 @@ async function saveRows(context: Context, { edits }: { edits: readonly RowEdit[]
     ...describeChanges(changes, await permissionsOf(context)),
     // Each row is guarded by its own revision, which gives a better message than a fingerprint.
     fingerprint: "",
-    conflict: stale[0] && conflictOfRow(stale[0], edits),
+    conflict: stale[0] && conflictOfRow(stale[0], args),
     isRefused: refusal !== undefined,
     warnings: refusal === undefined ? warnings : [refusal],
     typeWarnings: typeWarningsOf(changes),

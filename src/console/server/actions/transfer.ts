@@ -127,6 +127,7 @@ const moveAction =
     const action = await actionPlanOf(context, plan, args, {
       permissions,
       warnings,
+      sourceOf: (key) => concatBytes([unescaped(source), key.subarray(unescaped(target).length)]),
       onConflict: isRename ? "stop" : undefined,
     });
     return isRename && "prefix" in selection && plan.changes.length > 0

@@ -9,6 +9,7 @@ import { readableRanges } from "../permissions.ts";
 import { commandsFor, watchRecipe } from "../recipes.ts";
 import { type Edit, editOfVersions } from "./edit.ts";
 import { lastVersions } from "./key-versions.ts";
+import { compactedLine } from "./reveal.ts";
 import { type RevisionTime, withTimes } from "./times.ts";
 import { versionDigest } from "./version-digest.ts";
 import { isClaimKey, type RangeSet } from "../../../operations/history/index.ts";
@@ -88,8 +89,7 @@ function editOfEvent(event: WatchEvent): Edit {
   const after = event.type === "put" ? event : undefined;
   const edit = editOfVersions(event.keyBytes, [event.previous, after]);
   if (event.previous !== undefined || after?.isNew === true) return edit;
-  const lost = { kind: "gap", parts: ["the previous value was compacted", "", ""] } as const;
-  return { ...edit, kind: kindOf(event), lines: [lost, ...edit.lines] };
+  return { ...edit, kind: kindOf(event), lines: [compactedLine, ...edit.lines] };
 }
 
 /** The key of a lock's holder or waiter is `NAME/LEASE`, with that lease and without a value. */
@@ -276,7 +276,12 @@ export async function oldestVersion(
     line.kind === "added" ? { ...line, kind: "same" as const } : line,
   );
   const [version] = await withTimes(context, [
-    { revision: pair.modRevision, digest: versionDigest(pair), lines },
+    {
+      revision: pair.modRevision,
+      digest: versionDigest(pair),
+      lines,
+      isSecret: edit.isSecret === true,
+    },
   ]);
   return version!;
 }

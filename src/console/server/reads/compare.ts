@@ -48,7 +48,7 @@ export async function compare(
     )) {
       const { keyBytes } = (before ?? after)!;
       if (page.items.length === comparedKeysMax) return { ...page, next: escapeBytes(keyBytes) };
-      page.items.push(editOfVersions(keyBytes, [before, after], "full"));
+      page.items.push(editOfVersions(keyBytes, [before, after], { size: "full" }));
     }
   }
   return page;

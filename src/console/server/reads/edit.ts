@@ -12,6 +12,7 @@ import {
 } from "../../../operations/values/index.ts";
 import type { Context } from "../context.ts";
 import { checkSyntax, layOut, type Layout, type Syntax } from "../syntax.ts";
+import { maskedDifference, secrecyOfAll } from "../masking.ts";
 
 export interface Edit {
   readonly key: string;
@@ -19,21 +20,42 @@ export interface Edit {
   readonly lines: readonly DiffLine[];
   /** The lines leave out some differences. */
   readonly isCut: boolean;
+  /** The value looks like a secret, so the lines are masked unless it was asked for. */
+  readonly isSecret?: boolean;
   /** What happens to its lease. */
   readonly note?: string | undefined;
 }
 
+export interface EditOptions {
+  readonly size?: DiffSize;
+  /** The user has asked to see the value, even if it looks like a secret. */
+  readonly showsSecrets?: boolean | undefined;
+  /** The key from which the value is copied. A secret stays hidden, even if its new name is harmless. */
+  readonly source?: Uint8Array | undefined;
+}
+
+function kindOf(before: Uint8Array | undefined, after: Uint8Array | undefined): Edit["kind"] {
+  if (after === undefined) return "deleted";
+  return before === undefined ? "created" : "changed";
+}
+
+/** Every difference on every page is prepared here, so none shows a secret unless it is asked for. */
 export function editOf(
   key: Uint8Array,
   [before, after]: readonly (Uint8Array | undefined)[],
-  size: DiffSize = "brief",
+  { size = "brief", showsSecrets, source }: EditOptions = {},
 ): Edit {
-  const lines = difference(before, after, size);
+  const secrecy = secrecyOfAll(source ? [key, source] : [key], [before, after]);
+  const lines =
+    secrecy === "none" || showsSecrets === true
+      ? difference(before, after, size)
+      : maskedDifference([before, after], size, secrecy);
   return {
     key: escapeBytes(key),
-    kind: after === undefined ? "deleted" : before === undefined ? "created" : "changed",
+    kind: kindOf(before, after),
     lines,
     isCut: isCut(lines, size),
+    ...(secrecy !== "none" && { isSecret: true }),
   };
 }
 
@@ -55,9 +77,9 @@ function leaseChange(before: Version | undefined, after: Version | undefined): s
 export const editOfVersions = (
   key: Uint8Array,
   [before, after]: readonly (Version | undefined)[],
-  size: DiffSize = "brief",
+  options?: EditOptions,
 ): Edit => ({
-  ...editOf(key, [before?.bytes, after?.bytes], size),
+  ...editOf(key, [before?.bytes, after?.bytes], options),
   note: leaseChange(before, after),
 });
 

@@ -1,16 +1,19 @@
 // What differs between two prefixes.
+import type { Pair } from "../../../client/index.ts";
 import { compareEnvironments, type Environments } from "../../../operations/environments/index.ts";
 import { rangeOf } from "../../../operations/history/index.ts";
 import { escapeBytes, unescaped } from "../../../operations/values/index.ts";
 import { type Context, currentRevision } from "../context.ts";
 import { type Edit, editOf } from "./edit.ts";
 import { explainDenied } from "../../../operations/connection/index.ts";
+import type { Sides } from "./reveal.ts";
 
 const listedKeysMax = 128;
 
 interface ComparedKey extends Edit {
   /** Changes whenever the key is written on either side. */
   readonly versions: string;
+  readonly sides: Sides;
 }
 
 export interface Prefixes {
@@ -38,13 +41,20 @@ export async function readPrefixes(context: Context, asked: Prefixes) {
 export async function environments(context: Context, asked: Prefixes & { start: number }) {
   const { prefixes, options } = await readPrefixes(context, asked);
   const counts = { same: 0, different: 0, leased: 0 };
+  const sideOf = (pair: Pair | undefined) =>
+    pair && { key: escapeBytes(pair.keyBytes), revision: options.revision };
   const items: ComparedKey[] = [];
   for await (const compared of compareEnvironments(context.etcd, prefixes, options)) {
     const { name, source, target, result } = compared;
     const position = counts[result]++;
     if (result === "different" && position >= asked.start && items.length < listedKeysMax)
       items.push({
-        ...editOf(name, [target?.bytes, source?.bytes], "full"),
+        ...editOf((target ?? source)!.keyBytes, [target?.bytes, source?.bytes], {
+          size: "full",
+          source: source?.keyBytes,
+        }),
+        key: escapeBytes(name),
+        sides: { before: sideOf(target), after: sideOf(source) },
         versions: `${source?.modRevision ?? 0} ${target?.modRevision ?? 0}`,
       });
   }

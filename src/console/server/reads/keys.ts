@@ -16,6 +16,8 @@ import { type Context, currentRevision, rangeOf, type Selection } from "../conte
 import { fromCursor, hiddenKeyWarnings, readableRanges } from "../permissions.ts";
 import { commandsFor, getRecipe } from "../recipes.ts";
 import type { TreeEntry } from "./key-tree.ts";
+import { maskedText } from "../masking.ts";
+import { looksSecret } from "../secrets.ts";
 
 const matchesMax = 100;
 const searchPageMs = 5000;
@@ -46,20 +48,29 @@ export async function search(
 /** Null when the key does not exist. */
 export async function value(
   context: Context,
-  { key, format }: { key: string; format?: Format | undefined },
+  {
+    key,
+    format,
+    showsSecrets,
+  }: { key: string; format?: Format | undefined; showsSecrets?: boolean },
 ) {
   const pair = await context.etcd.get(unescaped(key), { signal: context.signal });
   if (pair === undefined) return null;
   const { bytes, version, createRevision, modRevision, lease } = pair;
+  const isSecret = looksSecret(pair.keyBytes, bytes);
+  const isHidden = isSecret && showsSecrets !== true;
   return {
     version,
     createRevision,
     modRevision,
     lease: lease === 0n ? "" : id64Hex(lease),
     size: bytes.length,
-    ...formatted(bytes, format),
+    isSecret,
+    ...(isHidden
+      ? { formats: [], format: "Text" as const, text: maskedText(pair.keyBytes, bytes) }
+      : formatted(bytes, format)),
     typeNote: typeNoteOf(key, bytes),
-    draft: draftOf(bytes),
+    draft: isHidden ? undefined : draftOf(bytes),
     commands: commandsFor(context, getRecipe(pair.keyBytes)),
   };
 }

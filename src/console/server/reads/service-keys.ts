@@ -9,6 +9,8 @@ import type { Pair } from "../../../client/index.ts";
 import { isReportKey } from "../../../operations/delivery/index.ts";
 import { isClaimKey } from "../../../operations/history/index.ts";
 import { escapeBytes, summarizeValue, textOf } from "../../../operations/values/index.ts";
+import { mask } from "../masking.ts";
+import { looksSecret } from "../secrets.ts";
 
 export interface ServiceKey {
   readonly isClaim: boolean;
@@ -26,7 +28,6 @@ export interface ServiceKey {
 }
 
 const endpointStart = Buffer.from('{"Op":');
-const short = (text: string): string => summarizeValue(Buffer.from(text));
 
 function endpointOf(bytes: Uint8Array): { address: string; metadata: unknown } | undefined {
   if (!endpointStart.equals(bytes.subarray(0, endpointStart.length))) return undefined;
@@ -51,6 +52,8 @@ export function serviceKeyOf({
   if (isReportKey(keyBytes)) return undefined;
   const endpoint = endpointOf(bytes);
   if (lease === 0n && endpoint === undefined) return undefined;
+  const short = (value: Uint8Array): string =>
+    looksSecret(keyBytes, value) ? mask : summarizeValue(value);
   const key = escapeBytes(keyBytes);
   // An endpoint's id is usually its address, which may contain slashes.
   const ending = `/${endpoint?.address}`;
@@ -61,9 +64,11 @@ export function serviceKeyOf({
     group: slash > 0 ? key.slice(0, slash) : key,
     key,
     id: key.slice(slash + 1),
-    value: endpoint ? short(endpoint.address) : summarizeValue(bytes),
+    value: short(endpoint ? Buffer.from(endpoint.address) : bytes),
     metadata:
-      (endpoint?.metadata ?? null) === null ? undefined : short(JSON.stringify(endpoint!.metadata)),
+      (endpoint?.metadata ?? null) === null
+        ? undefined
+        : short(Buffer.from(JSON.stringify(endpoint!.metadata))),
     lease: lease === 0n ? "" : id64Hex(lease),
     revision: createRevision,
   };

@@ -1,0 +1,33 @@
+// What follows a release: its delivery, and the offer to undo it.
+import { Action } from "./action-dialog.tsx";
+import { Icon } from "./basics.tsx";
+import { Delivery } from "./delivery.tsx";
+
+export function Released(props: {
+  verb: string;
+  prefix: string;
+  revision: number;
+  onUndone: () => void;
+}) {
+  const { verb, prefix, revision, onUndone } = props;
+  const selection = { prefix };
+  return (
+    <>
+      <p class="notice good row">
+        <span class="grow">
+          {verb} in revision {revision}.
+        </span>
+        <Action
+          action="undo"
+          args={{ selection, revision }}
+          title={`Undo revision ${revision}`}
+          onDone={onUndone}
+        >
+          <Icon name="undo" />
+          Undo
+        </Action>
+      </p>
+      <Delivery key={revision} selection={selection} revision={revision} />
+    </>
+  );
+}

@@ -1,0 +1,65 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { maskedText } from "./masking.ts";
+import { editOf } from "./reads/edit.ts";
+
+const key = Buffer.from("prod/app");
+
+function shown(values: readonly string[], name = key): string[] {
+  const { lines } = editOf(
+    name,
+    values.map((value) => Buffer.from(value)),
+    { size: "full" },
+  );
+  return lines.map(({ kind, parts }) => `${kind} ${parts.join("")}`);
+}
+
+test("a hidden value shows whether it changes", () => {
+  const name = Buffer.from("db/password");
+  assert.deepEqual(shown(["a", "b"], name), ["removed ••••••••", "added ••••••••"]);
+  assert.deepEqual(shown(["a", "a"], name), []);
+});
+
+test("a file shows its other settings, and whether its password changes", () => {
+  const file = "password: a\npool: 1\n";
+  assert.deepEqual(shown([file, "password: a\npool: 2\n"]), [
+    "same password: ••••••••",
+    "removed pool: 1",
+    "added pool: 2",
+  ]);
+  assert.deepEqual(shown([file, "password: b\npool: 1\n"]), [
+    "removed password: ••••••••",
+    "added password: ••••••••",
+    "same pool: 1",
+  ]);
+});
+
+test("no line of a secret is shown, however the file continues it", () => {
+  const files = [
+    "password: |\n  a: hush\n\n  b=hush\npool: 1",
+    "tokens:\n- hush\n# hush\n- a: hush\npool: 1",
+    "credentials:\n# a comment\n  user: hush",
+    "password=a\\\nb=hush",
+    'PASSWORD="a\nb=hush"',
+    'password = """\nb=hush\n"""',
+    "password = <<END\nb=hush\nEND",
+    "-----BEGIN PRIVATE KEY-----\nhush==\n-----END PRIVATE KEY-----",
+    "token=hush\n[credentials]\nuser=hush",
+    "token=hush\nsecrets {\n  user = hush\n}",
+    "token=hush\napi.keys[0]=hush",
+    "token: hush\napi:\n  key: hush",
+    "<password>\nhush=\n</password>",
+    "- name: DB_PASSWORD\n  value: hush",
+    '{"secrets":{"a":"hush"},"urls":["redis://:hush@a"]}',
+    '{\n"secrets": {\n"a": "hush"\n}\n}',
+    "app:hush@tcp(db)/shop",
+  ];
+  for (const file of files.flatMap((each) => [each, each.replaceAll("\n", "\r\n")])) {
+    const texts = [
+      maskedText(key, Buffer.from(file)),
+      shown(["", file]),
+      shown([file, file.replaceAll("hush", "hush2")]),
+    ];
+    assert.doesNotMatch(texts.join(), /hush/, file);
+  }
+});
