@@ -105,12 +105,12 @@ function Frame() {
               The database is full and is rejecting writes. <a href="#cluster">Recover space</a>
             </p>
           )}
-        {readable !== "" && <p class="notice accent aside">Your roles let you read: {readable}</p>}
         {identity.data === undefined ? (
           <Pending {...identity} />
         ) : (
           <View key={readable} cluster={cluster} />
         )}
+        {readable !== "" && <small class="aside">Your roles let you read: {readable}</small>}
       </main>
     </div>
   );

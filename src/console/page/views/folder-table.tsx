@@ -162,7 +162,10 @@ function TableRow(props: { row: Row; author: ComponentChildren; onToggle: () => 
         )}
       </td>
       <td class="last-change">
-        <small>Rev {revision}</small>
+        <small>
+          Rev {revision}
+          {time && " ·"}
+        </small>
         {time && <ChangeTime {...time} isBrief />}
         {author}
       </td>

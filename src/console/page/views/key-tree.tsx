@@ -12,6 +12,10 @@ type Source = "tree" | "search";
 const isSmall = ({ items, next }: Answer<Source>): boolean =>
   next === undefined && items.reduce((sum, { count = 1 }) => sum + count, 0) < 10_000;
 
+/** Quorate's own records would sort before the settings that people look for. */
+const ownFolderLast = (a: TreeEntry, b: TreeEntry): number =>
+  Number(a.path === "_quorate/") - Number(b.path === "_quorate/");
+
 export function KeyList({ source, args }: { source: Source; args: Arguments<Source> }) {
   const page = useCall(source, args, {
     everyMs: 3000,
@@ -25,7 +29,7 @@ export function KeyList({ source, args }: { source: Source; args: Arguments<Sour
         <p class="empty">{next === undefined ? "No keys found." : "No keys found so far."}</p>
       )}
       <ul aria-busy={page.isLoading}>
-        {items.map((entry) => (
+        {items.toSorted(ownFolderLast).map((entry) => (
           <li key={entry.path}>
             {entry.count === undefined ? <Leaf {...entry} /> : <Folder {...entry} />}
           </li>
