@@ -10,9 +10,18 @@ export type Answer<Name extends CallName> =
     ? Item
     : Awaited<ReturnType<Calls[Name]>>;
 
-async function post(name: CallName, args: unknown, signal: AbortSignal | null): Promise<Response> {
+interface CallKind {
+  readonly isPoll?: boolean;
+}
+
+async function post(
+  name: CallName,
+  args: unknown,
+  signal: AbortSignal | null,
+  { isPoll }: CallKind,
+): Promise<Response> {
   const { user = "", token = "" } = (name === "signIn" ? undefined : login.peek()) ?? {};
-  const body = JSON.stringify({ args, user, timeZone });
+  const body = JSON.stringify({ args, user, timeZone, isPoll });
   const response = await fetch(`api/${name}`, {
     method: "POST",
     // Even an empty header would replace the browser's credentials for a proxy with basic authentication.
@@ -60,10 +69,11 @@ export async function* stream<Name extends CallName>(
   name: Name,
   args: Arguments<Name>,
   signal: AbortSignal | null = null,
+  kind: CallKind = {},
 ): AsyncGenerator<Answer<Name>> {
   const usedLogin = login.peek();
   let hasAnswered = false;
-  for await (const line of linesOf(await post(name, args, signal))) {
+  for await (const line of linesOf(await post(name, args, signal, kind))) {
     const { answer, failure } = JSON.parse(line) as { answer: Answer<Name>; failure?: Failure };
     if (failure !== undefined) {
       if (failure.needsSignIn && name === "signOut") return yield answer;
@@ -81,8 +91,9 @@ export async function call<Name extends CallName>(
   name: Name,
   args: Arguments<Name>,
   signal?: AbortSignal,
+  kind?: CallKind,
 ): Promise<Answer<Name>> {
-  for await (const answer of stream(name, args, signal)) return answer;
+  for await (const answer of stream(name, args, signal, kind)) return answer;
   throw new Error("The console server sent no response.");
 }
 

@@ -54,8 +54,8 @@ export function useCall<Name extends CallName>(
   useTask(
     async (abort) => {
       if (!isEnabled) return setState({ asked });
-      while (!abort.aborted) {
-        const outcome = await call(name, args, abort).then(
+      for (let isPoll = false; !abort.aborted; isPoll = true) {
+        const outcome = await call(name, args, abort, { isPoll }).then(
           (data) => ({ data }),
           (error: unknown) => ({ error: errorText(error) }),
         );

@@ -138,8 +138,9 @@ async function respondToCall(
   let lines;
   try {
     const caller = await state.gate.admitCall({ name, request, response, body });
-    const { scope, timeZone = "UTC", args = {} } = await body();
-    lines = answerLines({ ...state, ...caller, scope, timeZone, signal: left.signal }, name, args);
+    const { scope, timeZone = "UTC", isPoll, args = {} } = await body();
+    const context = { ...state, ...caller, scope, timeZone, isPoll, signal: left.signal };
+    lines = answerLines(context, name, args);
   } catch (error) {
     if (error instanceof NotJsonError) return sendText(response, 400, error.message);
     return void response.end(failureLine(error));

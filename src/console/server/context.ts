@@ -52,6 +52,8 @@ export interface Context extends ConsoleOptions {
   readonly scope: Scope | undefined;
   /** The browser's IANA time zone, in which typed times are read. */
   readonly timeZone: string;
+  /** The page repeats this call by itself, and the user has done nothing. */
+  readonly isPoll?: boolean | undefined;
   /** Aborts when the page no longer waits. */
   readonly signal: AbortSignal;
   readonly access: ClusterAccess;

@@ -2,7 +2,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Context } from "./context.ts";
 
-export type CallBody = Partial<Pick<Context, "user" | "scope" | "timeZone">> & {
+export type CallBody = Partial<Pick<Context, "user" | "scope" | "timeZone" | "isPoll">> & {
   readonly args?: object;
 };
 

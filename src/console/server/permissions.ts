@@ -14,12 +14,15 @@ import {
 } from "../../operations/history/index.ts";
 import { escapeBytes, unescaped } from "../../operations/values/index.ts";
 import { type Context, prefixOf, rangeOf, type Selection } from "./context.ts";
+import { cachedForPolls } from "./role-cache.ts";
+
+const permissionsOfUser = cachedForPolls(readPermissions);
 
 export const userOf = async ({ user, access }: Context): Promise<string> =>
   user || userNameOf(access);
 
 export const permissionsOf = async (context: Context): Promise<Permissions | undefined> =>
-  readPermissions(context.etcd, await userOf(context));
+  permissionsOfUser(context, await userOf(context));
 
 export async function mayRead(etcd: Etcd, target: Target): Promise<boolean> {
   // etcd checks the permissions of both branches, but reads nothing here.

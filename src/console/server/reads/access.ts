@@ -10,6 +10,9 @@ import {
 import { escapeBytes, unescaped } from "../../../operations/values/index.ts";
 import { type Context, prefixOf, type Scope, type Selection } from "../context.ts";
 import { labelOf, mayRead, userOf } from "../permissions.ts";
+import { cachedForPolls } from "../role-cache.ts";
+
+const grantsOfUser = cachedForPolls(readGrants);
 
 /** Returns the token for the page. A shared console's gate has signed the user in already, with a cookie. */
 export const signIn = async (
@@ -60,7 +63,7 @@ export async function identity(context: Context) {
   const readsEverything = await mayReadEverything(etcd);
   // Reading roles needs a quorum, and the page must open without one.
   let areRolesUnknown: true | undefined;
-  const roles = await readGrants(etcd, user).catch(() => void (areRolesUnknown = true));
+  const roles = await grantsOfUser(context, user).catch(() => void (areRolesUnknown = true));
   const grantsBut = (other: string) => roles?.grants.filter(({ access }) => access !== other) ?? [];
   const rights: Rights | undefined = roles && {
     isRoot: roles.isRoot,
