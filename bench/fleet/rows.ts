@@ -11,7 +11,7 @@ import { Services } from "./services.ts";
 import { addUsers, hashMs, password } from "./users.ts";
 
 /** A lease that is lost shows within its time to live, and the second in which clientv3 looks. */
-const settleMs = 12_000;
+export const settleMs = 12_000;
 const restartsApartMs = 15_000;
 const startSecondsMax = 90;
 /** Where the start is not measured, only so many services start at the same time. */
@@ -22,7 +22,7 @@ const bystanderCount = 50;
 const membersOf = ({ kind, ...how }: Side, count: number): Promise<Members> =>
   startMembers(kind, { count, hasPeerTls: false, ...how });
 
-const leaseFigures = (services: Services): Figures => ({
+export const leaseFigures = (services: Services): Figures => ({
   "leases lost": services.total("leasesLost"),
   "longest time between renewals, s": services.renewalGapMs / 1000,
 });

@@ -18,6 +18,12 @@ interface Counts {
   readonly changes?: Summary;
 }
 
+interface Target {
+  readonly endpoints: readonly string[];
+  /** Without it, the services do not use TLS. */
+  readonly ca?: Members["ca"];
+}
+
 interface Shape {
   readonly count: number;
   /** The number of the first service. Service 0 changes the setting. */
@@ -36,15 +42,14 @@ export class Services implements AsyncDisposable {
   readonly #count: number;
   readonly #processes = new Map<ChildProcess, Counts | undefined>();
 
-  constructor({ endpoints, ca }: Members, shape: Shape) {
+  constructor({ endpoints, ca }: Target, shape: Shape) {
     const { count, first = 0, starting = 0, flags = [] } = shape;
     this.#count = count;
     const share = Math.floor(connectionsPerProcess / endpoints.length);
     for (let at = 0; at < count; at += share) {
       this.#spawn([
         `-endpoints=${endpoints.join(",")}`,
-        `-cacert=${ca.certFile}`,
-        `-cakey=${ca.keyFile}`,
+        ...(ca === undefined ? [] : [`-cacert=${ca.certFile}`, `-cakey=${ca.keyFile}`]),
         `-first=${first + at}`,
         `-services=${Math.min(share, count - at)}`,
         `-starting=${starting}`,

@@ -14,11 +14,12 @@ import (
 
 var (
 	endpoints = flag.String("endpoints", "", "the members, separated by commas")
-	caFile    = flag.String("cacert", "", "the authority of the members' and the services' certificates")
+	caFile    = flag.String("cacert", "", "the authority of the members' and the services' certificates; empty for no TLS")
 	caKeyFile = flag.String("cakey", "", "its key")
 	services  = flag.Int("services", 1000, "how many services")
 	first     = flag.Int("first", 0, "the number of the first service; service 0 changes the setting")
 	starting  = flag.Int("starting", 0, "the most services that start at the same time; 0 for all")
+	spread    = flag.Duration("spread", 0, "spreads the starts evenly over this time")
 	user      = flag.String("user", "", "the user that all services log in as")
 	ownUsers  = flag.Bool("own-users", false, "each service logs in under its own name")
 	password  = flag.String("password", "", "the password of either kind of user")

@@ -47,11 +47,14 @@ type fleet struct {
 }
 
 func newFleet() (*fleet, error) {
+	f := &fleet{configs: make([]*tls.Config, *services)}
+	if *caFile == "" {
+		return f, nil
+	}
 	ca, err := tls.LoadX509KeyPair(*caFile, *caKeyFile)
 	if err != nil {
 		return nil, err
 	}
-	f := &fleet{configs: make([]*tls.Config, *services)}
 	for at := range f.configs {
 		if f.configs[at], err = clientConfig(ca, nameOf(*first+at), *first+at); err != nil {
 			return nil, err
@@ -75,7 +78,9 @@ func (f *fleet) report() (report counts) {
 
 func (f *fleet) start() {
 	places := make(chan struct{}, cmp.Or(*starting, *services))
+	began := time.Now()
 	for at, config := range f.configs {
+		time.Sleep(time.Until(began.Add(*spread * time.Duration(at) / time.Duration(*services))))
 		places <- struct{}{}
 		go f.serve(*first+at, config, sync.OnceFunc(func() { <-places }))
 	}
