@@ -26,10 +26,14 @@ function startCluster({ kind, ...process }: Side): Promise<TestCluster> {
   return TestCluster.start([kind, kind, kind], options);
 }
 
-function startServices({ members }: TestCluster, count: number): Services {
+function startServices(
+  { members }: TestCluster,
+  count: number,
+  { detached = false } = {},
+): Services {
   const endpoints = members.map(({ endpoint }) => endpoint);
   // clientv3 renews a lease of 10 s every 3.5 s.
-  return new Services({ endpoints }, { count, flags: ["-spread=3.5s"] });
+  return new Services({ endpoints }, { count, detached, flags: ["-spread=3.5s"] });
 }
 
 const requestFigures = (noticed: Noticed): Figures => ({
@@ -72,7 +76,10 @@ export async function busyMachine(
     const wrapper = [...wrapperFor(sharing), ...(side.wrapper ?? [])];
     clusters.push(running.use(await startCluster({ ...side, wrapper })));
   }
-  const fleets = clusters.map((cluster) => running.use(startServices(cluster, count)));
+  const detached = sharing === "process";
+  const fleets = clusters.map((cluster) =>
+    running.use(startServices(cluster, count, { detached })),
+  );
   const restarts = (async (): Promise<Figures[]> => {
     await pause(quietMs);
     using _neighbours = new Neighbours(neighbours, sharing);
@@ -83,7 +90,9 @@ export async function busyMachine(
   })();
   const untilRestarted = async (): Promise<void> => void (await restarts);
   const noticed = await Promise.all(
-    clusters.map(({ endpoints }) => underLoad(endpoints, untilRestarted, { rate: 20, deadlineMs })),
+    clusters.map(({ endpoints }) =>
+      underLoad(endpoints, untilRestarted, { rate: 20, deadlineMs, detached }),
+    ),
   );
   for (const [at, { members }] of clusters.entries()) {
     for (const { name, log } of members) {

@@ -31,6 +31,8 @@ interface Shape {
   /** How many of a process start at the same time. By default all do. */
   readonly starting?: number;
   readonly flags?: readonly string[];
+  /** Gives each process a session of its own. */
+  readonly detached?: boolean;
 }
 
 /** A service has a connection to each member, and a process has only so many descriptors. */
@@ -43,18 +45,21 @@ export class Services implements AsyncDisposable {
   readonly #processes = new Map<ChildProcess, Counts | undefined>();
 
   constructor({ endpoints, ca }: Target, shape: Shape) {
-    const { count, first = 0, starting = 0, flags = [] } = shape;
+    const { count, first = 0, starting = 0, flags = [], detached = false } = shape;
     this.#count = count;
     const share = Math.floor(connectionsPerProcess / endpoints.length);
     for (let at = 0; at < count; at += share) {
-      this.#spawn([
-        `-endpoints=${endpoints.join(",")}`,
-        ...(ca === undefined ? [] : [`-cacert=${ca.certFile}`, `-cakey=${ca.keyFile}`]),
-        `-first=${first + at}`,
-        `-services=${Math.min(share, count - at)}`,
-        `-starting=${starting}`,
-        ...flags,
-      ]);
+      this.#spawn(
+        [
+          `-endpoints=${endpoints.join(",")}`,
+          ...(ca === undefined ? [] : [`-cacert=${ca.certFile}`, `-cakey=${ca.keyFile}`]),
+          `-first=${first + at}`,
+          `-services=${Math.min(share, count - at)}`,
+          `-starting=${starting}`,
+          ...flags,
+        ],
+        { detached },
+      );
     }
   }
 
@@ -102,8 +107,8 @@ export class Services implements AsyncDisposable {
     await Promise.all(running.map((child) => once(child, "exit")));
   }
 
-  #spawn(args: readonly string[]): void {
-    const child = spawn(peer("fleet"), args, { stdio: ["pipe", "pipe", "inherit"] });
+  #spawn(args: readonly string[], { detached }: { detached: boolean }): void {
+    const child = spawn(peer("fleet"), args, { stdio: ["pipe", "pipe", "inherit"], detached });
     this.#processes.set(child, undefined);
     createInterface(child.stdout).on("line", (line) => {
       const counts = JSON.parse(line) as Counts;

@@ -22,6 +22,13 @@ export interface Noticed {
   readonly errors: Readonly<Record<string, number>>;
 }
 
+interface Load {
+  readonly rate: number;
+  readonly deadlineMs: number;
+  /** Gives the client a session of its own. */
+  readonly detached?: boolean;
+}
+
 /** The default suits a crowded machine. A dropped write still fails, at the server's own timeout. */
 const gentle = { rate: 40, deadlineMs: waitMsMax };
 
@@ -29,13 +36,13 @@ const gentle = { rate: 40, deadlineMs: waitMsMax };
 export async function underLoad(
   endpoints: string,
   disturb: () => Promise<void>,
-  { rate, deadlineMs } = gentle,
+  { rate, deadlineMs, detached = false }: Load = gentle,
 ): Promise<Noticed> {
-  const child = spawn(peer("restarts"), [
-    `--endpoints=${endpoints}`,
-    `--rate=${rate}`,
-    `--deadline=${deadlineMs}ms`,
-  ]);
+  const child = spawn(
+    peer("restarts"),
+    [`--endpoints=${endpoints}`, `--rate=${rate}`, `--deadline=${deadlineMs}ms`],
+    { detached },
+  );
   try {
     let complaints = "";
     child.stderr.on("data", (chunk) => (complaints += String(chunk)));
