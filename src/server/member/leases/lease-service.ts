@@ -48,7 +48,7 @@ export class LeaseService {
     this.#deps = { lessor, loop, clock, forwarding, failpoint };
     this.#expiry = new LeaseClock(lessor, loop, clock, log, auth, hold);
     this.renewals = this.#expiry.renewals;
-    if (forwarding !== undefined) this.#forwarded = new RenewalBatches(forwarding);
+    if (forwarding !== undefined) this.#forwarded = new RenewalBatches(forwarding, clock);
   }
 
   observeExpiries(observer: ExpiryObserver): void {
@@ -63,10 +63,13 @@ export class LeaseService {
     this.#expiry.stop();
   }
 
-  /** Renews a lease here or at the leader. If `isAbandoned` returns true, the caller has left. */
-  renew(id: Id64, done: Renewed, isAbandoned: () => boolean): void {
+  /**
+   * Renews a lease here or at the leader. If `isAbandoned` returns true, the caller has left. A
+   * follower may delay the renewal by `delayMsMax`, in order to send it together with others.
+   */
+  renew(id: Id64, done: Renewed, isAbandoned: () => boolean, delayMsMax = 0): void {
     const { lessor, forwarding } = this.#deps;
-    if (!lessor.isPrimary) return this.#renewAtLeader(id, done, isAbandoned);
+    if (!lessor.isPrimary) return this.#renewAtLeader(id, done, isAbandoned, delayMsMax);
     const renewed: Renewed = (outcome) => {
       const isLost = outcome === errors.notPrimaryLessor() && !lessor.isPrimary;
       if (isLost && forwarding !== undefined) this.#renewAtLeader(id, done, isAbandoned);
@@ -77,9 +80,9 @@ export class LeaseService {
     );
   }
 
-  #renewAtLeader(id: Id64, done: Renewed, isAbandoned: () => boolean): void {
+  #renewAtLeader(id: Id64, done: Renewed, isAbandoned: () => boolean, delayMsMax = 0): void {
     if (this.#forwarded === undefined) return done(errors.noLeader());
-    this.#forwarded.renew(id, done, isAbandoned);
+    this.#forwarded.renew(id, done, isAbandoned, delayMsMax);
   }
 
   /** Renews a lease for another member. It fails unless this member is the primary lessor. */

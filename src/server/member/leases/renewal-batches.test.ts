@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { ManualClock } from "../../../../test/manual-clock.ts";
 import { errors } from "../../../core/errors/index.ts";
 import {
   encodeLeaseKeepAliveResponse,
@@ -32,7 +33,7 @@ function follower(batchStatus: number): (term: number) => { batches: number; out
     answers.push(() => done(read(answer) ?? errors.timeout()));
   };
   const forwarding = { ask, term: 0 };
-  const renewals = new RenewalBatches(forwarding as LeaderForwarding);
+  const renewals = new RenewalBatches(forwarding as LeaderForwarding, new ManualClock());
   return (term) => {
     forwarding.term = term;
     batches = 0;
@@ -42,6 +43,7 @@ function follower(batchStatus: number): (term: number) => { batches: number; out
         BigInt(at + 1),
         (outcome) => (outcomes[at] = outcome),
         () => false,
+        0,
       );
     }
     while (answers.length > 0) answers.shift()!();
@@ -50,7 +52,7 @@ function follower(batchStatus: number): (term: number) => { batches: number; out
 }
 
 test("a busy follower renews in batches, and individually for the leases that a batch skipped", () => {
-  assert.deepEqual(follower(200)(1), { batches: 2, outcomes: [1, 1, 1, 1, 50, 60, 1, 80] });
+  assert.deepEqual(follower(200)(1), { batches: 3, outcomes: [1, 1, 1, 1, 50, 60, 1, 80] });
 });
 
 test("a leader that does not support batches gets individual renewals for the rest of its term", () => {
@@ -58,10 +60,45 @@ test("a leader that does not support batches gets individual renewals for the re
   const outcomes = [1, 1, 1, 1, 1, 1, 1, 1];
   assert.deepEqual(
     [1, 1, 2].map(renew),
-    [2, 0, 2].map((batches) => ({ batches, outcomes })),
+    [3, 0, 3].map((batches) => ({ batches, outcomes })),
   );
 });
 
 test("when a batch times out, each of its renewals fails", () => {
   assert.deepEqual(new Set(follower(500)(1).outcomes.slice(4)), new Set([errors.timeout()]));
+});
+
+/** A follower whose leader does not respond. It records the time and the path of each request. */
+function timedFollower() {
+  const clock = new ManualClock();
+  const sent: string[] = [];
+  const ask: LeaderForwarding["ask"] = ({ path }) => void sent.push(`${clock.now} ${path}`);
+  const renewals = new RenewalBatches({ ask, term: 1 } as LeaderForwarding, clock);
+  let id = 0n;
+  const renew = (delayMsMax: number): void =>
+    renewals.renew(
+      ++id,
+      () => assert.fail("only the leader confirms a renewal"),
+      () => false,
+      delayMsMax,
+    );
+  return { clock, sent, renew };
+}
+
+test("renewals that may be delayed share a request every 100 ms, and a slow leader gets no more", () => {
+  const { clock, sent, renew } = timedFollower();
+  while (clock.now < 1000) {
+    renew(150);
+    clock.advance(10);
+  }
+  assert.deepEqual(sent, ["0 /leases", "100 /leases/batch", "200 /leases/batch"]);
+});
+
+test("a batch leaves when its most urgent renewal must", () => {
+  const { clock, sent, renew } = timedFollower();
+  for (const delayMsMax of [100, 100, 30, 100]) renew(delayMsMax);
+  clock.advance(50);
+  for (const delayMsMax of [100, 0]) renew(delayMsMax);
+  assert.deepEqual(sent, ["0 /leases", "30 /leases/batch", "50 /leases/batch"]);
+  assert.equal(clock.timerCount, 0);
 });

@@ -1,5 +1,5 @@
 // Batches the renewals that a follower forwards to the leader (docs/adr/0030-short-paths.md). etcd
-// sends each in its own HTTP request, and so do we until the follower is busy. A renewal that needs
+// sends each in its own HTTP request, and so do we while they are rare. A renewal that needs
 // more than a new deadline is left out of the batch's response, and is then forwarded individually.
 import type { Id64 } from "../../../base/index.ts";
 import { EtcdError } from "../../../core/errors/index.ts";
@@ -9,14 +9,18 @@ import {
   makeLeaseCheckpoint,
   makeLeaseCheckpointRequest,
 } from "../../../core/proto/index.ts";
+import type { Cancel, Clock } from "../../../io/host/index.ts";
 import type { LeaderForwarding } from "../cluster/leader-forwarding.ts";
 import { ForwardedRenewals } from "./forwarded-renewals.ts";
 import { askAboutLease } from "./lease-question.ts";
 import type { LeaseRenewals, Renewed } from "./lease-renewals.ts";
 
 export const renewalBatchPath = "/leases/batch";
-/** Batching begins when this many single renewals are in flight. */
-const busyRenewals = 4;
+/** Renewals that may be delayed wait until this long after the previous request. */
+const intervalMs = 100;
+/** The most requests of each kind in flight. Further renewals wait, and share the next batch. */
+const singlesMax = 4;
+const batchesMax = 2;
 const batchLeasesMax = 2048;
 
 /**
@@ -49,44 +53,79 @@ export function answerRenewalBatch(
 
 const unsupported: Batch = new Map();
 
+interface Renewal {
+  readonly id: Id64;
+  readonly done: Renewed;
+  readonly isAbandoned: () => boolean;
+}
+
 export class RenewalBatches {
   readonly #forwarding: LeaderForwarding;
+  readonly #clock: Clock;
   readonly #singles: ForwardedRenewals;
-  readonly #waiting: { id: Id64; done: Renewed; isAbandoned: () => boolean }[] = [];
-  #isAsking = false;
+  readonly #waiting: Renewal[] = [];
+  /** The number of batches in flight. */
+  #batches = 0;
+  #sentMs = -Infinity;
+  /** When the waiting renewals must be sent. It is -Infinity once that time has come. */
+  #dueMs = Infinity;
+  #cancelTimer: Cancel = () => {};
   /** The term whose leader does not support batches. */
   #unsupportedTerm = -1;
 
-  constructor(forwarding: LeaderForwarding) {
+  constructor(forwarding: LeaderForwarding, clock: Clock) {
     this.#forwarding = forwarding;
+    this.#clock = clock;
     this.#singles = new ForwardedRenewals(forwarding);
   }
 
-  /** If `isAbandoned` returns true, the caller has left and `done` may never be called. */
-  renew(id: Id64, done: Renewed, isAbandoned: () => boolean): void {
-    const isBusy = this.#isAsking || this.#singles.asked >= busyRenewals;
-    if (!isBusy || this.#forwarding.term === this.#unsupportedTerm) {
+  /**
+   * The renewal waits at most `delayMsMax` for others to join it. If `isAbandoned` returns true, the
+   * caller has left and `done` may never be called.
+   */
+  renew(id: Id64, done: Renewed, isAbandoned: () => boolean, delayMsMax: number): void {
+    if (this.#forwarding.term === this.#unsupportedTerm) {
       return this.#singles.renew(id, done, isAbandoned);
     }
     this.#waiting.push({ id, done, isAbandoned });
-    if (!this.#isAsking) this.#ask();
+    const nowMs = this.#clock.nowMs();
+    const dueMs = Math.min(nowMs + delayMsMax, this.#sentMs + intervalMs);
+    if (dueMs >= this.#dueMs) return;
+    this.#cancelTimer();
+    if (dueMs <= nowMs) return this.#onDue();
+    this.#dueMs = dueMs;
+    this.#cancelTimer = this.#clock.after(dueMs - nowMs, () => this.#onDue());
   }
 
-  #ask(): void {
-    const asked = this.#waiting.splice(0, batchLeasesMax);
-    this.#isAsking = asked.length > 0;
-    if (!this.#isAsking) return;
-    const body = encodeBatch(new Set(asked.map(({ id }) => id)));
+  #onDue(): void {
+    this.#dueMs = -Infinity;
+    this.#sendDue();
+  }
+
+  #sendDue(): void {
+    if (this.#dueMs !== -Infinity || this.#batches >= batchesMax) return;
+    const renewals = this.#waiting.splice(0, batchLeasesMax);
+    if (this.#waiting.length === 0) this.#dueMs = Infinity;
+    this.#sentMs = this.#clock.nowMs();
+    if (renewals.length > 1 || this.#singles.asked >= singlesMax) return this.#sendBatch(renewals);
+    const { id, done, isAbandoned } = renewals[0]!;
+    this.#singles.renew(id, done, isAbandoned);
+  }
+
+  #sendBatch(renewals: readonly Renewal[]): void {
+    this.#batches++;
+    const body = encodeBatch(new Set(renewals.map(({ id }) => id)));
     const question = { path: renewalBatchPath, body, decode: decodeBatch, notFound: unsupported };
     askAboutLease(this.#forwarding, question, (answer) => {
       if (answer === unsupported) this.#unsupportedTerm = this.#forwarding.term;
-      for (const { id, done, isAbandoned } of asked) {
+      for (const { id, done, isAbandoned } of renewals) {
         if (isAbandoned()) continue;
         const outcome = answer instanceof EtcdError ? answer : (answer.get(id) ?? 0);
         if (outcome === 0) this.#singles.renew(id, done, isAbandoned);
         else done(outcome);
       }
-      this.#ask();
+      this.#batches--;
+      this.#sendDue();
     });
   }
 }

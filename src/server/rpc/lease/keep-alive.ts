@@ -11,6 +11,7 @@ import {
 import type { RequestSink, ServerCall } from "../../../io/grpc/index.ts";
 import { fail, headerOf, type ServerContext } from "../context.ts";
 import { requireUser } from "../auth/identity.ts";
+import { RenewalDelays } from "./renewal-delays.ts";
 
 /** The most renewals in flight on one stream. At the limit, the stream is not read. */
 const renewalsMax = 1000;
@@ -29,6 +30,7 @@ export class KeepAliveStream implements RequestSink {
   readonly #context: ServerContext;
   readonly #call: ServerCall;
   readonly #ended: () => void;
+  readonly #delays = new RenewalDelays();
   #renewals: Renewal[] = [];
   /** Whether the client has stopped reading. */
   #isUnread = false;
@@ -84,10 +86,13 @@ export class KeepAliveStream implements RequestSink {
     // alive at a revision at which it had already been revoked.
     const header = headerOf(this.#context);
     this.#check(ID);
-    this.#context.member.leases.renew(
+    const { leases, clock } = this.#context.member;
+    const requestedMs = clock.nowMs();
+    leases.renew(
       ID,
       (outcome) => {
         if (outcome instanceof EtcdError) return this.#failIn(renewal, outcome);
+        this.#delays.renewed(ID, outcome, { requestedMs, nowMs: clock.nowMs() });
         const response = { header, ID, TTL: outcome };
         this.#settle(renewal, () => {
           this.#isUnread = !this.#call.send(encodeLeaseKeepAliveResponse(response));
@@ -96,6 +101,7 @@ export class KeepAliveStream implements RequestSink {
       },
       () =>
         this.#call.ended || renewal.answer !== undefined || !this.#isStillPermitted(renewal, ID),
+      this.#delays.requested(ID, requestedMs),
     );
   }
 
