@@ -447,3 +447,24 @@ test("a stall while the leader confirms its leadership expires no further lease"
   clock.advance(500);
   assert.deepEqual(member.revoked, [1n]);
 });
+
+test("a waiting renewal sees the heartbeat responses that a slow leader reads after its tick", () => {
+  const { clock, member, leaseClock } = host(1);
+  const answers: unknown[] = [];
+  member.hasRecentQuorum = false;
+  leaseClock.renewals.renew(
+    1n,
+    (outcome) => answers.push(outcome),
+    () => false,
+  );
+  // The sockets are read between the timers and the callbacks of `later`.
+  const later = clock.later.bind(clock);
+  clock.later = (fn) =>
+    later(() => {
+      member.hasRecentQuorum = true;
+      fn();
+      member.hasRecentQuorum = false;
+    });
+  clock.advance(100);
+  assert.deepEqual(answers, [2]);
+});

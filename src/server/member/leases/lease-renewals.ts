@@ -56,7 +56,8 @@ export class LeaseRenewals {
     this.#cancel = this.#loop.ticker.every(this.#loop.settings.heartbeatMs, () => {
       this.#poll();
       this.#lastMs = this.#clock.nowMs();
-      if (this.#waiting.length > 0) this.#pollWaiting();
+      // Timers fire before the sockets are read, when a slow leader has heard from nobody for long.
+      if (this.#waiting.length > 0) this.#clock.later(() => this.#pollWaiting());
     });
   }
 
