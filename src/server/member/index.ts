@@ -47,6 +47,7 @@ export { type Settled } from "./turn/raft-loop.ts";
 export type { AnswerSize } from "./turn/answer-text.ts";
 export { type KindSeconds } from "./turn/meters.ts";
 export { messageText } from "./turn/request-text.ts";
+export { SlowRequestSampler } from "./turn/slow-request-sampler.ts";
 export { EtcdMember } from "./etcd-member.ts";
 export type { ServerOptions, MemberDeps } from "./member-deps.ts";
 export { watchSpace } from "./upkeep/space-watch.ts";

@@ -5,7 +5,7 @@ import type { CallStats, ServerCall } from "../../../io/grpc/index.ts";
 import { type Clock, type LogFields, silentLog } from "../../../io/host/index.ts";
 import { requestStats } from "./request-stats.ts";
 
-const clock = { wallMs: () => 1000 } as Clock;
+const clock = { wallMs: () => 1000, nowMs: () => 0 } as Clock;
 const callOf = (path: string): ServerCall =>
   ({ path, peer: { address: "127.0.0.1:1" } }) as ServerCall;
 

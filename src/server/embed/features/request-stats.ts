@@ -7,7 +7,7 @@ import {
 } from "../../../core/proto/index.ts";
 import type { CallStats, SlowCalls } from "../../../io/grpc/index.ts";
 import type { Clock, Log } from "../../../io/host/index.ts";
-import { messageText } from "../../member/index.ts";
+import { messageText, SlowRequestSampler } from "../../member/index.ts";
 
 /** etcd logs this for an unknown number. */
 const unknown = -1;
@@ -48,10 +48,12 @@ const methods: Readonly<Record<string, Counted>> = {
  * gets a debug line instead. Values are replaced by their size.
  */
 export function requestStats(warningMs: number, log: Log, clock: Clock): SlowCalls {
+  const sampler = new SlowRequestSampler("request stats", log, clock);
   return {
     thresholdMs: log.debugging ? 0 : warningMs,
     report: (call, stats) => {
       const { tookMs, request, responseBytes } = stats;
+      if (!sampler.take(tookMs)) return;
       const method = methods[call.path];
       const found = method?.count(stats);
       const isShown = method !== undefined && request !== undefined;
@@ -64,7 +66,7 @@ export function requestStats(warningMs: number, log: Log, clock: Clock): SlowCal
         "request size": found?.requestBytes ?? unknown,
         "response count": found?.responses ?? unknown,
         "response size": found === undefined ? unknown : Math.max(responseBytes, 0),
-        // Under overload every call is slow, and the log drops most lines without reading them.
+        // With a low threshold every call is slow, and the log drops most lines without reading them.
         get "request content"() {
           return isShown ? messageText(method.type, request) : "";
         },

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { ManualClock } from "../../../../test/manual-clock.ts";
 import { encodeUtf8 } from "../../../base/index.ts";
 import { errors } from "../../../core/errors/index.ts";
 import {
@@ -41,7 +42,7 @@ function meters(): { lines: [string, LogFields | undefined][]; meters: MemberMet
     ...silentLog,
     warn: (message: string, fields?: LogFields) => void lines.push([message, fields]),
   };
-  return { lines, meters: new MemberMeters(log, 100) };
+  return { lines, meters: new MemberMeters(log, new ManualClock(), 100) };
 }
 
 test("an entry that fails or takes too long is logged with its request, but not its value", () => {

@@ -3,7 +3,7 @@ import { exponentialBounds, formatDuration, Histogram } from "../../../base/inde
 import type { EntryOutcome } from "../../../core/apply/index.ts";
 import { errors, EtcdError } from "../../../core/errors/index.ts";
 import type { Entry } from "../../../core/raft/index.ts";
-import type { Log } from "../../../io/host/index.ts";
+import type { Clock, Log } from "../../../io/host/index.ts";
 import type { ReadCounts } from "./read-index.ts";
 import {
   type AnswerSize,
@@ -13,7 +13,9 @@ import {
   writeAnswerText,
 } from "./answer-text.ts";
 import { entryText, messageText } from "./request-text.ts";
+import { SlowRequestSampler } from "./slow-request-sampler.ts";
 
+const slowMessage = "apply request took too long";
 const applyBounds = exponentialBounds(0.0001, 2, 20);
 const hashBounds = exponentialBounds(0.01, 2, 15);
 const requestBounds = exponentialBounds(0.001, 2, 14);
@@ -56,10 +58,12 @@ export class MemberMeters {
   /** The time that ranges take, excluding the wait for a read index. */
   readonly rangeSeconds = new KindSeconds(applyBounds);
   readonly #log: Log;
+  readonly #sampler: SlowRequestSampler;
   readonly #warningApplyMs: number;
 
   /** `warningApplyMs` is --warning-apply-duration. Infinity disables the warning. */
-  constructor(log: Log, warningApplyMs = Infinity) {
+  constructor(log: Log, clock: Clock, warningApplyMs = Infinity) {
+    this.#sampler = new SlowRequestSampler(slowMessage, log, clock);
     this.#log = log;
     this.#warningApplyMs = warningApplyMs;
   }
@@ -76,12 +80,12 @@ export class MemberMeters {
     // Like etcd, do not count a repeated compaction as a failure.
     const isFailure = !isOk && outcome !== errors.compacted();
     this.applySeconds.observe(kind, !isFailure, tookMs / 1000);
-    const isSlow = tookMs > this.#warningApplyMs;
-    if (!isSlow && !isFailure) return;
+    const warns = this.#countIfSlow(tookMs);
+    if (!warns && !isFailure) return;
     const request = entryText(data);
     const response = isOk && !("encode" in outcome) ? writeAnswerText(outcome) : "";
     const error = isOk ? undefined : outcome;
-    if (isSlow) this.#warn(tookMs, "", request, response, error);
+    if (warns) this.#warn(tookMs, "", request, response, error);
     if (!isFailure) return;
     const took = formatDuration(tookMs);
     this.#log.warn("failed to apply request", { took, request, response, error });
@@ -97,7 +101,7 @@ export class MemberMeters {
     const isOk = !(outcome instanceof EtcdError);
     this.rangeSeconds.observe("range", isOk, readMs / 1000);
     this.requestSeconds.observe("Range", isOk, tookMs / 1000);
-    if (tookMs <= this.#warningApplyMs) return;
+    if (!this.#countIfSlow(tookMs)) return;
     const text = messageText("etcdserverpb.RangeRequest", request);
     const response = isOk ? rangeAnswerText(outcome) : "";
     this.#warn(tookMs, "read-only range ", text, response, isOk ? undefined : outcome);
@@ -107,15 +111,21 @@ export class MemberMeters {
   readTxn(request: object, outcome: PlainAnswer | AnswerSize | EtcdError, tookMs: number): void {
     const isOk = !(outcome instanceof EtcdError);
     this.requestSeconds.observe("ReadonlyTxn", isOk, tookMs / 1000);
-    if (tookMs <= this.#warningApplyMs) return;
+    if (!this.#countIfSlow(tookMs)) return;
     const text = messageText("etcdserverpb.TxnRequest", request);
     const response = isOk ? txnAnswerText(outcome) : "";
     this.#warn(tookMs, "read-only txn ", text, response, isOk ? undefined : outcome);
   }
 
-  #warn(ms: number, prefix: string, request: string, response: string, error?: Error): void {
+  /** Returns true if the request was slow, and should be logged. */
+  #countIfSlow(tookMs: number): boolean {
+    if (tookMs <= this.#warningApplyMs) return false;
     this.slowApplies++;
-    this.#log.warn("apply request took too long", {
+    return this.#sampler.take(tookMs);
+  }
+
+  #warn(ms: number, prefix: string, request: string, response: string, error?: Error): void {
+    this.#log.warn(slowMessage, {
       took: formatDuration(ms),
       "expected-duration": formatDuration(this.#warningApplyMs),
       prefix,

@@ -98,7 +98,7 @@ export class RaftLoop {
       wasTransferred: () => deps.clock.nowMs() - this.#transferMs < deps.settings.requestTimeoutMs,
     });
     this.serializableReads = new SerializableReads(this, deps);
-    this.meters = new MemberMeters(deps.log, deps.settings.warningApplyMs);
+    this.meters = new MemberMeters(deps.log, deps.clock, deps.settings.warningApplyMs);
     this.#committedIndex = deps.appliedIndex;
     this.ids = new RequestIds(deps.settings.id, deps.clock.wallMs());
     this.#reads = new ReadIndex(
