@@ -73,6 +73,7 @@ export async function listenForPeers(
     const mux = new Mux({
       ...(tls && { tls }),
       limits: peerLimits,
+      duplicate: duplicateDescriptor,
       handshakes: handshakes.peer,
       onRejected: (rejection) => {
         peerFailures.noteRejection(rejection);
