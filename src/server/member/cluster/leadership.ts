@@ -97,6 +97,10 @@ export class LeadershipTransfer {
     const oldLead = id64Hex(loop.lead);
     const local = { "local-member-id": id64Hex(loop.settings.id) };
     let asked: Id64 | undefined;
+    const { heartbeatMs } = loop.settings;
+    let wasLeader = true;
+    let polledMs = startMs;
+    let waitedMs = 0;
     const poll = (): void => {
       const transferee = choose();
       if (transferee !== asked && loop.isLeader) {
@@ -117,10 +121,17 @@ export class LeadershipTransfer {
         });
         return done(undefined);
       }
-      if (loop.isStopped || clock.nowMs() - startMs > waitMsMax) {
-        return done(errors.timeoutLeaderTransfer());
+      // A stall counts as one tick, because the successor's messages may be waiting to be read.
+      const nowMs = clock.nowMs();
+      waitedMs += Math.min(nowMs - polledMs, heartbeatMs);
+      polledMs = nowMs;
+      // The successor has begun its election, which gets the whole time again.
+      if (wasLeader && !loop.isLeader) {
+        wasLeader = false;
+        waitedMs = 0;
       }
-      clock.after(Math.min(loop.settings.heartbeatMs, 20), poll);
+      if (loop.isStopped || waitedMs > waitMsMax) return done(errors.timeoutLeaderTransfer());
+      clock.after(Math.min(heartbeatMs, 20), poll);
     };
     poll();
   }
