@@ -12,7 +12,8 @@ function publishing() {
   const record = { name: "", clientUrls: [] as readonly string[] };
   const lines: Line[] = [];
   const member = {
-    settings: { id: 7n, requestTimeoutMs: 7000 },
+    settings: { id: 7n, requestTimeoutMs: 7000, electionMs: 1000 },
+    lead: 0n,
     isStopped: false,
     propose: (
       _owner: string,
@@ -34,7 +35,7 @@ function publishing() {
     },
     () => done++,
   );
-  return { settles, record, snapshotInstalled, clock, times: () => done };
+  return { settles, record, snapshotInstalled, clock, times: () => done, loop: member };
 }
 
 test("a member is published as soon as a received snapshot contains its attributes", () => {
@@ -64,4 +65,21 @@ test("a failed attempt is retried after a pause", () => {
   assert.equal(settles.length, 2);
   settles[1]!({ revision: 1 } as Settled);
   assert.equal(times(), 1);
+});
+
+test("a proposal that may have been lost on its way to the leader is repeated before it times out", () => {
+  const { settles, clock, times, loop } = publishing();
+  clock.advance(4000);
+  assert.equal(settles.length, 1, "without a leader, the first proposal is still waiting");
+  loop.lead = 8n;
+  clock.advance(2000);
+  assert.equal(settles.length, 1);
+  clock.advance(1000);
+  assert.equal(settles.length, 2);
+  settles[0]!(errors.timeout());
+  clock.advance(500);
+  assert.equal(settles.length, 2, "only the latest attempt is retried");
+  settles[1]!({ revision: 1 } as Settled);
+  clock.advance(10_000);
+  assert.deepEqual([settles.length, times()], [2, 1]);
 });

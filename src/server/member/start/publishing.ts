@@ -7,7 +7,7 @@ import {
   makeClusterMemberAttrSetRequest,
 } from "../../../core/proto/index.ts";
 import type { Cluster } from "../../../core/membership/index.ts";
-import type { Clock, Log } from "../../../io/host/index.ts";
+import { type Clock, every, type Log } from "../../../io/host/index.ts";
 import type { RaftLoop } from "../turn/raft-loop.ts";
 
 export interface PublishingDeps {
@@ -21,6 +21,11 @@ export interface PublishingDeps {
 }
 
 const retryMs = 500;
+/**
+ * A proposal is repeated after this many election timeouts with a leader. A member that starts slowly
+ * finds streams in its accept queue whose peers have given up, and loses what it sends on them.
+ */
+const repeatAfterElections = 2;
 
 export interface Publishing {
   /**
@@ -36,13 +41,15 @@ export interface Publishing {
  */
 export function publish(deps: PublishingDeps, done: () => void): Publishing {
   const { loop, cluster, clock, log, name, clientUrls } = deps;
-  const { id, requestTimeoutMs } = loop.settings;
+  const { id, requestTimeoutMs, electionMs } = loop.settings;
   const request = makeClusterMemberAttrSetRequest({
     memberID: id,
     memberAttributes: makeAttributes({ name, clientUrls: [...clientUrls] }),
   });
   const bytes = encodeClusterMemberAttrSetRequest(request);
   let isPublished = false;
+  let attempts = 0;
+  let checksWithLeader = 0;
   const published = (): void => {
     isPublished = true;
     log.info("published local member to cluster through raft", {
@@ -55,18 +62,24 @@ export function publish(deps: PublishingDeps, done: () => void): Publishing {
   };
   const attempt = (): void => {
     if (isPublished) return;
+    const number = ++attempts;
+    checksWithLeader = 0;
     loop.propose("upkeep", "clusterMemberAttrSet", bytes, (outcome) => {
       if (loop.isStopped || isPublished) return;
       if (outcome instanceof EtcdError) {
         log.warn("failed to publish local member to cluster through raft", { error: outcome });
         // An overloaded member rejects the proposal synchronously, so retrying without a pause
         // would never return.
-        clock.after(retryMs, attempt);
+        if (number === attempts) clock.after(retryMs, attempt);
         return;
       }
       published();
     });
   };
+  const stopChecking = every(clock, electionMs, () => {
+    if (isPublished || loop.isStopped) stopChecking();
+    else if (loop.lead !== 0n && ++checksWithLeader > repeatAfterElections) attempt();
+  });
   attempt();
   return {
     snapshotInstalled: () => {
