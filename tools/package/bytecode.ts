@@ -3,7 +3,6 @@
 // reproducible.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { setFlagsFromString } from "node:v8";
 import { CachedModules } from "../../src/cli/code-cache/index.ts";
 import { setV8Flags } from "../../src/io/node-internals/index.ts";
 
@@ -22,7 +21,5 @@ for (const script of scripts) {
 // V8 takes bytecode only under the flags with which it was stored.
 setV8Flags();
 const modules = new CachedModules("dist", "dist/bytecode");
-setFlagsFromString("--no-lazy");
 for (const script of scripts) modules.compile(script);
-setFlagsFromString("--lazy");
 while (modules.saveNext());

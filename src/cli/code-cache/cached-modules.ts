@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { sep } from "node:path";
 import type { Script } from "node:vm";
+import { compileEagerly, withStartFlags } from "../../io/node-internals/index.ts";
 import { compileCached, loaderOf, type Require } from "./code-cache.ts";
 
 type Define = (exports: object, require: Require, ...paths: string[]) => void;
@@ -30,8 +31,12 @@ export class CachedModules {
     const file = this.#fileOf(name);
     const source = Buffer.concat([opening, readFileSync(file), closing]);
     const cacheName = `${name.slice("./".length, -".js".length)}-${process.version}-${process.arch}`;
-    const { script, save } = compileCached(source, file, this.#cacheFolder + sep + cacheName);
-    this.#saves.push(save);
+    const cacheFile = this.#cacheFolder + sep + cacheName;
+    // The cache gets all functions. A restart and the first requests call many that a first start does not.
+    const { script, save } = withStartFlags(() =>
+      compileCached(source, file, cacheFile, compileEagerly),
+    );
+    this.#saves.push(() => withStartFlags(save));
     return script;
   }
 

@@ -21,24 +21,35 @@ const checksumBytes = 4;
 
 export interface CachedScript {
   readonly script: Script;
-  /** Stores the bytecode of all functions that have run. It does nothing when the cache was used. */
+  /** Stores the bytecode of all functions that have been compiled. It does nothing when the cache was used. */
   readonly save: () => void;
 }
 
-/** A cache file that is missing, stale, damaged or another user's is ignored. */
-export function compileCached(source: Buffer, filename: string, cacheFile: string): CachedScript {
+/**
+ * A cache file that is missing, stale, damaged or another user's is ignored. If it can be replaced, the
+ * script is compiled through `compileForCache`.
+ */
+export function compileCached(
+  source: Buffer,
+  filename: string,
+  cacheFile: string,
+  compileForCache?: (compile: () => Script) => Script,
+): CachedScript {
   // Check the source and the cache with our own checksums. V8 compares only the source's length,
   // and crashes on damaged bytecode.
   const sourceSum = crc32(source);
   const cachedData = readCache(cacheFile, sourceSum);
   const text = source.toString(isAscii(source) ? "latin1" : "utf8");
-  const script = new Script(text, { filename, cachedData });
+  const loaded = cachedData && new Script(text, { filename, cachedData });
+  if (loaded?.cachedDataRejected === false) return { script: loaded, save: () => {} };
+  const compile = (): Script => new Script(text, { filename });
+  if (!makeWritable(dirname(cacheFile))) return { script: loaded ?? compile(), save: () => {} };
+  const script = compileForCache?.(compile) ?? loaded ?? compile();
   const save = (): void => {
-    if (script.cachedDataRejected === false) return;
     try {
       writeCache(cacheFile, script, sourceSum);
     } catch {
-      // The folder is read-only or full. The program then starts a little slower.
+      // The disk may be full. The program then starts a little slower.
     }
   };
   return { script, save };
@@ -63,9 +74,18 @@ function readCache(file: string, sourceSum: number): Buffer | undefined {
   }
 }
 
+/** Creates the folder if it is missing. Returns false if it cannot be written. */
+function makeWritable(folder: string): boolean {
+  try {
+    mkdirSync(folder, { recursive: true });
+    accessSync(folder, constants.W_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
 function writeCache(file: string, script: Script, sourceSum: number): void {
-  mkdirSync(dirname(file), { recursive: true });
-  accessSync(dirname(file), constants.W_OK);
   const code = script.createCachedData();
   const content = Buffer.concat([code], code.length + checksumBytes);
   content.writeUInt32LE(crc32(code, sourceSum), code.length);

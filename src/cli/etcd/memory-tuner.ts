@@ -83,10 +83,7 @@ function heapUsage(limitBytes: number): HeapUsage {
   return { oldBytes, bufferBytes, freeBytes: limitBytes - (residentBytes() ?? limitBytes) };
 }
 
-/**
- * Our binaries call this after their startup, which needs unchanged V8 flags for its cached bytecode.
- * A program that embeds the server keeps its own settings.
- */
+/** Our binaries call this after their startup. A program that embeds the server keeps its own settings. */
 export function tuneMemory(): void {
   let before = performance.eventLoopUtilization();
   const limitBytes = memoryLimitBytes();

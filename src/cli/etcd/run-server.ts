@@ -36,6 +36,7 @@ import {
   withFallbackDirectory,
   withMembersByDns,
 } from "../../server/embed/index.ts";
+import { delayTurbofan } from "./turbofan-delay.ts";
 
 const logFlags = ["log-level", "log-format", "log-outputs", "config-file"] as const;
 
@@ -94,6 +95,7 @@ export async function runServer(
     warn(config, log);
     logDirectory(config.dataDirectory, nodeDisk, log);
     const shutdown = endOnSignal(log);
+    delayTurbofan();
     const { startServer } = await loadStart();
     const { serveProfileRequests } = await import("../../server/debugging/index.ts");
     serveProfileRequests(config.dataDirectory, nodeClock, log);

@@ -8,5 +8,13 @@ export { sendProgressOf } from "./send-progress.ts";
 export { adoptSocket, beginReading, copiesOnWrite, decryptIntoShared } from "./socket-reader.ts";
 export { usesNodeInternals, whyInternalsAreOff } from "./switch.ts";
 export { closeOnTlsError } from "./tls.ts";
-export { setHeapGrowth, setV8Flags, withSmallYoungGeneration } from "./v8-flags.ts";
+export {
+  canPauseTurbofan,
+  compileEagerly,
+  pauseTurbofan,
+  setHeapGrowth,
+  setV8Flags,
+  withSmallYoungGeneration,
+  withStartFlags,
+} from "./v8-flags.ts";
 export { writeAtOnce } from "./write-at-once.ts";

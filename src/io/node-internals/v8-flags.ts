@@ -45,14 +45,69 @@ export function setV8Flags(): void {
   if (process.versions.node.startsWith("26.")) {
     setFlagsFromString("--external-memory-accounted-in-global-limit");
   }
+  // Without this, code that Maglev compiles while Turbofan is paused would never reach Turbofan.
+  if (canPauseTurbofan()) setFlagsFromString("--force-emit-interrupt-budget-checks");
+}
+
+const changedFlagsKey = Symbol.for("quorate.changedV8Flags");
+
+/**
+ * Maps the initial setting of each flag that has changed since `setV8Flags` to its current one. The
+ * map is global, because the launcher's bundle and the server's each have a copy of this module.
+ */
+function changedFlags(): Map<string, string> {
+  const holder = globalThis as { [changedFlagsKey]?: Map<string, string> };
+  return (holder[changedFlagsKey] ??= new Map());
+}
+
+function changeFlag({ initial, current }: { initial: string; current: string }): void {
+  if (!usesNodeInternals() || current === (changedFlags().get(initial) ?? initial)) return;
+  changedFlags().set(initial, current);
+  setFlagsFromString(current);
+}
+
+/** V8 accepts bytecode only under the flags that it was stored with, so load and store it in here. */
+export function withStartFlags<Result>(use: () => Result): Result {
+  for (const initial of changedFlags().keys()) setFlagsFromString(initial);
+  try {
+    return use();
+  } finally {
+    for (const current of changedFlags().values()) setFlagsFromString(current);
+  }
+}
+
+/** Makes `compile` compile all functions of a script, instead of each at its first call. */
+export function compileEagerly<Result>(compile: () => Result): Result {
+  if (!usesNodeInternals()) return compile();
+  // V8's own cache would return an earlier, lazy compilation of the same source.
+  setFlagsFromString("--no-lazy --no-compilation-cache");
+  try {
+    return compile();
+  } finally {
+    setFlagsFromString("--lazy --compilation-cache");
+  }
+}
+
+/** Maglev must optimize meanwhile, and the user must not have chosen the compilers. */
+export function canPauseTurbofan(): boolean {
+  const { config, env, execArgv, versions } = process;
+  const hasMaglev = (config.variables as Record<string, unknown>)["v8_enable_maglev"] === 1;
+  const options = [...execArgv, env["NODE_OPTIONS"]].join(" ");
+  const isChosen = /turbofan|maglev|jitless|[-_]opt\b/.test(options);
+  return usesNodeInternals() && Number.parseInt(versions.node, 10) >= 24 && hasMaglev && !isChosen;
+}
+
+/** V8 reads this flag whenever a function has become hot. Code that is optimized already stays. */
+export function pauseTurbofan(isPaused: boolean): void {
+  changeFlag({ initial: "--turbofan", current: isPaused ? "--no-turbofan" : "--turbofan" });
 }
 
 /**
  * Sets by how much the heap may grow between two full collections. With 0, V8 decides. V8 reads this number again
- * after each collection, so it can change at run time. While it is not 0, V8 rejects our cached bytecode.
+ * after each collection, so it can change at run time.
  */
 export function setHeapGrowth(percent: number): void {
-  if (usesNodeInternals()) setFlagsFromString(`--heap-growing-percent=${percent}`);
+  changeFlag({ initial: "--heap-growing-percent=0", current: `--heap-growing-percent=${percent}` });
 }
 
 /**

@@ -14,6 +14,7 @@ export {
   openFilesMax,
   residentBytes,
   threadCpuMs,
+  threadWaitMs,
 } from "./node-process-stats.ts";
 export { notifyReady } from "./notify-ready.ts";
 export { drainLogPipes, logPipe } from "./log-pipe.ts";

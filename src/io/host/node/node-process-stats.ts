@@ -184,3 +184,9 @@ export function scheduledMs(): number {
 
 /** The soft limit on open files; Infinity if it is unknown. */
 export const openFilesMax = (): number => readProc().fileLimit || Infinity;
+
+/** How long the thread has waited for a core. It is 0 where the system does not count that. */
+export function threadWaitMs(): number {
+  const [, nanoseconds = "0"] = read("/proc/thread-self/schedstat").split(" ");
+  return Number(nanoseconds) / 1e6;
+}
