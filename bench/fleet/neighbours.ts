@@ -16,7 +16,7 @@ export class Neighbours implements Disposable {
   constructor(count: number, sharing: Sharing) {
     // A loop also ends if the benchmark is killed.
     const loop = `while kill -0 ${process.pid}; do :; done`;
-    const [command = "", ...args] = [...wrapperFor(sharing), "sh", "-c", loop];
+    const [command, ...args] = [...wrapperFor(sharing), "sh", "-c", loop];
     this.#children = Array.from({ length: count }, () => spawn(command, args, { stdio: "ignore" }));
   }
 
