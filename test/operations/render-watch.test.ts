@@ -68,6 +68,56 @@ async function noticesOtherWriters(): Promise<void> {
   await job.prints(/current\/a.env keeps changing although its keys do not/);
 }
 
+async function remembersReloads(): Promise<void> {
+  await using server = await ServerProcess.start({ kind: "quorate" });
+  await using etcd = clientOf(server);
+  await using space = new Workspace(server.endpoint);
+  const record = ".a.env.reloaded";
+  const reload = "--reload 'cat a.env >> loaded'";
+  const renderByHand = async (value: string, flags = ""): Promise<void> => {
+    await etcd.put("prod/a", value);
+    await space.run(`quorate render prod/ -o a.env --mode 0640 ${flags}`);
+  };
+  /** Runs a watcher until it reports a delivery, and returns its log. */
+  const watcherLoads = async (expected: string): Promise<string> => {
+    space.write("loaded", "");
+    const name = `web${(await etcd.put("other", "")).revision}`;
+    const job = space.start(
+      `exec quorate render prod/ -o a.env --watch --report ${name} ${reload}`,
+    );
+    await untilTrue("the delivery", async () => {
+      const reports = await etcd.list({ prefix: `_quorate/delivery/${name}/` }).all();
+      return reports.some(({ text }) => /"revision":[1-9]/.test(text));
+    });
+    job.child.kill("SIGTERM");
+    await job.status;
+    assert.equal(space.read("loaded"), expected);
+    return job.output();
+  };
+  await renderByHand("1");
+  await watcherLoads("");
+  assert.equal(statSync(space.path(record)).mode & 0o777, 0o640);
+  await renderByHand("2");
+  await watcherLoads("A=2\n");
+  chmodSync(space.path("a.env"), 0o600);
+  await watcherLoads("");
+  assert.equal(statSync(space.path(record)).mode & 0o777, 0o600);
+  await renderByHand("3", reload);
+  await watcherLoads("");
+  await renderByHand("4", "--reload true");
+  await watcherLoads("A=4\n");
+
+  space.write("other", "kept");
+  for (const damage of ["ln -s other", "mkfifo"]) {
+    await space.run(`rm ${record}; ${damage} ${record}`);
+    await watcherLoads("A=4\n");
+  }
+  assert.equal(space.read("other"), "kept");
+  await space.run(`rm ${record}; mkdir ${record}`);
+  await etcd.put("prod/a", "5");
+  assert.match(await watcherLoads("A=5\n"), /warning: cannot write .*\.a\.env\.reloaded/);
+}
+
 async function survivesRestore(kind: Kind): Promise<void> {
   await using server = await ServerProcess.start({ kind });
   await using space = new Workspace(server.endpoint);
@@ -128,6 +178,10 @@ describe("render --watch", { concurrency: true }, () => {
   test(
     "a file that disappears keeps its mode, and a second renderer is noticed",
     noticesOtherWriters,
+  );
+  test(
+    "a watcher reloads what others have rendered, even if its record is damaged",
+    remembersReloads,
   );
   for (const kind of bothKinds) {
     test(`${kind}: transactions arrive whole, and bad settings keep the last good file`, () =>

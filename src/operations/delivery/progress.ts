@@ -68,7 +68,10 @@ export class DeliveryProgress {
     this.#delivered = { revision, contentRevision };
   }
 
-  /** The cluster may have been restored, so no revision is claimed until a render succeeds again. */
+  /**
+   * Claims no revision until a render succeeds again, because the cluster may have been restored, or
+   * the program has reloaded a file that somebody else wrote.
+   */
   doubtRevisions(): void {
     this.#delivered = nothing;
     this.#status = undefined;

@@ -8,6 +8,7 @@ const settleMs = 200;
 const kinds = [
   "change",
   "silent change",
+  "manual render",
   "unreachable",
   "check-failed",
   "reload fails",
@@ -78,6 +79,7 @@ class World implements RenderHost {
   #apply([atMs, kind]: Event): void {
     this.#nowMs = atMs;
     if (kind === "change" || kind === "silent change") this.versions.store++;
+    if (kind === "manual render") this.versions.file = this.versions.store;
     if (kind === "change") this.#onChange();
     if (kind === "unreachable" || kind === "check-failed") this.#fault = kind;
     if (kind === "reload fails") this.#reloadFails = true;
@@ -127,6 +129,14 @@ test("a reload that an earlier process left undone runs at the start", async () 
   const world = new World([]);
   world.versions.file = 1;
   assert.deepEqual((await world.run()).reloadsMs, [0]);
+});
+
+test("content that somebody else has rendered is reloaded once", async () => {
+  const world = new World([
+    [100, "change"],
+    [150, "manual render"],
+  ]);
+  assert.deepEqual((await world.run()).reloadsMs, [0, 300]);
 });
 
 test("at the start only an outage is waited out, and it is reported once", async () => {

@@ -39,7 +39,7 @@ export class Schedule {
     this.#settleMs = settleMs;
   }
 
-  /** True from the replacement of the file until its reload has succeeded. */
+  /** True from a render that needs a reload until that reload has succeeded. */
   get isReloadDue(): boolean {
     return this.#reloadAtMs !== Infinity;
   }
@@ -66,9 +66,9 @@ export class Schedule {
       // At the start, anything but an outage is probably a mistake in the command line.
       return result.outcome !== "unreachable" && !this.#hasRendered ? result.reason : undefined;
     }
-    const hasNewContent = result.outcome === "written" || !this.#hasRendered;
     this.#hasRendered = true;
-    if (result.needsReload && hasNewContent) {
+    // A poll must not cut short the pause before the retry of a failed reload.
+    if (result.needsReload && (result.outcome === "written" || !this.isReloadDue)) {
       this.#reloadAtMs = nowMs;
       this.#reloadRetryMs = reloadRetryMsMin;
     }

@@ -4,6 +4,7 @@ import { rm, writeFile } from "node:fs/promises";
 import { equalBytes, escapeForTerminal } from "../../../base/index.ts";
 import { type Call, childEnvironment } from "../../../io/command-line/index.ts";
 import { OperationError } from "../../../operations/connection/index.ts";
+import { digestOf, digestOfFile, ReloadRecord } from "./reload-record.ts";
 import { type FileAccess, followLinks, replaceFile, siblingOf } from "./replace-file.ts";
 import { runShellCommand } from "./shell-command.ts";
 
@@ -23,6 +24,8 @@ export class OutputFile {
   readonly name: string;
   readonly #call: Call;
   readonly #signal: AbortSignal;
+  /** Undefined without a reload command. */
+  readonly #record: ReloadRecord | undefined;
   /** The target of --output at the last update, after following symbolic links. */
   #path: string;
   #hasWarnedOfAcl = false;
@@ -31,11 +34,24 @@ export class OutputFile {
   /** How many updates in a row had to put the same content back. */
   #rewrites = 0;
 
-  constructor(call: Call, signal: AbortSignal) {
+  private constructor(call: Call, signal: AbortSignal) {
     this.#call = call;
     this.#signal = signal;
     this.#path = call.flags.string("output");
     this.name = escapeForTerminal(this.#path);
+    const command = call.flags.string("reload");
+    const warn = (message: string): void => call.err(`warning: ${message}\n`);
+    if (command !== "")
+      this.#record = new ReloadRecord({ command, isWatcher: call.flags.bool("watch"), warn });
+  }
+
+  /** Loads the record at once, because somebody may write the file while the cluster is still unreachable. */
+  static async open(call: Call, signal: AbortSignal): Promise<OutputFile> {
+    const file = new OutputFile(call, signal);
+    // The first update reports a path that cannot be used.
+    const path = await followLinks(file.#path).catch(() => undefined);
+    if (path !== undefined) await file.#record?.load(path);
+    return file;
   }
 
   /**
@@ -71,9 +87,13 @@ export class OutputFile {
       const { outcome, access } = await replaceFile(this.#path, content, options);
       if (outcome === "created" && this.#last !== undefined) this.#warnOfLoss(access);
       this.#countRewrites(content, { wasReplaced: outcome === "replaced" });
+      const wasInterrupted = this.#last === undefined && existsSync(this.#marker);
       this.#last = { content, access };
+      // Even if this content was reloaded before, the program may have started on the replaced file.
       if (outcome !== "unchanged") return { outcome: "written", needsReload: hasReload };
-      return { outcome: "unchanged", needsReload: hasReload && existsSync(this.#marker) };
+      if (this.#record === undefined) return { outcome, needsReload: false };
+      await this.#record.save(this.#path);
+      return { outcome, needsReload: wasInterrupted || this.#record.needsReload(content) };
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
       if (code === undefined) throw error;
@@ -102,10 +122,17 @@ export class OutputFile {
     );
   }
 
-  /** Returns the reason if it fails. */
-  async reload(): Promise<string | undefined> {
+  /**
+   * Returns the reason if it fails. Calls `onOtherContent` if somebody has replaced the file since
+   * the last update, so that the program gets their content.
+   */
+  async reload(onOtherContent?: () => void): Promise<string | undefined> {
+    await this.#record?.forget(this.#path);
+    const digest = await digestOfFile(this.#path);
     const failure = await this.#run("reload", this.#path);
+    if (this.#last !== undefined && digest !== digestOf(this.#last.content)) onOtherContent?.();
     if (failure !== undefined) return failure;
+    await this.#record?.remember(this.#path, digest);
     await rm(this.#marker, { force: true }).catch((error: Error) =>
       this.#call.err(
         `the reload command will run again at the next start: ${escapeForTerminal(error.message)}\n`,

@@ -78,7 +78,7 @@ async function update(
 async function writeOnce(job: Job): Promise<void> {
   using trap = job.call.trapSignals?.();
   const signal = trap?.signal ?? new AbortController().signal;
-  const file = new OutputFile(job.call, signal);
+  const file = await OutputFile.open(job.call, signal);
   const { outcome, needsReload } = await update(job, file, await readContent(job, signal));
   if (outcome === "unchanged") job.call.err(`${file.name} is already up to date\n`);
   const failure = needsReload ? await file.reload() : undefined;
@@ -117,7 +117,7 @@ async function watch(job: Job, reported: Renderer | undefined): Promise<void> {
   setMaxListeners(Infinity, signal);
   const interrupted = interruption();
   interrupted.addEventListener("abort", () => stop.abort());
-  const file = new OutputFile(call, signal);
+  const file = await OutputFile.open(call, signal);
   const progress = new DeliveryProgress();
   const log = (message: string): void => call.err(`${message}\n`);
   let requestRender = (): void => {};
@@ -149,7 +149,7 @@ async function watch(job: Job, reported: Renderer | undefined): Promise<void> {
     pause,
     subscribe: (request) => (requestRender = request),
     render: renderFile,
-    reload: () => file.reload(),
+    reload: () => file.reload(onLost),
     log,
     onStatus(status) {
       progress.stepIsDone(status);

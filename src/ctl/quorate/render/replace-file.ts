@@ -22,7 +22,7 @@ interface ReplaceOptions {
   readonly onUnknownAcl: () => void;
 }
 
-function ignoreMissing(error: NodeJS.ErrnoException): undefined {
+export function ignoreMissing(error: NodeJS.ErrnoException): undefined {
   if (error.code !== "ENOENT") throw error;
   return undefined;
 }
@@ -50,6 +50,9 @@ export async function followLinks(path: string): Promise<string> {
 export const siblingOf = (path: string, extension: string): string =>
   join(dirname(path), `.${basename(path)}.${extension}`);
 
+const candidateOf = (path: string): string =>
+  siblingOf(path, `${randomBytes(6).toString("hex")}.tmp`);
+
 interface Replacement {
   /** `unchanged` means that the file already had this content. */
   readonly outcome: "unchanged" | "replaced" | "created";
@@ -67,7 +70,7 @@ export async function replaceFile(
   if (old?.isFile() === false) throw new OperationError("--output is not a regular file");
   if (old?.size === content.length && (await readFile(path)).equals(content))
     return { outcome: "unchanged", access: old };
-  const candidate = siblingOf(path, `${randomBytes(6).toString("hex")}.tmp`);
+  const candidate = candidateOf(path);
   try {
     const access = await writeCandidate(
       candidate,
@@ -84,11 +87,27 @@ export async function replaceFile(
   }
 }
 
+/** Writes a file atomically, with the mode, owner and ACL of `model`. A link at `path` is replaced, not followed. */
+export async function writeWithAccessOf(
+  model: string,
+  { path, content }: { readonly path: string; readonly content: Uint8Array },
+): Promise<void> {
+  const { mode, uid, gid } = await stat(model);
+  const candidate = candidateOf(model);
+  try {
+    const options = { mode, lastAccess: undefined, onUnknownAcl: (): void => {} };
+    await writeCandidate(candidate, content, { path: model, mode, uid, gid }, options);
+    await rename(candidate, path);
+  } finally {
+    await rm(candidate, { force: true });
+  }
+}
+
 async function writeCandidate(
   path: string,
   content: Uint8Array,
   old: (FileAccess & { readonly path: string }) | undefined,
-  { mode, lastAccess, onUnknownAcl }: ReplaceOptions,
+  { mode, lastAccess, onUnknownAcl }: Omit<ReplaceOptions, "beforeRename">,
 ): Promise<FileAccess> {
   const file = await open(path, "wx", 0o600);
   try {
