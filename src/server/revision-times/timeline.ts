@@ -67,7 +67,9 @@ export class RevisionTimeline {
     if (lastRevision <= this.lastRevision) return;
     this.#followClockBack(nowMs);
     const last = this.#spans.at(-1);
+    // The searches need bounds that never decrease, even if the clock was set back slightly.
     const latestMs = Math.max(nowMs, last?.latestMs ?? 0);
+    // A lower bound in the future was read before the clock was set back, so it says nothing.
     const sightedMs = earliestMs > latestMs ? 0 : earliestMs;
     const span = {
       firstRevision: this.lastRevision + 1,
@@ -75,7 +77,11 @@ export class RevisionTimeline {
       earliestMs: Math.max(sightedMs, last?.earliestMs ?? 0),
       latestMs,
     };
+    // This uses the change's own lower bound. The span's may be inherited from the previous span, and
+    // would make a change that was replayed or received late look exact.
     const isSeen = latestMs - sightedMs <= commitMsMax;
+    // Changes of the same second share a span, to keep the list short. Joining must not lose an exact
+    // time, so either the result is exact, or neither part was.
     const joins =
       last !== undefined &&
       sharePeriod(last, span, secondMs) &&
