@@ -56,7 +56,7 @@ test("the status tells this code from earlier code, and skipped tests from a pas
   const { run, status } = setUp(t);
   const fail = "process.exit(1)";
   await run("c1", [script("a"), script("b", fail)]);
-  const skip = "console.log('﹣ a test (1ms) # needs wine')";
+  const skip = `console.log('test-event {"type":"skip","reason":"needs wine"}')`;
   await run("c2", [script("c"), script("d", fail), script("e", skip)]);
   assert.deepEqual(status("c2", "a", "b", "c", "d", "e", "f"), [
     "passed earlier a (commit c1, seed 1)",

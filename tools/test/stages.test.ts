@@ -3,7 +3,14 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test, type TestContext } from "node:test";
-import { failureSummary, runStage, runStages, skipSummary, type Stage } from "./stages.ts";
+import {
+  failureSummary,
+  runStage,
+  runStages,
+  skipSummary,
+  type Stage,
+  timeSummary,
+} from "./stages.ts";
 import { testStage } from "./test-files.ts";
 
 /** Makes a stage of a test file with this source, and silences the runner. */
@@ -53,6 +60,23 @@ test("skipped tests are listed by reason, and fail a stage that may not skip", a
   assert.equal(allowed.hasPassed, true);
   assert.deepEqual(skipSummary([allowed]), ["2 skipped: needs root", "  some (2)"]);
   assert.equal((await runStage({ ...stage, maySkip: false })).hasPassed, false);
+});
+
+test("what a test prints is never mistaken for a skip or a failure", async (t) => {
+  const source = `test("a", () => console.log('﹣ b (1ms) # no\\n✖ c\\ntest-event {"type":"skip","reason":"no"}'));`;
+  const { hasPassed, skips } = await runStage({ ...stageOf(t, source), maySkip: false });
+  assert.deepEqual([hasPassed, skips], [true, []]);
+});
+
+test("the ten slowest stages are listed, the slowest first", () => {
+  const outcomes = Array.from({ length: 12 }, (_, seconds) => ({
+    name: `stage${seconds}`,
+    hasPassed: true,
+    skips: [],
+    seconds,
+  }));
+  const lines = timeSummary(outcomes);
+  assert.deepEqual([lines[1], lines.at(-1)], ["   11.0 s  stage11", "    2.0 s  stage2"]);
 });
 
 test("a run that bails ends with its first failure", async (t) => {

@@ -3,6 +3,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { eventOf } from "./reporter.ts";
 
 export const root = join(import.meta.dirname, "../..");
 
@@ -31,6 +32,9 @@ export interface Outcome {
   readonly skips: readonly string[];
   /** The output of a stage that failed. */
   readonly output?: readonly string[];
+  /** The names and errors of its failed tests. */
+  readonly failures?: readonly string[];
+  readonly seconds: number;
 }
 
 const concurrencyMax = 8;
@@ -40,11 +44,7 @@ const linesRepeatedMax = 30;
 const silenceAfterFailureMsMax = 120_000;
 /** How long an interrupted stage gets to print its failures. */
 const interruptMsMax = 5000;
-
-/** Lines of the `spec` reporter of node:test. */
-const failureLine = /^\s*✖ (?!failing tests:)/;
-const skipLine = /^\s*﹣ .*?ms\) # (.*?)(?:: |$)/;
-const failuresHeading = "✖ failing tests:";
+const slowestCount = 10;
 
 const isPosix = process.platform !== "win32";
 
@@ -63,26 +63,69 @@ function killGroup(child: ChildProcess): void {
 process.on("exit", () => children.forEach(killGroup));
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => process.exit(130));
 
+/** Collects what a stage prints. A line is an event of our reporter, or else plain output. */
+class StageLog {
+  readonly output: string[] = [];
+  readonly skips: string[] = [];
+  readonly failures: string[] = [];
+  lastPassed: string | undefined;
+  readonly #stage: Stage;
+
+  constructor(stage: Stage) {
+    this.#stage = stage;
+  }
+
+  take(line: string): void {
+    const event = eventOf(line);
+    switch (event.type) {
+      case "pass":
+        this.lastPassed = event.name;
+        return;
+      case "skip":
+        // The details after a colon would keep the summary from grouping the reasons.
+        this.skips.push(event.reason.split(": ")[0]!);
+        return;
+      case "fail": {
+        console.log(`${this.#stage.name}: FAIL ${event.name}`);
+        const lines = [`FAIL ${event.name}`, ...event.details.split("\n")];
+        if (this.failures.length < linesRepeatedMax)
+          this.failures.push(...lines.slice(0, linesRepeatedMax));
+        return this.#keep(lines);
+      }
+      case "output":
+        return this.#keep(event.text.split("\n"));
+    }
+  }
+
+  #keep(lines: readonly string[]): void {
+    for (const line of lines) {
+      if (this.#stage.isLive === true) console.log(line);
+      else if (this.output.push(line) > linesKeptMax) this.output.shift();
+    }
+  }
+}
+
 /** Runs the stage. Prints a failed test's name at once, and the stage's output if it fails. */
 export async function runStage(stage: Stage, signal?: AbortSignal): Promise<Outcome> {
-  const { name, environment, isLive = false, minutesMax = 20, maySkip = false } = stage;
+  const { name, environment, minutesMax = 20, maySkip = false } = stage;
   const [program = "", ...args] = stage.command;
   const startedMs = performance.now();
   const child = spawn(program, args, {
     cwd: stage.directory ?? root,
-    // Colours would hide the reporter's marks.
+    // Colours would change the output of the programs under test.
     env: { ...process.env, FORCE_COLOR: undefined, NODE_TEST_CONTEXT: undefined, ...environment },
     stdio: ["ignore", "pipe", "pipe"],
     detached: isPosix,
   });
   children.add(child);
-  const output: string[] = [];
-  const skips: string[] = [];
+  const log = new StageLog(stage);
+  const { output, skips, failures } = log;
   let isInterrupted = false;
   let wasStopped = false;
   let silence: NodeJS.Timeout | undefined;
   const interrupt = (why: string): void => {
     output.push(`${name} ${why}`);
+    if (log.lastPassed !== undefined) output.push(`The last test that passed: ${log.lastPassed}`);
     isInterrupted = true;
     child.kill("SIGINT");
     setTimeout(() => {
@@ -92,15 +135,10 @@ export async function runStage(stage: Stage, signal?: AbortSignal): Promise<Outc
     }, interruptMsMax).unref();
   };
   const take = (line: string): void => {
-    const reason = skipLine.exec(line)?.[1];
-    if (reason !== undefined) skips.push(reason);
-    if (failureLine.test(line) && !output.includes(failuresHeading)) {
-      console.log(`${name}: ${line.trim()}`);
+    log.take(line);
+    if (failures.length > 0)
       silence ??= setTimeout(interrupt, silenceAfterFailureMsMax, "hangs after a failure");
-    }
     silence?.refresh();
-    if (isLive) console.log(line);
-    else if (!/^\s*✔ /.test(line) && output.push(line) > linesKeptMax) output.shift();
   };
   for (const input of [child.stdout, child.stderr]) createInterface({ input }).on("line", take);
   const limit = setTimeout(interrupt, minutesMax * 60_000, `did not end in ${minutesMax} minutes`);
@@ -115,15 +153,15 @@ export async function runStage(stage: Stage, signal?: AbortSignal): Promise<Outc
   for (const timer of [limit, silence]) clearTimeout(timer);
   children.delete(child);
   signal?.removeEventListener("abort", stop);
-  if (wasStopped) return { name, hasPassed: false, wasStopped, skips };
+  const seconds = (performance.now() - startedMs) / 1000;
+  if (wasStopped) return { name, hasPassed: false, wasStopped, skips, seconds };
   const isSkipRefused = skips.length > 0 && !maySkip;
   if (isSkipRefused) output.push("No test may be skipped in this run.");
   const hasPassed = code === 0 && !isInterrupted && !isSkipRefused;
-  const seconds = ((performance.now() - startedMs) / 1000).toFixed(1);
-  console.log(`${hasPassed ? "ok  " : "FAIL"} ${name} (${seconds} s)`);
-  if (hasPassed) return { name, hasPassed, skips };
+  console.log(`${hasPassed ? "ok  " : "FAIL"} ${name} (${seconds.toFixed(1)} s)`);
+  if (hasPassed) return { name, hasPassed, skips, seconds };
   console.log(output.join("\n"));
-  return { name, hasPassed, skips, output };
+  return { name, hasPassed, skips, seconds, output, failures };
 }
 
 /** Starts the stages in their order, one on each core. With `bails`, none begins after a failure. */
@@ -155,20 +193,32 @@ export function skipSummary(outcomes: readonly Outcome[]): string[] {
 
 /** Repeats the beginning of each failure, because CI services keep only the end of a long log. */
 export function failureSummary(outcomes: readonly Outcome[]): string[] {
-  return outcomes.flatMap(({ name, output }) => {
+  return outcomes.flatMap(({ name, output, failures = [] }) => {
     if (output === undefined) return [];
-    // For an error outside of any test, the list of failures says only this. The cause is printed earlier.
-    const isOutsideTests = output.includes("  'test failed'");
-    const first = isOutsideTests ? 0 : Math.max(0, output.indexOf(failuresHeading));
-    return [`${name}:`, ...output.slice(first, first + linesRepeatedMax)];
+    return [`${name}:`, ...(failures.length > 0 ? failures : output).slice(0, linesRepeatedMax)];
   });
+}
+
+/** Lists the slowest stages, unless the run is short enough to see them at a glance. */
+export function timeSummary(outcomes: readonly Outcome[]): string[] {
+  if (outcomes.length <= slowestCount) return [];
+  const slowest = outcomes.toSorted((a, b) => b.seconds - a.seconds).slice(0, slowestCount);
+  return [
+    "slowest stages:",
+    ...slowest.map(({ name, seconds }) => `${seconds.toFixed(1).padStart(7)} s  ${name}`),
+  ];
 }
 
 /** Prints the closing lines and sets the exit code. */
 export function conclude(outcomes: readonly Outcome[]): void {
   const failed = outcomes.filter(({ hasPassed }) => !hasPassed).map(({ name }) => name);
   const skipped = outcomes.flatMap(({ skips }) => skips).length;
-  for (const line of [...skipSummary(outcomes), ...failureSummary(outcomes)]) console.log(line);
+  for (const line of [
+    ...timeSummary(outcomes),
+    ...skipSummary(outcomes),
+    ...failureSummary(outcomes),
+  ])
+    console.log(line);
   if (failed.length > 0) console.log(`failed: ${failed.join(", ")}`);
   console.log(`${process.uptime().toFixed(0)} s, ${skipped} tests skipped`);
   console.log(`${outcomes.length - failed.length} passed, ${failed.length} failed`);

@@ -77,7 +77,7 @@ export const testStage = (
     ...collectLate,
     "--test",
     "--test-concurrency=1",
-    "--test-reporter=spec",
+    `--test-reporter=${import.meta.resolve("./reporter.ts")}`,
     ...flags,
     ...files,
   ],
