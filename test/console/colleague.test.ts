@@ -214,9 +214,10 @@ async function recover({ root, write, signIn }: Office): Promise<void> {
 /**
  * The arguments of these actions name all that they change. A colleague has deleted that object, or created it
  * first. Null marks an action that must succeed all the same. A new action does not compile until it is tested.
+ * delivery-records.test.ts tests `dismiss`.
  */
 const namedActions: Record<
-  Exclude<ActionName, keyof typeof keyActions | "revokeLease" | "recover">,
+  Exclude<ActionName, keyof typeof keyActions | "revokeLease" | "recover" | "dismiss">,
   RegExp | null
 > = {
   addUser: /already exists/,

@@ -2,105 +2,18 @@
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { describe, test } from "node:test";
-import { isDeepStrictEqual } from "node:util";
-import { type Etcd, op } from "../../src/client/index.ts";
-import type { ChangeSet, DeliverySummary } from "../../src/console/server/index.ts";
-import { nodeClock } from "../../src/io/host/node/index.ts";
+import { op } from "../../src/client/index.ts";
+import type { ChangeSet } from "../../src/console/server/index.ts";
 import { assertAccessible, launchBrowser, openPage, screenshot } from "../browser.ts";
 import { bothKinds, type Kind, ServerProcess } from "../e2e/server-process.ts";
 import { Workspace } from "../operations/render-workspace.ts";
-import { until, untilTrue } from "../until.ts";
+import { until } from "../until.ts";
+import { type Answer, brief, flags, forged, reportOf, reports, startFleet } from "./fleet.ts";
 import { addTeam, makeCertificates, passwordOf, startSharedConsole, Visitor } from "./team.ts";
-import {
-  answers,
-  ask,
-  button,
-  card,
-  confirm,
-  link,
-  press,
-  sees,
-  startTestConsole,
-} from "./test-console.ts";
-
-type Answer = DeliverySummary & { whyUnknown?: string };
-
-const reports = { prefix: "_quorate/delivery/" };
-const flags = ["--unsafe-no-fsync", "--bcrypt-cost=4"];
-
-/** Such as `["1 of 2", "web2 gone"]`. */
-const brief = ({ whyUnknown, counts, exceptions }: Answer): string[] =>
-  whyUnknown !== undefined
-    ? [whyUnknown]
-    : [
-        `${counts.having} of ${counts.machines}`,
-        ...exceptions.rows.map(({ name, state }) => `${name} ${state}`),
-      ];
-
-const reportOf = async (etcd: Etcd, name: string) =>
-  (await etcd.list({ prefix: `${reports.prefix}${name}/` }).all()).at(-1);
-
-const forged = (name: string, fields: object = {}): string =>
-  JSON.stringify({
-    version: 1,
-    name,
-    host: "host",
-    file: "/app.env",
-    prefixes: ["prod/"],
-    keyHashes: [],
-    revision: 1,
-    contentRevision: 1,
-    stale: null,
-    reloadFailed: false,
-    stopped: false,
-    ...fields,
-  });
-
-async function lookAt(url: string, revision: number, more: object = {}): Promise<Answer> {
-  const request = { selection: { prefix: "" }, revision, ...more };
-  for await (const answer of answers<Answer>(url, "delivery", request)) return answer;
-  return assert.fail("no answer");
-}
-
-async function start(kind: Kind) {
-  const server = await ServerProcess.start({ kind, flags });
-  const testConsole = await startTestConsole([server.endpoint]);
-  const { url, etcd } = testConsole;
-  const space = new Workspace(server.endpoint);
-  await etcd.txn().then(op.put("prod/a", "1"), op.put("prod/b", "1")).commit();
-  const look = (revision: number, more?: object) => lookAt(url, revision, more);
-  return {
-    server,
-    url,
-    etcd,
-    space,
-    look,
-    put: async (key: string, value: string) => (await etcd.put(key, value)).revision,
-    render: (name: string, words = "prod/") =>
-      space.start(`exec quorate render -o ${name}.env --watch --report ${name} ${words}`),
-    shows: async (revision: number, ...expected: string[]): Promise<void> => {
-      let seen: string[] = [];
-      const isSeen = async () => isDeepStrictEqual((seen = brief(await look(revision))), expected);
-      await untilTrue("the delivery", isSeen).catch((error: unknown) =>
-        assert.deepEqual(seen, expected, String(error)),
-      );
-    },
-    /** Kills a renderer, and ends its lease without the wait. */
-    async kill(job: ReturnType<Workspace["start"]>, name: string): Promise<void> {
-      job.child.kill("SIGKILL");
-      await job.status;
-      await etcd.leases.revoke((await reportOf(etcd, name))!.lease);
-    },
-    async [Symbol.asyncDispose]() {
-      await space[Symbol.asyncDispose]();
-      testConsole[Symbol.dispose]();
-      await server.dispose();
-    },
-  };
-}
+import { answers, ask, button, card, confirm, link, press, sees } from "./test-console.ts";
 
 async function reportsItsState(kind: Kind): Promise<void> {
-  await using fleet = await start(kind);
+  await using fleet = await startFleet(kind);
   const { etcd, space, put, shows } = fleet;
   const web = fleet.render(
     "web",
@@ -166,7 +79,7 @@ async function reportsItsState(kind: Kind): Promise<void> {
 }
 
 async function staysOutOfTheWay(kind: Kind): Promise<void> {
-  await using fleet = await start(kind);
+  await using fleet = await startFleet(kind);
   const { url, etcd, space, shows } = fleet;
   const web = fleet.render("web");
   await shows(2, "1 of 1");
@@ -193,7 +106,7 @@ async function staysOutOfTheWay(kind: Kind): Promise<void> {
 }
 
 async function tellsEndsApart(kind: Kind): Promise<void> {
-  await using fleet = await start(kind);
+  await using fleet = await startFleet(kind);
   const { etcd, put, shows } = fleet;
   const [one, two, three] = ["one", "two", "three"].map((name) => fleet.render(name));
   await shows(2, "3 of 3");
@@ -220,14 +133,14 @@ async function tellsEndsApart(kind: Kind): Promise<void> {
   await shows(revision, "2 of 3", "three gone");
   const compacted = await put("other", "1");
   await etcd.compact(compacted);
-  await shows(revision, "2 of 2");
+  await shows(revision, "2 of 3", "three gone");
   const { historyStart, digest } = await fleet.look(revision);
   assert.deepEqual([historyStart, digest], [compacted, undefined]);
   assert.match((await fleet.look(3)).whyUnknown!, /has been compacted/);
 }
 
 async function countsOnlyWhatArrived(kind: Kind): Promise<void> {
-  await using fleet = await start(kind);
+  await using fleet = await startFleet(kind);
   const { etcd, put, look, shows } = fleet;
   const startWeb = () => fleet.render("web", `prod/ --check '! grep BAD "$QUORATE_FILE"'`);
   const web = startWeb();
@@ -261,7 +174,7 @@ async function countsOnlyWhatArrived(kind: Kind): Promise<void> {
 }
 
 async function survivesRestore(kind: Kind): Promise<void> {
-  await using fleet = await start(kind);
+  await using fleet = await startFleet(kind);
   const { server, etcd, space, put, shows } = fleet;
   const web = fleet.render("web", "prod/ --check '! test -e refuse' # $QUORATE_FILE");
   await shows(2, "1 of 1");
@@ -293,6 +206,17 @@ async function survivesRestore(kind: Kind): Promise<void> {
   assert.match(web.output(), /cannot report the stop/);
 }
 
+async function dismissesAsWriter(
+  signIn: (user: string) => Promise<Visitor>,
+  { exceptions }: Answer,
+): Promise<void> {
+  const request = { action: "dismiss", args: exceptions.rows[0]!.dismissal };
+  const failureOf = async (user: string) =>
+    (await (await signIn(user)).first("run", request)).failure;
+  assert.match((await failureOf("all"))!.message, /do not let you write/);
+  assert.equal(await failureOf("us"), undefined);
+}
+
 async function respectsRoles(kind: Kind): Promise<void> {
   await using server = await ServerProcess.start({ kind, flags });
   await using space = new Workspace(server.endpoint);
@@ -322,10 +246,12 @@ async function respectsRoles(kind: Kind): Promise<void> {
   await until("the other report", () => reportOf(root, "eu/web"));
 
   const lease = await root.lease({ ttlSeconds: 600 });
-  await root.put("hush/a", "own");
+  const { revision: delivered } = await root.put("hush/a", "own");
   const overriding = forged("eu/own", {
     prefixes: ["prod/", "hush/"],
-    revision,
+    format: "env",
+    separator: "/",
+    revision: delivered,
     contentRevision: revision,
   });
   await root.put(`${reports.prefix}eu/own/1`, overriding, { lease });
@@ -342,6 +268,12 @@ async function respectsRoles(kind: Kind): Promise<void> {
   assert.doesNotMatch(JSON.stringify(some), /us\/web/);
   assert.match((await seenBy("none")).whyUnknown!, /roles do not let you read the reports/);
 
+  us!.child.kill("SIGKILL");
+  await us!.status;
+  await root.leases.revoke((await reportOf(root, "us/web"))!.lease);
+  await dismissesAsWriter(signIn, await seenBy("all"));
+  assert.deepEqual(brief(await seenBy("all")), ["2 of 2"]);
+
   await root.auth.disallow("eu", { prefix: "prod/" });
   const later = { ...request, revision: (await root.put("prod/a", "3")).revision };
   let isRevoked = false;
@@ -355,7 +287,7 @@ async function respectsRoles(kind: Kind): Promise<void> {
 }
 
 async function noticesLaterOverride(kind: Kind): Promise<void> {
-  await using fleet = await start(kind);
+  await using fleet = await startFleet(kind);
   fleet.render("web", `prod/ host/ --optional host/ --check '! grep bad "$QUORATE_FILE"'`);
   await fleet.shows(2, "1 of 1");
   const request = { selection: { prefix: "" }, revision: await fleet.put("prod/a", "bad") };
@@ -372,7 +304,7 @@ async function noticesLaterOverride(kind: Kind): Promise<void> {
 }
 
 async function countsThousands(kind: Kind): Promise<void> {
-  await using fleet = await start(kind);
+  await using fleet = await startFleet(kind);
   const { etcd } = fleet;
   const lease = await etcd.lease({ ttlSeconds: 600 });
   for (let batch = 0; batch < 50; batch++) {
@@ -396,13 +328,13 @@ async function countsThousands(kind: Kind): Promise<void> {
 }
 
 async function showsPromotion(kind: Kind): Promise<void> {
-  await using fleet = await start(kind);
+  await using fleet = await startFleet(kind);
   const { url, etcd, space } = fleet;
   await etcd.txn().then(op.put("staging/a", "2"), op.put("staging/b", "1")).commit();
   await using browser = await launchBrowser();
   const { page, problems } = await openPage(browser, `${url}#delivery?revision=2`);
   await sees(page, "Delivery is unknown. No machine reports on these keys.");
-  fleet.render("web1");
+  const web1 = fleet.render("web1");
   const web2 = fleet.render("web2");
   fleet.render("web3", "prod/ --reload '! test -e down'");
   await sees(page, "3 of 3 machines have this change.");
@@ -441,26 +373,56 @@ async function showsPromotion(kind: Kind): Promise<void> {
   await sees(page, "This change has been undone or replaced.");
   await press(link(page, `See which machines have revision ${later}`));
   await sees(page, "2 of 4 machines have this change.");
+  await press(button(page, "Dismiss web2"));
+  await confirm(page, "Dismiss");
+  await sees(page, "2 of 3 machines have this change.");
+  web1.child.kill("SIGTERM");
+  await sees(page, "1 of 2 machines have this change. 1 stopped renderer");
   assert.deepEqual(problems, []);
 }
 
-async function forgetsAfterADay(): Promise<void> {
-  await using fleet = await start("quorate");
-  const lease = await fleet.etcd.lease({ ttlSeconds: 600 });
-  await fleet.etcd.put(`${reports.prefix}web/1`, forged("web"), { lease });
-  await lease.revoke();
-  const revision = await fleet.put("prod/a", "2");
-  await fleet.shows(revision, "0 of 1", "web gone");
-  const clock = { ...nodeClock, wallMs: () => nodeClock.wallMs() + 24 * 60 * 60 * 1000 };
-  using tomorrow = await startTestConsole([fleet.server.endpoint], {}, undefined, clock);
-  const countAt = async (at: number) => (await lookAt(tomorrow.url, at)).counts.machines;
-  await untilTrue("the death is forgotten", async () => (await countAt(revision)) === 0);
-  assert.equal(await countAt(2), 1, "it died after this change");
+async function followsTheRuleOfRender(): Promise<void> {
+  await using fleet = await startFleet("quorate");
+  const { etcd, space, put, shows, look } = fleet;
+  for (const key of [
+    "common/port",
+    "prod/mail.host",
+    "prod/DB_HOST",
+    "prod/hosts[0]",
+    "prod/pages[404]",
+  ])
+    await put(key, "own");
+  fleet.render("env", "common/ prod/");
+  fleet.render("yaml", "common/ prod/ --format yaml --reload '! test -e down'");
+  /** The second key changes every file, so that no renderer can report "no effect". */
+  const save = async (key: string): Promise<number> =>
+    (await etcd.txn().then(op.put(key, "new"), op.put("common/port", key)).commit()).revision;
+  await shows(2, "2 of 2");
+  await shows(await save("common/db/host"), "2 of 2", "env overridden");
+  await shows(await save("common/hosts[1]"), "2 of 2", "env overridden", "yaml overridden");
+  const merged = await save("common/pages[500]");
+  await shows(merged, "2 of 2");
+  assert.ok((await look(merged)).isGreen);
+  const revision = await save("common/mail/host");
+  await shows(revision, "2 of 2", "env overridden", "yaml overridden");
+  await fleet.compact();
+  assert.deepEqual((await look(revision)).exceptions.rows[1]!.overriddenBy, ["prod/mail.host"]);
+
+  // One program keeps the override, and the compaction has erased the proof of that.
+  space.write("down", "");
+  await shows((await etcd.delete("prod/mail.host")).revision, "1 of 2", "yaml reload-failed");
+  const { hidesOverrides, isGreen } = await look(revision);
+  assert.deepEqual([hidesOverrides, isGreen], [true, false]);
+
+  await put("raw/own", "1");
+  const base = await put("raw/base", "2");
+  fleet.render("raw", "raw/base raw/own --format raw");
+  await shows(base, "1 of 1", "raw overridden");
 }
 
 // These tests mostly wait for a poll, a retry or a lease.
 describe("delivery", { concurrency: 4 }, () => {
-  test("a death is forgotten after a day", forgetsAfterADay);
+  test("overrides follow the names and lists of each renderer's format", followsTheRuleOfRender);
   test("an open view notices an override that is created later", () =>
     noticesLaterOverride("quorate"));
   for (const kind of bothKinds) {

@@ -53,4 +53,5 @@ const keyActions: ReadonlySet<ActionName> = new Set([
   "grantLease",
   "renewLease",
   "revokeLease",
+  "dismiss",
 ]);

@@ -34,7 +34,11 @@ class Fleet {
   }
 
   expire(process: string): this {
-    this.reports.apply({ type: "delete", keyBytes: Buffer.from(`_quorate/delivery/${process}`) });
+    this.reports.apply({
+      type: "delete",
+      modRevision: ++this.#revision,
+      keyBytes: Buffer.from(`_quorate/delivery/${process}`),
+    });
     return this;
   }
 

@@ -3,7 +3,7 @@ import { compareBytes, encodeUtf8 } from "../../base/index.ts";
 import { type StaleCode, staleCodes } from "../render/index.ts";
 import { keysBelow } from "./keys-below.ts";
 import { hashOfKey, type Report } from "./report.ts";
-import type { ReportEntry, ReportSet } from "./report-set.ts";
+import type { RecordEntry, ReportEntry, ReportSet } from "./report-set.ts";
 
 /** The states of a renderer, ordered from the most urgent to the least. */
 const states = [
@@ -24,6 +24,8 @@ type State = (typeof states)[number];
 export interface RendererDelivery {
   readonly state: State;
   readonly report: Report;
+  /** Without a record, a renderer that dies is known only from the history. */
+  readonly record: RecordEntry | undefined;
 }
 
 /** The renderers with the same name on the same host. */
@@ -41,6 +43,8 @@ export interface Delivery {
   readonly machines: readonly MachineDelivery[];
   /** The keys below the prefix of the reports that are not valid reports. */
   readonly invalidKeys: readonly Uint8Array[];
+  /** One for each name that had no room for a record. It is not known which keys those renderers read. */
+  readonly overflows: readonly RecordEntry[];
 }
 
 interface Change {
@@ -54,6 +58,7 @@ interface Change {
 interface ValidEntry extends ReportEntry {
   readonly report: Report;
   readonly hasEnded: boolean;
+  readonly record?: RecordEntry | undefined;
 }
 
 function groupBy<Item>(items: readonly Item[], idOf: (item: Item) => string): Item[][] {
@@ -85,14 +90,47 @@ function withoutRestarted(entries: readonly ValidEntry[]): ValidEntry[] {
     });
 }
 
-/** All renderers of this file have exited without ever delivering it, as after a mistyped path. */
+/**
+ * All renderers of this file have exited without ever delivering it, as after a mistyped path. A
+ * record cannot prove that, because it has only the last report.
+ */
 const wasNeverDelivered = (entries: readonly ValidEntry[]): boolean =>
-  entries.every(({ hasEnded, report }) => hasEnded && report.revision === 0);
+  entries.every(
+    ({ hasEnded, report, record }) => hasEnded && report.revision === 0 && record === undefined,
+  );
 
 const machineIdOf = ({ report }: ValidEntry): string => JSON.stringify([report.name, report.host]);
 
-const fileIdOf = ({ report }: ValidEntry): string =>
+const fileIdOf = ({ report }: { report: Report }): string =>
   JSON.stringify([report.name, report.host, report.file]);
+
+const exists = ({ modRevision, dismissedAt }: RecordEntry): boolean => modRevision > dismissedAt;
+
+/** Adds the renderers of which only a record is left, and leaves out those that were dismissed. */
+function withRecords(
+  entries: readonly ValidEntry[],
+  records: readonly RecordEntry[],
+): ValidEntry[] {
+  const byFile = new Map(records.map((record) => [fileIdOf(record), record]));
+  const orphans = new Set(records.filter(exists));
+  const result: ValidEntry[] = [];
+  for (const entry of entries) {
+    const record = byFile.get(fileIdOf(entry));
+    if (record === undefined) {
+      result.push(entry);
+      continue;
+    }
+    // A record is written together with its report, so it adds nothing to that report or a later one.
+    if (entry.modRevision >= record.modRevision) orphans.delete(record);
+    if (entry.hasEnded && entry.modRevision < record.dismissedAt) continue;
+    result.push({ ...entry, record: exists(record) ? record : undefined });
+  }
+  for (const record of orphans) {
+    const createRevision = record.modRevision;
+    result.push({ ...record, record, createRevision, hasEnded: true, hadNoEffect: false });
+  }
+  return result;
+}
 
 /** Returns a function that tells whether a renderer reads any of the keys. */
 function readerTest(keys: readonly Uint8Array[]): (report: Report) => boolean {
@@ -124,7 +162,7 @@ const nameOrder = new Intl.Collator("en", { numeric: true });
 
 function machineOf(entries: readonly ValidEntry[], change: Change): MachineDelivery {
   const renderers = entries
-    .map((entry) => ({ state: stateOf(entry, change), report: entry.report }))
+    .map((entry) => ({ state: stateOf(entry, change), report: entry.report, record: entry.record }))
     .toSorted(compareStates);
   const { state, report } = renderers[0]!;
   return { name: report.name, host: report.host, state, renderers };
@@ -132,14 +170,22 @@ function machineOf(entries: readonly ValidEntry[], change: Change): MachineDeliv
 
 export function deliveryOf(
   change: Change,
-  { live, ended }: Pick<ReportSet, "live" | "ended">,
+  { live, ended, records }: Pick<ReportSet, "live" | "ended" | "records">,
 ): Delivery {
   const valid = (entries: readonly ReportEntry[], { isDeleted }: { isDeleted: boolean }) =>
     entries.flatMap(({ report, ...entry }): ValidEntry[] =>
       report === undefined ? [] : [{ ...entry, report, hasEnded: isDeleted || report.stopped }],
     );
-  const all = [...valid(live, { isDeleted: false }), ...valid(ended, { isDeleted: true })];
   const readsKeys = readerTest(change.keys);
+  // A renderer for other keys, as after a mistyped prefix, replaces the old one only once it has delivered.
+  const reports = [
+    ...valid(live, { isDeleted: false }),
+    ...valid(ended, { isDeleted: true }),
+  ].filter(({ report }) => report.revision > 0 || report.stopped || readsKeys(report));
+  const all = withRecords(
+    reports,
+    records.filter(({ isOverflow }) => !isOverflow),
+  );
   const running = new Set(
     all.filter(({ hasEnded, report }) => !hasEnded && readsKeys(report)).map(machineIdOf),
   );
@@ -152,5 +198,6 @@ export function deliveryOf(
     .map((entries) => machineOf(entries, change))
     .toSorted((a, b) => compareStates(a, b) || nameOrder.compare(a.name, b.name));
   const invalidKeys = live.filter(({ report }) => report === undefined).map(({ key }) => key);
-  return { machines, invalidKeys };
+  const overflows = records.filter((record) => record.isOverflow && exists(record));
+  return { machines, invalidKeys, overflows };
 }

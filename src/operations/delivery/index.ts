@@ -1,6 +1,7 @@
 // operations/delivery: which machines have a change. `render --watch --report` writes a report under a leased
-// key, and the console decides from the reports and their history. It works with any etcd. A report is stored
-// text that anybody with the permission may have written, so it is checked before it is used.
+// key, and a record that outlasts the process. The console decides from both and from their history. It works
+// with any etcd. A report is stored text that anybody with the permission may have written, so it is
+// checked before it is used.
 export {
   type Delivery,
   deliveryOf,
@@ -9,6 +10,8 @@ export {
 } from "./decide.ts";
 export { Overrides } from "./overrides.ts";
 export { DeliveryProgress } from "./progress.ts";
+export { decodeRecord, recordsPerNameMax } from "./record.ts";
+export { revokeIfUnused } from "./record-writer.ts";
 export {
   isFailing,
   isReportKey,
@@ -17,5 +20,5 @@ export {
   reportsPrefix,
   whyCannotReport,
 } from "./report.ts";
-export { readReports, ReportSet } from "./report-set.ts";
+export { readReports, type RecordEntry, ReportSet } from "./report-set.ts";
 export { Reporter } from "./reporter.ts";

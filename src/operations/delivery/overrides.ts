@@ -1,112 +1,201 @@
-// Finds the keys of later prefixes that override keys of a change. A report cannot say so, because it names no keys.
-import { compareBytes, concatBytes, encodeUtf8, equalBytes } from "../../base/index.ts";
+// Finds the keys of later prefixes that override keys of a change. A report cannot say so, because it
+// names no keys. So this file reads the keys that the renderer has read, and asks `operations/settings`.
+import { compareBytes, encodeUtf8, latin1FromBytes } from "../../base/index.ts";
 import { type Etcd, isCompacted } from "../../client/index.ts";
-import { contains, type RangeSet, withPairs } from "../history/index.ts";
+import { covers, rangeOf, type RangeSet } from "../history/index.ts";
+import { isFolder, nameInFormat, renderFormats } from "../render/index.ts";
+import { combineLayers, type Entry, type NameOf, pathOf, propertyOf } from "../settings/index.ts";
 import { keysBelow } from "./keys-below.ts";
-import { isFailing, type Report } from "./report.ts";
+import { hashOfKey, type Report } from "./report.ts";
 
-/** How many keys are looked up in one read. */
-const lookupsMax = 10_000;
-const openingBracket = "[".charCodeAt(0);
+/** These limit the work for one response. A key counts whenever it is read or combined. */
+const readsMax = 10_000;
+const keysMax = 1_000_000;
 
-/** The keys that would override the changed keys if they existed. They have the same name in a later prefix. */
-function* candidatesOf(prefixes: readonly string[], changed: readonly Uint8Array[]) {
-  const all = prefixes.map(encodeUtf8);
-  for (const [index, prefix] of all.slice(0, -1).entries()) {
-    for (const key of keysBelow(changed, prefix)) {
-      const name = key.subarray(prefix.length);
-      for (const later of all.slice(index + 1)) yield concatBytes([later, name]);
-    }
-  }
+interface LayerEntry extends Entry {
+  readonly isChanged: boolean;
 }
 
+/** A change that sets both keys is not overridden by itself. */
+function overridingEntries(layers: readonly LayerEntry[][], nameOf: NameOf): LayerEntry[] {
+  const { settings, removals } = combineLayers(layers, nameOf);
+  const winners = new Map(removals.map(({ removed, by }) => [removed.name, by]));
+  for (const setting of settings) winners.set(setting.name, setting);
+  const overriding = new Set<LayerEntry>();
+  for (const [layer, entries] of layers.entries()) {
+    for (const { path } of entries.filter(({ isChanged }) => isChanged)) {
+      const winner = winners.get(nameOf(propertyOf(path)));
+      if (winner !== undefined && winner.layer > layer && !winner.entry.isChanged)
+        overriding.add(winner.entry);
+    }
+  }
+  return [...overriding];
+}
+
+/** The keys of a prefix at one revision. */
+interface Listing {
+  readonly id: string;
+  /** Without the keys that mark folders, which `count` includes. */
+  readonly keys: Uint8Array[];
+  count: number;
+  createRevisionMax: number;
+}
+
+/** The overriding entries, or undefined if they could not be determined. */
+type Found = readonly LayerEntry[] | undefined;
+
 interface OverrideOptions {
-  readonly changed: readonly Uint8Array[];
   /** Undefined if the user may read every key. */
   readonly readable: RangeSet | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
-interface Found {
-  /** The newest revision that these renderers had reported. */
-  readonly revision: number;
-  readonly keys: Uint8Array[];
+/** One pass over the reports. Renderers that have read the same keys share the work. */
+class Search {
+  readonly #etcd: Etcd;
+  readonly #options: OverrideOptions;
+  readonly #changed: readonly Uint8Array[];
+  readonly #listings = new Map<string, Listing | undefined>();
+  readonly #results = new Map<string, Found>();
+  #changedHashes: ReadonlySet<string> | undefined;
+  #keysLeft = keysMax;
+
+  constructor(etcd: Etcd, options: OverrideOptions, changed: readonly Uint8Array[]) {
+    this.#etcd = etcd;
+    this.#options = options;
+    this.#changed = changed.toSorted(compareBytes);
+  }
+
+  async find(report: Report): Promise<Found> {
+    const { prefixes, keyHashes, keyCounts, revision, separator, keepsCase = false } = report;
+    if (keyHashes.length > 0) return this.#findRaw(report);
+    if (!prefixes.slice(0, -1).some((prefix) => this.#hasChangeBelow(prefix))) return [];
+    const format = renderFormats.find((each) => each === report.format);
+    if (format === undefined || separator === undefined) return undefined;
+    const layers: { prefix: string; listing: Listing }[] = [];
+    for (const [index, prefix] of prefixes.entries()) {
+      const listing = await this.#listAsRead(prefix, { revision, count: keyCounts?.[index] });
+      if (listing === undefined) return undefined;
+      if (listing.count > 0 || this.#hasChangeBelow(prefix)) layers.push({ prefix, listing });
+    }
+    const id = JSON.stringify([
+      format,
+      separator,
+      keepsCase,
+      layers.map(({ listing }) => listing.id),
+    ]);
+    if (!this.#results.has(id) && this.#keysLeft > 0) {
+      const entries = layers.map(({ prefix, listing }) =>
+        this.#entriesOf(prefix, listing, separator),
+      );
+      this.#results.set(id, overridingEntries(entries, nameInFormat({ format, keepsCase })));
+    }
+    return this.#results.get(id);
+  }
+
+  /** In the format raw, each key is a layer with the same single setting. */
+  #findRaw({ keyHashes, keyCounts }: Report): Found {
+    const changed = (this.#changedHashes ??= new Set(this.#changed.map(hashOfKey)));
+    if (!keyHashes.slice(0, -1).some((hash) => changed.has(hash))) return [];
+    if (keyCounts === undefined) return undefined;
+    const layers = keyHashes
+      .filter((hash, index) => changed.has(hash) || keyCounts[index] !== 0)
+      .map((hash) => [{ key: hash, path: ["file"], isChanged: changed.has(hash) }]);
+    return overridingEntries(layers, (name) => name);
+  }
+
+  #hasChangeBelow(prefix: string): boolean {
+    return keysBelow(this.#changed, encodeUtf8(prefix)).next().done !== true;
+  }
+
+  /** Includes the keys that the change has deleted, because an override also hides a deletion. */
+  #entriesOf(prefix: string, { keys }: Listing, separator: string): LayerEntry[] {
+    const start = encodeUtf8(prefix);
+    const changed = [...keysBelow(this.#changed, start)];
+    const ids = new Set(changed.map((key) => latin1FromBytes(key)));
+    const all = [...changed, ...keys.filter((key) => !ids.has(latin1FromBytes(key)))];
+    this.#keysLeft -= all.length;
+    return all.map((key, index) => ({
+      key,
+      path: pathOf(String(Buffer.from(key.subarray(start.length))), separator),
+      isChanged: index < changed.length,
+    }));
+  }
+
+  /**
+   * Returns the keys that a renderer has read. They are the present keys if none of those is newer
+   * and their number is the same. This usual case needs no history, so it survives a compaction.
+   */
+  async #listAsRead(
+    prefix: string,
+    { revision, count }: { revision: number; count: number | undefined },
+  ): Promise<Listing | undefined> {
+    const present = await this.#list(prefix);
+    if (present === undefined) return undefined;
+    const isSame = present.count === count && present.createRevisionMax <= revision;
+    return isSame ? present : this.#list(prefix, revision);
+  }
+
+  async #list(prefix: string, revision?: number): Promise<Listing | undefined> {
+    const { readable, signal } = this.#options;
+    const id = JSON.stringify([prefix, revision]);
+    if (this.#listings.has(id)) return this.#listings.get(id);
+    if (this.#listings.size >= readsMax || this.#keysLeft <= 0) return undefined;
+    if (readable !== undefined && !covers(readable, rangeOf({ prefix }))) return undefined;
+    this.#listings.set(id, undefined);
+    const listing: Listing = { id, keys: [], count: 0, createRevisionMax: 0 };
+    try {
+      for await (const pair of this.#etcd.list({ prefix }, { revision, signal })) {
+        if (this.#keysLeft-- <= 0) return undefined;
+        listing.count++;
+        listing.createRevisionMax = Math.max(listing.createRevisionMax, pair.createRevision);
+        const key = Uint8Array.from(pair.keyBytes);
+        if (!isFolder({ key, value: pair.bytes })) listing.keys.push(key);
+      }
+    } catch (error) {
+      if (!isCompacted(error)) throw error;
+      return undefined;
+    }
+    this.#listings.set(id, listing);
+    return listing;
+  }
 }
-
-/** A failing renderer keeps the overrides of its old revision. The others follow the present ones. */
-const revisionOf = (report: Report): number | undefined =>
-  isFailing(report) ? report.revision : undefined;
-
-/** Renderers with the same ID have the same overrides. */
-const idOf = (report: Report): string => JSON.stringify([report.prefixes, revisionOf(report)]);
 
 export class Overrides {
   readonly #etcd: Etcd;
   readonly #options: OverrideOptions;
-  #found = new Map<string, Found>();
-  /** True once an override could not be ruled out: because of the user's roles, the limit, a list or a compaction. */
-  isIncomplete = false;
+  #found = new Map<Report, Found>();
+  #changedCount = 0;
 
   constructor(etcd: Etcd, options: OverrideOptions) {
     this.#etcd = etcd;
-    this.#options = { ...options, changed: options.changed.toSorted(compareBytes) };
+    this.#options = options;
   }
 
-  of(report: Report): readonly Uint8Array[] {
-    return this.#found.get(idOf(report))?.keys ?? [];
+  /** True if an override could not be ruled out: because of the user's roles, a limit, a compaction or an older renderer. */
+  get isIncomplete(): boolean {
+    return [...this.#found.values()].includes(undefined);
   }
 
-  /**
-   * Reads the overrides of the renderers that are new, or that report a new revision. They do so when
-   * an override is created or deleted.
-   */
-  async read(reports: readonly Report[]): Promise<void> {
-    const lookups = new Map<number | undefined, { key: Uint8Array; found: Found }[]>();
+  has(report: Report): boolean {
+    return (this.#found.get(report) ?? []).length > 0;
+  }
+
+  /** Empty for the format raw, whose keys are known only by their hashes. */
+  keysOf(report: Report): Uint8Array[] {
+    return (this.#found.get(report) ?? []).flatMap(({ key }) =>
+      typeof key === "string" ? [] : [key],
+    );
+  }
+
+  /** Checks the reports that are new since the last call. `changed` may only lose keys between calls. */
+  async read(reports: readonly Report[], changed: readonly Uint8Array[]): Promise<void> {
+    if (changed.length !== this.#changedCount) this.#found.clear();
+    this.#changedCount = changed.length;
+    const search = new Search(this.#etcd, this.#options, changed);
     const known = this.#found;
     this.#found = new Map();
-    let lookupsLeft = lookupsMax;
-    for (const report of reports.toSorted((a, b) => b.revision - a.revision)) {
-      const id = idOf(report);
-      if (this.#found.has(id)) continue;
-      const last = known.get(id);
-      const found =
-        last?.revision === report.revision ? last : { revision: report.revision, keys: [] };
-      this.#found.set(id, found);
-      if (found === last) continue;
-      const batch = lookups.get(revisionOf(report)) ?? [];
-      lookups.set(revisionOf(report), batch);
-      for (const key of candidatesOf(report.prefixes, this.#options.changed)) {
-        if (lookupsLeft-- <= 0) {
-          this.isIncomplete = true;
-          break;
-        }
-        // A change that sets both keys is not overridden by itself.
-        if (this.#isChanged(key)) continue;
-        const mayRead = this.#options.readable?.some((range) => contains(range, key)) ?? true;
-        if (mayRead) batch.push({ key, found });
-        // An item of a list is also overridden by a later list that has no such item.
-        if (!mayRead || key.includes(openingBracket)) this.isIncomplete = true;
-      }
-    }
-    for (const [revision, batch] of lookups) await this.#lookUp(batch, revision);
-  }
-
-  #isChanged(key: Uint8Array): boolean {
-    const [first] = keysBelow(this.#options.changed, key);
-    return first !== undefined && equalBytes(first, key);
-  }
-
-  async #lookUp(
-    batch: readonly { key: Uint8Array; found: Found }[],
-    revision: number | undefined,
-  ): Promise<void> {
-    const options = { keysOnly: true, revision, signal: this.#options.signal };
-    try {
-      for await (const [{ key, found }, pair] of withPairs(this.#etcd, batch, options))
-        if (pair !== undefined) found.keys.push(key);
-    } catch (error) {
-      if (!isCompacted(error)) throw error;
-      this.isIncomplete = true;
-    }
+    for (const report of reports)
+      this.#found.set(report, known.has(report) ? known.get(report) : await search.find(report));
   }
 }

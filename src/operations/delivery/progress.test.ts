@@ -13,7 +13,7 @@ function renderer() {
   };
   const render = (revision: number, keys: Keys, reload: RenderStatus["reload"] = "done") => {
     const [keyCount, modRevisionMax, text] = keys;
-    const version = { keyCount, modRevisionMax };
+    const version = { keyCounts: [keyCount], modRevisionMax };
     progress.fileIsCurrent({ revision, version, content: Buffer.from(text) });
     return step(reload);
   };

@@ -10,7 +10,7 @@ interface Rendering {
   readonly content: Uint8Array;
 }
 
-type Revisions = Pick<DeliveryState, "revision" | "contentRevision">;
+type Revisions = Pick<DeliveryState, "revision" | "contentRevision" | "keyCounts">;
 
 const nothing: Revisions = { revision: 0, contentRevision: 0 };
 
@@ -43,11 +43,15 @@ export class DeliveryProgress {
   fileIsCurrent(rendering: Rendering): void {
     const { revision, version, content } = rendering;
     const last = this.#file;
+    // Only a restore lowers the revision, and the old numbers mean nothing after it.
     const isSameHistory = last !== undefined && last.revision <= revision;
     const isSameContent = isSameHistory && equalBytes(last.content, content);
+    // Equal content is not enough, because a change without effect must be reported too. The version
+    // shows every put and deletion, except for a key that came and went between the two reads. Only
+    // its event shows that. An event after this read is left for the next one.
     const hasSameKeys =
       isSameContent &&
-      last.version.keyCount === version.keyCount &&
+      last.version.keyCounts.every((count, index) => count === version.keyCounts[index]) &&
       last.version.modRevisionMax === version.modRevisionMax &&
       (this.#eventRevision <= last.revision || this.#eventRevision > revision);
     if (!isSameHistory) {
@@ -64,8 +68,8 @@ export class DeliveryProgress {
   stepIsDone(status: RenderStatus): void {
     this.#status = status;
     if (status.reload !== "done" || this.#file === undefined || !this.#isFileConfirmed) return;
-    const { revision, contentRevision } = this.#file;
-    this.#delivered = { revision, contentRevision };
+    const { revision, contentRevision, version } = this.#file;
+    this.#delivered = { revision, contentRevision, keyCounts: version.keyCounts };
   }
 
   /**

@@ -1,10 +1,11 @@
-// The reports that exist now, and the last reports of the renderers that have exited recently.
+// The reports and records that exist now, and the last reports of the renderers that have exited recently.
 import { latin1FromBytes } from "../../base/index.ts";
 import type { Etcd, Pair } from "../../client/index.ts";
 import { listRanges, type RangeSet, storedEvents } from "../history/index.ts";
+import { type DecodedRecord, decodeRecord } from "./record.ts";
 import { decodeReport, type Report, type StoredReport } from "./report.ts";
 
-/** How many reports are kept in memory. Those of exited renderers are dropped first. */
+/** How many reports, and how many records, are kept in memory. Reports of exited renderers are dropped first. */
 export const reportsMax = 20_000;
 
 export interface ReportEntry {
@@ -17,12 +18,20 @@ export interface ReportEntry {
   readonly hadNoEffect: boolean;
 }
 
+export interface RecordEntry extends DecodedRecord {
+  readonly key: Uint8Array;
+  readonly modRevision: number;
+  /** The revision in which somebody last deleted the record, or 0. It exists if it was written since. */
+  readonly dismissedAt: number;
+}
+
 type Version = StoredReport & Pick<Pair, "createRevision">;
 type ReportEvent =
   | (Version & { readonly type: "put" })
   | {
       readonly type: "delete";
       readonly keyBytes: Uint8Array;
+      readonly modRevision: number;
       readonly previous?: Version | undefined;
     };
 
@@ -32,6 +41,9 @@ export class ReportSet {
   readonly #live = new Map<string, ReportEntry>();
   /** In the order of their deletion. */
   readonly #ended = new Map<string, ReportEntry>();
+  readonly #records = new Map<string, RecordEntry>();
+  /** The revision of the last stop that was seen. It deletes a record, but is not a dismissal. */
+  #stopRevision = 0;
   /** True once a report had to be left out. */
   isTruncated = false;
 
@@ -47,11 +59,19 @@ export class ReportSet {
     return [...this.#ended.values()];
   }
 
+  get records(): RecordEntry[] {
+    return [...this.#records.values()];
+  }
+
   /** The events of one key must come in order. */
   apply(event: ReportEvent): void {
     if (event.type === "put") return this.put(event);
     const id = latin1FromBytes(event.keyBytes);
     if (!this.#live.has(id) && event.previous !== undefined) this.put(event.previous);
+    const record = this.#records.get(id);
+    if (event.modRevision === this.#stopRevision) this.#records.delete(id);
+    else if (record !== undefined)
+      this.#records.set(id, { ...record, dismissedAt: event.modRevision });
     const entry = this.#live.get(id);
     this.#live.delete(id);
     if (entry?.report !== undefined) this.#ended.set(id, entry);
@@ -59,10 +79,14 @@ export class ReportSet {
 
   put(version: Version): void {
     const id = latin1FromBytes(version.keyBytes);
+    const record = decodeRecord(version);
+    if (record !== undefined) return this.#putRecord(id, version, record);
+    this.#records.delete(id);
     const before = this.#live.get(id) ?? this.#ended.get(id);
     this.#ended.delete(id);
     if (!this.#live.has(id) && !this.#makeRoom()) return;
     const report = decodeReport(version);
+    if (report?.stopped === true) this.#stopRevision = version.modRevision;
     const hadNoEffect =
       report !== undefined &&
       report.revision >= this.#revision &&
@@ -75,6 +99,17 @@ export class ReportSet {
       modRevision: version.modRevision,
       hadNoEffect: hadNoEffect || before?.hadNoEffect === true,
     });
+  }
+
+  #putRecord(id: string, { keyBytes, modRevision }: Version, record: DecodedRecord): void {
+    this.#live.delete(id);
+    const before = this.#records.get(id);
+    if (before === undefined && this.#records.size >= reportsMax) {
+      this.isTruncated = true;
+      return;
+    }
+    const dismissedAt = before?.dismissedAt ?? 0;
+    this.#records.set(id, { ...record, key: Uint8Array.from(keyBytes), modRevision, dismissedAt });
   }
 
   #makeRoom(): boolean {

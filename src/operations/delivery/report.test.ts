@@ -38,7 +38,9 @@ test("malformed text is not a report", () => {
     { revision: 1.5 },
     { prefixes: [1] },
     { prefixes: ["prod/", ""] },
-    { host: "x".repeat(9000) },
+    { host: "x".repeat(17_000) },
+    { separator: "" },
+    { keyCounts: [-1] },
     { host: "\xff" },
   ];
   for (const text of ["", "null", "7", "[]", "{", ...wrongFields.map(changed)])

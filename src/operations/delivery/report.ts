@@ -7,6 +7,7 @@ import { textOf } from "../values/index.ts";
 
 /** A report's key is this prefix, the machine's name, a slash, and an ID that each process chooses. */
 export const reportsPrefix = "_quorate/delivery/";
+/** Limits the required fields. The optional ones may take as much again. */
 const reportBytesMax = 8192;
 const nameLengthMax = 128;
 const formatVersion = 1;
@@ -21,6 +22,10 @@ export interface Renderer {
   readonly prefixes: readonly string[];
   /** The sources of the format raw are keys. A report must not name a key, so it has their hashes. */
   readonly keyHashes: readonly string[];
+  /** These three decide which keys have the same name. Renderers of 0.7.0 do not report them. */
+  readonly format?: string;
+  readonly separator?: string;
+  readonly keepsCase?: boolean;
 }
 
 export interface DeliveryState {
@@ -28,6 +33,8 @@ export interface DeliveryState {
   readonly revision: number;
   /** The delivered content has been the same since this revision. */
   readonly contentRevision: number;
+  /** The number of keys that each source had at `revision`. */
+  readonly keyCounts?: readonly number[] | undefined;
   /** One of `staleCodes`. A report of a later version may have another code. */
   readonly stale: string | null;
   readonly reloadFailed: boolean;
@@ -99,7 +106,7 @@ const isString = (value: unknown): value is string => typeof value === "string";
 const isBoolean = (value: unknown): value is boolean => typeof value === "boolean";
 const isSources = (value: unknown): boolean =>
   Array.isArray(value) && value.every((item) => isString(item) && item !== "");
-const isRevision = (value: unknown): boolean => Number.isSafeInteger(value) && Number(value) >= 0;
+const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && Number(value) >= 0;
 
 const fieldRules: Readonly<Record<keyof Report, (value: unknown) => boolean>> = {
   name: (value) => isString(value) && isName(value),
@@ -107,12 +114,19 @@ const fieldRules: Readonly<Record<keyof Report, (value: unknown) => boolean>> = 
   file: isString,
   prefixes: isSources,
   keyHashes: isSources,
-  revision: isRevision,
-  contentRevision: isRevision,
+  revision: isCount,
+  contentRevision: isCount,
   stale: (value) => value === null || isString(value),
   reloadFailed: isBoolean,
   stopped: isBoolean,
+  format: (value) => value === undefined || isString(value),
+  separator: (value) => value === undefined || (isString(value) && value !== ""),
+  keepsCase: (value) => value === undefined || isBoolean(value),
+  keyCounts: (value) => value === undefined || (Array.isArray(value) && value.every(isCount)),
 };
+
+export const isReport = (fields: object): fields is Report =>
+  Object.entries(fieldRules).every(([name, isValid]) => isValid(Reflect.get(fields, name)));
 
 function parseObject(bytes: Uint8Array): Record<string, unknown> {
   try {
@@ -127,11 +141,9 @@ export type StoredReport = Pick<Pair, "keyBytes" | "bytes" | "lease" | "modRevis
 /** Returns undefined if the key is not a valid report. Fields that a later version adds are ignored. */
 export function decodeReport(stored: StoredReport): Report | undefined {
   // A copy without a lease, such as an imported one, would stand for a running renderer forever.
-  if (stored.lease === 0n || stored.bytes.length > reportBytesMax) return undefined;
-  const fields = parseObject(stored.bytes);
-  const isWellFormed = Object.entries(fieldRules).every(([name, isValid]) => isValid(fields[name]));
-  if (fields["version"] !== formatVersion || !isWellFormed) return undefined;
-  const report = fields as unknown as Report;
+  if (stored.lease === 0n || stored.bytes.length > 2 * reportBytesMax) return undefined;
+  const report = parseObject(stored.bytes);
+  if (report["version"] !== formatVersion || !isReport(report)) return undefined;
   // The name must match the key, because permissions protect only the key and anybody could write
   // any name.
   const folder = textOf(stored.keyBytes)?.replace(/\/[^/]+$/, "");

@@ -2,12 +2,13 @@
 import { randomBytes } from "node:crypto";
 import { errorText, escapeForTerminal } from "../../base/index.ts";
 import {
-  type CallOptions,
   type Etcd,
   isLeaseNotFound,
   isPermissionDenied,
   type Lease,
+  op,
 } from "../../client/index.ts";
+import { RecordWriter } from "./record-writer.ts";
 import { type DeliveryState, encodeReport, type Renderer, reportsPrefix } from "./report.ts";
 
 /** A renderer that dies shows as gone after this time. */
@@ -33,8 +34,11 @@ export class Reporter {
   readonly #host: ReporterHost;
   /** Each process has its own key, so that two with the same name cannot hide each other's failures. */
   readonly #key: string;
+  readonly #record: RecordWriter;
   #lease: Lease | undefined;
   #written: { readonly state: DeliveryState; readonly revision: number } | undefined;
+  /** The state of the last write, whether or not it succeeded. */
+  #lastState: DeliveryState | undefined;
   #wakeUp = new AbortController();
   #failure: string | undefined;
 
@@ -42,6 +46,7 @@ export class Reporter {
     this.#etcd = etcd;
     this.#renderer = renderer;
     this.#host = host;
+    this.#record = new RecordWriter(etcd, renderer);
     this.#key = `${reportsPrefix}${renderer.name}/${randomBytes(6).toString("hex")}`;
   }
 
@@ -70,17 +75,17 @@ export class Reporter {
   }
 
   /**
-   * Removes the report after `run` has returned. Only an orderly stop is recorded, so that any
+   * Removes the report after `run` has returned. Only an orderly stop removes the record, so any
    * other exit shows as gone. A renderer that fails at its start reports that first, or the stop of
    * its predecessor would keep the machine out of the count.
    */
   async close({ isOrderly }: { isOrderly: boolean }): Promise<void> {
     const signal = AbortSignal.timeout(stopTimeoutMs);
-    const state = this.#host.state() ?? this.#written?.state;
+    const state = this.#host.state() ?? this.#lastState;
     try {
       if (state !== undefined && !isOrderly) await this.#write(state, signal);
       else if (state !== undefined && this.#lease !== undefined)
-        await this.#put(state, { stopped: true }, { signal });
+        await this.#write(state, signal, { stopped: true });
       await this.#lease?.revoke({ signal });
     } catch (error) {
       // A renderer that never managed to report has logged that already.
@@ -88,6 +93,8 @@ export class Reporter {
         this.#host.log(`cannot report the stop: ${this.#reasonOf(error)}`);
     } finally {
       this.#lease?.release();
+      // If this fails, only a lease without keys remains.
+      await this.#record.close(signal).catch(() => {});
     }
   }
 
@@ -103,22 +110,25 @@ export class Reporter {
   async #verify(signal: AbortSignal): Promise<void> {
     if (this.#written === undefined) return;
     const stored = await this.#etcd.get(this.#key, { signal });
-    if (stored?.modRevision === this.#written.revision && this.#lease?.isAlive === true) return;
+    const isIntact =
+      stored?.modRevision === this.#written.revision && this.#lease?.isAlive === true;
+    if (isIntact && !(await this.#record.isMissing(signal))) return;
     if (stored?.modRevision !== this.#written.revision) this.#host.onLost();
     if (stored === undefined) this.#lease?.release();
     this.#written = undefined;
   }
 
-  async #write(state: DeliveryState, signal: AbortSignal): Promise<void> {
+  async #write(
+    state: DeliveryState,
+    signal: AbortSignal,
+    { stopped } = { stopped: false },
+  ): Promise<void> {
+    this.#lastState = state;
     if (this.#lease?.isAlive !== true)
       this.#lease = await this.#etcd.lease({ ttlSeconds: leaseTtlSeconds, signal });
-    const { revision } = await this.#put(state, { stopped: false }, { signal });
-    this.#written = { state, revision };
-  }
-
-  #put(state: DeliveryState, { stopped }: { stopped: boolean }, options: CallOptions) {
-    const text = encodeReport({ ...this.#renderer, ...state, stopped });
-    return this.#etcd.put(this.#key, text, { ...options, lease: this.#lease });
+    const report = { ...this.#renderer, ...state, stopped };
+    const put = op.put(this.#key, encodeReport(report), { lease: this.#lease });
+    this.#written = { state, revision: await this.#record.commitWith(put, report, signal) };
   }
 
   #reasonOf(error: unknown): string {

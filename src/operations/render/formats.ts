@@ -11,7 +11,7 @@ import { renderEnv } from "./env.ts";
 import type { Layer } from "./layers.ts";
 import { jsonText, yamlText } from "./nested.ts";
 import { propertiesText } from "./properties.ts";
-import { type Setting, type Settings, settingsOf, valueText } from "./settings.ts";
+import { nameInFormat, type Setting, type Settings, settingsOf, valueText } from "./settings.ts";
 import type { VariableOptions } from "./variables.ts";
 
 export const renderFormats = ["env", "properties", "json", "yaml", "raw"] as const;
@@ -43,7 +43,7 @@ export function renderLayers(layers: readonly Layer[], options: RenderOptions): 
   const { format, separator } = options;
   if (format === "raw") return renderRaw(layers);
   if (format === "env") return renderEnv(layers, options);
-  const combined = settingsOf(layers, { separator, nameOf: (property) => property });
+  const combined = settingsOf(layers, { separator, nameOf: nameInFormat(options) });
   const { settings } = combined;
   const notes = [...combined.notes, ...settings.flatMap(springNotes)];
   if (format === "properties") {

@@ -3,6 +3,7 @@
 export { formatOfFile, renderFormats, renderLayers, type RenderOptions } from "./formats.ts";
 export { keepCurrent, type RenderHost, type RenderStatus } from "./keep-current.ts";
 export {
+  isFolder,
   type KeysVersion,
   lacksSeparator,
   NoKeysError,
@@ -11,4 +12,5 @@ export {
   watchSource,
 } from "./layers.ts";
 export { type RenderResult, type StaleCode, staleCodes } from "./schedule.ts";
+export { nameInFormat } from "./settings.ts";
 export { type VariableOptions, variablesOf, whyUnsafe } from "./variables.ts";

@@ -25,7 +25,8 @@ export type Layer = readonly StoredKey[];
  * count.
  */
 export interface KeysVersion {
-  readonly keyCount: number;
+  /** The number of keys of each source. */
+  readonly keyCounts: readonly number[];
   readonly modRevisionMax: number;
 }
 
@@ -42,7 +43,8 @@ export const lacksSeparator = (prefix: string): boolean => /[\p{L}\p{N}]$/u.test
 const targetOf = ({ kind, key }: Source): Target => (kind === "prefix" ? { prefix: key } : key);
 
 /** Consul and some editors store a folder as an empty key whose name ends in a slash. */
-const isFolder = ({ key, value }: StoredKey): boolean => key.at(-1) === slash && value.length === 0;
+export const isFolder = ({ key, value }: Omit<StoredKey, "name">): boolean =>
+  key.at(-1) === slash && value.length === 0;
 
 /** One transaction reads all sources, so no write or compaction can come between two of them. */
 export async function readLayers(
@@ -70,7 +72,8 @@ export async function readLayers(
   });
   const pairs = results.flat();
   const modRevisionMax = pairs.reduce((max, { modRevision }) => Math.max(max, modRevision), 0);
-  return { revision, layers, version: { keyCount: pairs.length, modRevisionMax } };
+  const keyCounts = results.map(({ length }) => length);
+  return { revision, layers, version: { keyCounts, modRevisionMax } };
 }
 
 /**

@@ -8,6 +8,7 @@ import {
   propertyOf,
   quotedKey,
   type Removal,
+  variableNameOf,
 } from "../settings/index.ts";
 import { textOf } from "../values/index.ts";
 import type { Layer, StoredKey } from "./layers.ts";
@@ -29,6 +30,12 @@ export interface Naming {
   readonly separator: string;
   readonly nameOf: NameOf;
 }
+
+/** Returns the function that names the settings of a format. Overrides compare these names. */
+export const nameInFormat = (options: { format: string; keepsCase: boolean }): NameOf =>
+  options.format === "env"
+    ? (property) => variableNameOf(property, options)
+    : (property) => property;
 
 /** A message never quotes the value, which may be a secret. */
 export function refuse(stored: Pick<StoredKey, "key">, why: string): never {

@@ -1,16 +1,9 @@
 // Settings as environment variables, and the rules for which of them may be set.
 import { escapeForTerminal } from "../../base/index.ts";
-import {
-  isList,
-  pathOf,
-  propertyOf,
-  quotedKey,
-  quotedKeys,
-  variableNameOf,
-} from "../settings/index.ts";
+import { isList, pathOf, propertyOf, quotedKey, quotedKeys } from "../settings/index.ts";
 import { escapeBytes, textOf } from "../values/index.ts";
 import type { Layer, StoredKey } from "./layers.ts";
-import { type Naming, refuse, settingsOf, valueText } from "./settings.ts";
+import { nameInFormat, type Naming, refuse, settingsOf, valueText } from "./settings.ts";
 
 export interface VariableOptions {
   readonly separator: string;
@@ -82,10 +75,11 @@ export function variablesOf(layers: readonly Layer[], options: VariableOptions):
 
 /** A key that is not allowed is only reported, whatever its name and value are. */
 export function allowedVariables(layers: readonly Layer[], options: VariableOptions): Variables {
-  const { allowed, separator, envPrefix } = options;
+  const { allowed, separator, envPrefix, keepsCase } = options;
+  const variableOf = nameInFormat({ format: "env", keepsCase });
   const naming: Naming = {
     separator,
-    nameOf: (property) => envPrefix + variableNameOf(property, options),
+    nameOf: (property) => envPrefix + variableOf(property),
   };
   const notes: string[] = [];
   const admit = (stored: StoredKey): boolean => {

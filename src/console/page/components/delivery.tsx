@@ -5,6 +5,7 @@ import type { DeliveryRow, DeliverySummary, Selection } from "../../server/index
 import { type Answer, login, stream } from "../api.ts";
 import { isVisible, sleep, useTask } from "../loading.ts";
 import { linkTo } from "../route.ts";
+import { Action } from "./action-dialog.tsx";
 import { counted, KeyLink } from "./basics.tsx";
 
 interface Change {
@@ -61,7 +62,7 @@ const states: Record<DeliveryRow["state"], readonly [tone: string, label: string
   "write-failed": ["bad", "stale", "It cannot write its file."],
   stale: ["bad", "stale", keptFile],
   waiting: ["warn", "waiting", "It has not reported this change yet."],
-  overridden: ["warn", "overridden", "A later prefix overrides all or part of this change:"],
+  overridden: ["warn", "overridden", "A later prefix overrides all or part of this change."],
   "no-effect": ["accent", "no effect", "It has read this change, and its file stayed the same."],
   delivered: ["good", "delivered", ""],
   stopped: ["neutral", "stopped", "Its renderer was stopped, so it is not counted."],
@@ -74,6 +75,23 @@ function reasonOf({ state, hasChange, isFailing, staleCode }: DeliveryRow): stri
     return `${text} It ${hasChange ? "had" : "had not"} reported this change.${failure}`;
   }
   return hasChange && isFailing ? `${text} It cannot deliver the current settings.` : text;
+}
+
+function Dismiss({ name, dismissal }: Pick<DeliveryRow, "name" | "dismissal">) {
+  if (dismissal === undefined) return null;
+  const title = `Dismiss ${name}`;
+  return (
+    <Action
+      action="dismiss"
+      args={dismissal}
+      writes={[dismissal.key]}
+      title={title}
+      aria-label={title}
+      needsPreview
+    >
+      Dismiss
+    </Action>
+  );
 }
 
 function Row({ row, isDetailed }: { row: DeliveryRow; isDetailed: boolean }) {
@@ -98,6 +116,7 @@ function Row({ row, isDetailed }: { row: DeliveryRow; isDetailed: boolean }) {
             <span class="key">{row.prefixes.join(" ")}</span>
           </p>
         )}
+        <Dismiss name={row.name} dismissal={row.dismissal} />
       </div>
     </li>
   );
@@ -141,14 +160,36 @@ function headlineOf(summary: DeliverySummary): string {
   return limits.length === 0 ? `${sentence}.` : `${sentence}, but it ${limits.join(" and ")}.`;
 }
 
-function toneOf(summary: DeliverySummary): string {
-  const { counts, exceptions, invalid, hidesReports, hidesOverrides, isTruncated } = summary;
+function toneOf({ counts, exceptions, isGreen }: DeliverySummary): string {
   if (counts.machines === 0) return "neutral";
   if (exceptions.rows.some(({ state }) => states[state][0] === "bad")) return "bad";
   if (counts.having < counts.machines) return "warn";
-  const isComplete =
-    !hidesReports && !hidesOverrides && !isTruncated && summary.replaced.count === 0;
-  return isComplete && exceptions.count + invalid.count === 0 ? "good" : "accent";
+  return isGreen ? "good" : "accent";
+}
+
+function MissingRecords({ summary }: { summary: DeliverySummary }) {
+  const { counts, overflows, mayMissDeaths } = summary;
+  const moreCount = overflows.count - overflows.first.length;
+  return (
+    <>
+      {overflows.first.map(({ name, dismissal }) => (
+        <p class="row spread">
+          <span>
+            More than {overflows.limit} renderers have used the name <b class="key">{name}</b>, so
+            one that has died may be missing from the count.
+          </span>
+          <Dismiss name={`the overflow of ${name}`} dismissal={dismissal} />
+        </p>
+      ))}
+      {moreCount > 0 && <p>The same applies to {counted(moreCount, "more name")}.</p>}
+      {mayMissDeaths && (
+        <p class="muted">
+          There is no lasting record of {counted(counts.unrecordedRenderers, "renderer")}, as with
+          version 0.7.0. If another like that has died, it may be missing from the count.
+        </p>
+      )}
+    </>
+  );
 }
 
 function Caveats({ summary }: { summary: DeliverySummary }) {
@@ -188,7 +229,9 @@ function Caveats({ summary }: { summary: DeliverySummary }) {
         </p>
       )}
       {hasRenderers && historyStart !== undefined && (
-        <p class="muted">A renderer that ended before revision {historyStart} is not shown.</p>
+        <p class="muted">
+          A renderer that was stopped before revision {historyStart} is not shown.
+        </p>
       )}
     </>
   );
@@ -210,6 +253,7 @@ function Summary({ summary, isDetailed }: { summary: DeliverySummary; isDetailed
       )}
       <Rows rows={open} count={exceptions.count} isDetailed={isDetailed} />
       {isDetailed && <Rows {...delivered} isDetailed />}
+      <MissingRecords summary={summary} />
       <Caveats summary={summary} />
     </>
   );
@@ -233,7 +277,15 @@ function Headline({ answer }: { answer: Answer<"delivery"> | undefined }) {
   if (answer === undefined) return <b class="dot neutral">Reading the machines' reports…</b>;
   if ("whyUnknown" in answer)
     return <b class="dot neutral">Delivery is unknown. {answer.whyUnknown}</b>;
-  return <b class={`dot ${toneOf(answer)}`}>{headlineOf(answer)}</b>;
+  const { stoppedRenderers } = answer.counts;
+  return (
+    <>
+      <b class={`dot ${toneOf(answer)}`}>{headlineOf(answer)}</b>{" "}
+      {stoppedRenderers > 0 && (
+        <span class="badge warn">{counted(stoppedRenderers, "stopped renderer")}</span>
+      )}
+    </>
+  );
 }
 
 /** Follows one change. The caller must give it a new `key` for another change. */

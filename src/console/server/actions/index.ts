@@ -5,6 +5,7 @@ import type { Context } from "../context.ts";
 import { commandsFor } from "../recipes.ts";
 import { accessActions } from "./access.ts";
 import { clusterActions } from "./cluster.ts";
+import { dismiss } from "./dismiss.ts";
 import { environmentActions } from "./environments.ts";
 import { historyActions } from "./history.ts";
 import { keyActions } from "./keys.ts";
@@ -23,6 +24,7 @@ const actions = {
   ...leaseActions,
   ...accessActions,
   ...clusterActions,
+  dismiss,
 };
 
 export type ActionName = keyof typeof actions;

@@ -8,6 +8,8 @@ import {
   type MachineDelivery,
   Overrides,
   readReports,
+  type RecordEntry,
+  recordsPerNameMax,
   type RendererDelivery,
   ReportSet,
   reportsPrefix,
@@ -27,7 +29,7 @@ import { liveAnswers } from "../live.ts";
 import { mayRead, permissionsOf, readableRanges } from "../permissions.ts";
 import { RemainingKeys } from "./remaining-keys.ts";
 
-/** A renderer that has exited is remembered for this long, if the server records times. */
+/** A renderer that has exited without leaving a record is shown for this long, if the server records times. */
 const recentMs = 24 * 60 * 60 * 1000;
 /**
  * Limits the history that is searched, because the server scans the changes of all keys to find
@@ -98,8 +100,11 @@ function recentRevision({ etcd, clock }: Context): Promise<number> {
 
 const shown = (text: string): string => escapeBytes(encodeUtf8(text));
 
+/** The arguments of the action `dismiss`. */
+const dismissalOf = ({ key, modRevision }: RecordEntry) => ({ key: escapeBytes(key), modRevision });
+
 const rowOf = (
-  { state, report }: RendererDelivery,
+  { state, report, record }: RendererDelivery,
   { revision }: Change,
   overrides: Overrides,
 ) => ({
@@ -108,13 +113,14 @@ const rowOf = (
   host: shown(report.host),
   file: shown(report.file),
   prefixes: report.prefixes.map(shown),
-  overriddenBy: overrides.of(report).slice(0, namedKeysMax).map(escapeBytes),
+  overriddenBy: overrides.keysOf(report).slice(0, namedKeysMax).map(escapeBytes),
   /** A renderer that has exited may have delivered the change before. */
   hasChange: report.revision >= revision,
   /** It can explain why a renderer has exited. */
   staleCode: staleCodes.find((code) => code === report.stale),
   /** A renderer that has the change may fail to deliver a later one. */
   isFailing: isFailing(report),
+  dismissal: state === "gone" && record !== undefined ? dismissalOf(record) : undefined,
 });
 
 export type DeliveryRow = ReturnType<typeof rowOf> & {
@@ -142,15 +148,18 @@ function rowsOf(machines: readonly MachineDelivery[], change: Change, overrides:
 
 async function summaryOf(change: Change, reports: ReportSet, overrides: Overrides) {
   // Reports continue to arrive during the read, and those belong to the next response.
-  const { live, ended } = reports;
+  const { live, ended, records } = reports;
   // This is read after the reports, so it covers every revision that they mention.
   const keys = await change.remaining.read();
   const { revision, remaining } = change;
   const running = live.flatMap(({ report }) => report ?? []);
-  await overrides.read(running.filter((report) => report.revision >= revision));
-  const { machines, invalidKeys } = deliveryOf(
-    { revision, keys, isOverridden: (report) => overrides.of(report).length > 0 },
-    { live, ended },
+  await overrides.read(
+    running.filter((report) => report.revision >= revision),
+    keys,
+  );
+  const { machines, invalidKeys, overflows } = deliveryOf(
+    { revision, keys, isOverridden: (report) => overrides.has(report) },
+    { live, ended, records },
   );
   const countOf = (...states: MachineDelivery["state"][]): number =>
     machines.filter(({ state }) => states.includes(state)).length;
@@ -158,12 +167,16 @@ async function summaryOf(change: Change, reports: ReportSet, overrides: Override
     ({ state, renderers }) =>
       state === "no-effect" && renderers.every((renderer) => renderer.state !== "delivered"),
   );
+  const all = machines.flatMap((machine) => machine.renderers);
+  const counted = all.filter(({ state }) => state !== "stopped");
   return {
     counts: {
       machines: machines.length - countOf("stopped"),
       having: countOf("delivered", "no-effect", "overridden"),
       overridden: countOf("overridden"),
       unchanged: unchanged.length,
+      stoppedRenderers: all.length - counted.length,
+      unrecordedRenderers: counted.filter(({ record }) => record === undefined).length,
     },
     /** The keys that later changes have replaced. The machines are counted for the other keys. */
     replaced: { count: change.keys.length - keys.length, revision: remaining.replacedAt },
@@ -172,9 +185,23 @@ async function summaryOf(change: Change, reports: ReportSet, overrides: Override
       count: invalidKeys.length,
       keys: invalidKeys.slice(0, namedKeysMax).map((key) => escapeBytes(key.subarray(0, 200))),
     },
+    overflows: {
+      count: overflows.length,
+      limit: recordsPerNameMax,
+      first: overflows
+        .slice(0, namedKeysMax)
+        .map((record) => ({ name: record.report.name, dismissal: dismissalOf(record) })),
+    },
     isTruncated: reports.isTruncated,
     hidesOverrides: overrides.isIncomplete,
   };
+}
+
+/** Returns true if every counted renderer has the whole change, and nothing is left to explain. */
+function isDelivered(summary: Awaited<ReturnType<typeof summaryOf>>): boolean {
+  const { counts, exceptions, invalid, overflows, replaced, hidesOverrides, isTruncated } = summary;
+  const hasRemarks = [exceptions, invalid, overflows, replaced].some(({ count }) => count > 0);
+  return counts.machines > 0 && !hasRemarks && !hidesOverrides && !isTruncated;
 }
 
 async function* follow(context: Context, change: Change, ranges: RangeSet) {
@@ -185,12 +212,12 @@ async function* follow(context: Context, change: Change, ranges: RangeSet) {
   const reports = new ReportSet(change.revision);
   const first = await readReports(etcd, ranges, reports, { since, until, signal });
   const readable = (await permissionsOf(context))?.readable;
-  const overrides = new Overrides(etcd, { changed: change.keys, readable, signal });
+  const overrides = new Overrides(etcd, { readable, signal });
   const facts = {
     digest: change.digest,
     keys: { count: change.keys.length, first: change.keys.slice(0, namedKeysMax).map(escapeBytes) },
     hidesReports: !covers(ranges, rangeOf({ prefix: reportsPrefix })),
-    /** Set if the history begins so late that a renderer which exited recently may be missing. */
+    /** Set if the history begins so late that a renderer which was stopped recently may be missing. */
     historyStart: first > Math.max(1, wanted) ? first : undefined,
   };
   let hasChanged = true;
@@ -205,7 +232,11 @@ async function* follow(context: Context, change: Change, ranges: RangeSet) {
     async take() {
       if (!hasChanged) return undefined;
       hasChanged = false;
-      return { ...facts, ...(await summaryOf(change, reports, overrides)) };
+      const summary = await summaryOf(change, reports, overrides);
+      // Where some renderers have no record, another like them may have died before the history begins.
+      const mayMissDeaths = summary.counts.unrecordedRenderers > 0 && first > 1;
+      const isGreen = isDelivered(summary) && !facts.hidesReports && !mayMissDeaths;
+      return { ...facts, ...summary, mayMissDeaths, isGreen };
     },
   });
 }

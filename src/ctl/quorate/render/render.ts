@@ -44,7 +44,7 @@ export function render(call: Call): Promise<number | void> {
   const { flags } = call;
   const options = renderOptionsOf(call);
   const sources = sourcesOf(call, call.arguments, options.format === "raw" ? "key" : "prefix");
-  const reported = reportedRendererOf(call, sources);
+  const reported = reportedRendererOf(call, sources, options);
   if (flags.bool("watch")) call.treatOutputAsLog?.();
   if (flags.isChanged("check") && !flags.string("check").includes("QUORATE_FILE"))
     call.err(

@@ -3,16 +3,20 @@ import { hostname } from "node:os";
 import { resolve } from "node:path";
 import type { Call } from "../../../io/command-line/index.ts";
 import { type Renderer, rendererOf, whyCannotReport } from "../../../operations/delivery/index.ts";
-import type { Source } from "../../../operations/render/index.ts";
+import type { RenderOptions, Source } from "../../../operations/render/index.ts";
 import { wrongUsage } from "./options.ts";
 
 /** Returns what the reports say about this process, or undefined if it writes none. */
-export function reportedRendererOf(call: Call, sources: readonly Source[]): Renderer | undefined {
+export function reportedRendererOf(
+  call: Call,
+  sources: readonly Source[],
+  { format, separator, keepsCase }: RenderOptions,
+): Renderer | undefined {
   const { flags } = call;
   if (!flags.isChanged("report")) return undefined;
   if (!flags.bool("watch")) wrongUsage("--report needs --watch");
   const file = resolve(flags.string("output"));
   const renderer = rendererOf({ name: flags.string("report"), host: hostname(), file }, sources);
   const why = whyCannotReport(renderer, sources);
-  return why === undefined ? renderer : wrongUsage(why);
+  return why === undefined ? { ...renderer, format, separator, keepsCase } : wrongUsage(why);
 }
