@@ -37,6 +37,7 @@ export class Copies {
     this.#cloneWhileRunning();
     this.#growStaging();
     if (this.#originals.length === 1) return;
+    this.#cloneWithHostName();
     this.#declareMove();
     this.#moveWithShorterList();
   }
@@ -65,6 +66,7 @@ export class Copies {
       const copy = this.#fleet.copies[original.index]!;
       copy.copyFrom(original);
       copy.url = this.#newUrl();
+      copy.resolvesItself = false;
       return copy;
     });
     for (const machine of originals) machine.start();
@@ -106,6 +108,53 @@ export class Copies {
     }
     this.#holdUnharmed(members);
     for (const copy of copies) copy.kill({ power: true });
+  }
+
+  /** Clones start unchanged, and each reaches itself under its original's name. Only the peers can tell them apart. */
+  #cloneWithHostName(): void {
+    const fleet = this.#fleet;
+    const copies = this.#clone(this.#someOriginals());
+    const members = this.#membership();
+    for (const copy of copies) {
+      fleet.note(`a copy of ${copy.name} starts with its original's host name`);
+      copy.url = fleet.named(copy.name)[0]!.url;
+      copy.resolvesItself = true;
+      copy.start();
+    }
+    this.#writeThroughAll(copies);
+    for (let restarts = 0; restarts < 2; restarts++) {
+      this.#restartOriginals(copies, { mayReclone: false });
+      this.#holdUnharmed(members);
+      this.#settle();
+    }
+    const copyRuns = (): boolean => copies.some(({ server }) => server !== undefined);
+    hold(!fleet.passUntil(copyRuns, seenMs), "a proven copy stays refused", () => namesOf(copies));
+    for (const { name, life } of copies) {
+      const isReported = (): boolean => this.#originals.some((one) => reportsCopy(one, name));
+      hold(!life || fleet.passUntil(isReported, seenMs), "a copy is reported", () => name);
+    }
+    for (const copy of copies) copy.kill({ power: true });
+    this.#giveNameTo(copies[0]!);
+  }
+
+  /** The original is retired, and its name now leads to its refused copy. */
+  #giveNameTo(copy: Machine): void {
+    const fleet = this.#fleet;
+    const machine = fleet.named(copy.name)[0]!;
+    fleet.note(`the copy of ${copy.name} gets its original's address`);
+    machine.kill({ power: false });
+    // The copy is outdated, and these machines do not heal. So the others must have every write,
+    // and must forget what the original has acknowledged.
+    fleet.pass(seenMs);
+    for (const one of this.#originals) one.kill({ power: false });
+    machine.copyFrom(copy);
+    if (this.#chance(2)) {
+      machine.start({ movedFrom: [machine.url] });
+      const runs = fleet.passUntil(() => machine.server !== undefined, 60_000);
+      hold(runs, "a declared move needs no quorum", () => machine.name);
+    }
+    for (const one of this.#originals) one.start();
+    this.#settle();
   }
 
   /**
@@ -310,6 +359,11 @@ export class Copies {
     this.#holdUnharmed(members);
   }
 }
+
+const reportsCopy = ({ life }: Machine, name: string): boolean =>
+  life!.autopilot!.status.waits.some(
+    ({ what }) => what.startsWith(`${name} is at`) && what.includes("a copy of its data"),
+  );
 
 const listOf = (machines: readonly Machine[]): string =>
   String(machines.map(({ name, url }) => `${name}=${url}`));

@@ -52,6 +52,7 @@ export class Machine {
   readonly index: number;
   readonly name: string;
   url: string;
+  resolvesItself = false;
   /** The value of --initial-cluster. */
   list = "";
   life: Life | undefined;

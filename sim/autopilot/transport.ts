@@ -28,6 +28,8 @@ export interface Life {
 export interface Station {
   readonly index: number;
   readonly url: string;
+  /** Its hosts file maps its own name to loopback, so it reaches itself at `url`, whoever else has that name. */
+  readonly resolvesItself: boolean;
   readonly life: Life | undefined;
 }
 
@@ -60,14 +62,12 @@ export const askerOf =
       isOver = true;
     };
     const refused = (): void => finish(new Error("connection refused"));
-    const to = wires.at(originOf(url));
+    const isLoopback = from.resolvesItself && originOf(url) === from.url;
+    const to = isLoopback ? from : wires.at(originOf(url));
     clock.after(to === undefined ? 1 : timeoutMs, refused);
     const answer = (): void => {
       const { autopilot, process: sender } = to!.life!;
-      const text = autopilot!.answer(
-        String(headers["X-Server-From"]),
-        String(headers["X-PeerURLs"]),
-      );
+      const text = autopilot!.answer({ header: (name) => headers[name] ?? "" });
       const arrive = (): void => finish({ status: 200, header: () => "", body: encodeUtf8(text) });
       wires.network.carry({ from: to!.index, to: from.index, sender }, arrive, () => {});
     };

@@ -150,6 +150,13 @@ export const autopilotMutants: readonly Mutant[] = mutantsOf(
       "return isMember(view, member, sender);",
     ],
     [
+      "autopilot-forgets-refusal",
+      "a refused copy runs again when it reaches itself under its original's name",
+      "runs.ts",
+      "if (!wasRefused) return undefined;",
+      "return undefined;",
+    ],
+    [
       "autopilot-ignores-declared-move",
       "a remembered copy stays one although a move is declared",
       "copies.ts",

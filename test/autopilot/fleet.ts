@@ -18,7 +18,7 @@ const logCharactersMax = 4_000_000;
 export class Machine {
   readonly name: string;
   readonly dataDirectory: string;
-  readonly endpoint: string;
+  endpoint: string;
   peerUrl: string;
   log = "";
   /** What the next start runs in place of the executable of its kind, such as a released build. */

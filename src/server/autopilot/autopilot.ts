@@ -1,9 +1,9 @@
 // Drives the autopilot through one start of a member. It polls the peers, reports to them, and acts
 // on their reports while the member runs. The steps before that are in startup.ts.
-import { type Id64, id64FromHex, zeroId } from "../../base/index.ts";
+import { type Id64, zeroId } from "../../base/index.ts";
 import { type Cancel, DiskError, every } from "../../io/host/index.ts";
 import { parseInitialCluster } from "../../io/initial-cluster/index.ts";
-import type { AskPeer } from "../../io/rafthttp/index.ts";
+import { type AskPeer, memberIdOf } from "../../io/rafthttp/index.ts";
 import type { Booted, EtcdMember } from "../member/index.ts";
 import type { Admission } from "./admission.ts";
 import type { Sender } from "./copies.ts";
@@ -14,6 +14,7 @@ import { Memory, randomId } from "./memory.ts";
 import { forksToCopy, reportFor } from "./old-releases.ts";
 import { type AutopilotOptions, timeouts } from "./options.ts";
 import { encodeReport, type Listed, listText, type Report } from "./report.ts";
+import { type RequestHead, senderOf } from "./sender.ts";
 import { splitOf, type Standing, standingOf } from "./standing.ts";
 import { Startup } from "./startup.ts";
 import { Steering } from "./steering.ts";
@@ -104,14 +105,13 @@ export class Autopilot {
     return false;
   }
 
-  /**
-   * Returns the encoded report for a peer. The arguments are the request's X-Server-From and
-   * X-PeerURLs headers.
-   */
-  answer(from: string, callerUrls: string): string {
-    this.#survey.noteCaller(callerUrls);
-    const askerId = /^[0-9a-f]{1,16}$/.test(from) ? id64FromHex(from) : zeroId;
-    return encodeReport(reportFor(askerId, this.#report(askerId), reportsOf(this.#survey.answers)));
+  /** Returns the encoded report for the peer that sent this request. */
+  answer(request: RequestHead): string {
+    this.#survey.noteCaller(request.header("X-PeerURLs"));
+    const askerId = memberIdOf(request.header("X-Server-From")) ?? zeroId;
+    const sender = senderOf(request);
+    const report = { ...this.#report(askerId), reached: sender && this.#copies.note(sender) };
+    return encodeReport(reportFor(askerId, report, reportsOf(this.#survey.answers)));
   }
 
   /**

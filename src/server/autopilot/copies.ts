@@ -27,9 +27,13 @@ export interface CopyView {
   readonly removed: readonly RecordedMember[];
 }
 
-/** The sender of a Raft request. Only members with the autopilot of release 0.7 or later name their run. */
+/** The sender of a request. Only members with the autopilot of release 0.7 or later name their run. */
 export interface Sender extends Claim {
   readonly runId: Id64 | undefined;
+  /** The sender knows that it is a copy. */
+  readonly isCopy?: boolean;
+  /** The IP address that the request came from. It is only shown to the operator. */
+  readonly source?: string | undefined;
 }
 
 /** How the address of a process relates to the membership record. */
@@ -44,14 +48,14 @@ const isSameClaim = (one: Claim, other: Claim): boolean =>
 const isRemembered = ({ copies }: CopyView, claim: Claim): boolean =>
   copies.some((copy) => isSameClaim(copy, claim));
 
-const isStopping = (report: Report): boolean =>
+export const isStopping = (report: Report): boolean =>
   report.isStopping === true || report.isExiting === true;
 
-const declaresMove = (report: Report | undefined, member: RecordedMember): boolean =>
+export const declaresMove = (report: Report | undefined, member: RecordedMember): boolean =>
   overlap(report?.movedFrom ?? [], member.peerUrls);
 
 /** A member that is empty, or is opening its files, names no cluster and may belong to this one. */
-function isOfCluster({ membership }: CopyView, report: Report): boolean {
+export function isOfCluster({ membership }: CopyView, report: Report): boolean {
   const side = report.cluster ?? report.split?.own;
   return side === undefined || side.clusterId === membership.clusterId;
 }
@@ -63,20 +67,20 @@ const otherReports = ({ self, answers }: CopyView): Report[] =>
   reportsOf(answers).filter(({ peerUrls }) => !overlap(peerUrls, self.peerUrls));
 
 /** The responses of these addresses. This process's own response is always fresh. */
-function answersAt(view: CopyView, urls: readonly string[]): (Answer | undefined)[] {
+export function answersAt(view: CopyView, urls: readonly string[]): (Answer | undefined)[] {
   const { self, answers } = view;
   const own: Answer = { kind: "report", report: self, sinceMs: -Infinity, askedMs: Infinity };
   return urls.map(bareUrl).map((url) => (self.peerUrls.includes(url) ? own : answers.get(url)));
 }
 
-const answerOf = (view: CopyView, { id, peerUrls }: Claim): Answer | undefined =>
+export const answerOf = (view: CopyView, { id, peerUrls }: Claim): Answer | undefined =>
   answersAt(view, peerUrls).find((answer) => runsAs(view, answer?.report, id));
 
 /**
  * Returns true if the response shows that the member no longer runs at this address. A single lost
  * request does not show that, and neither does a response to a request sent before `afterMs`.
  */
-function isVacant(
+export function isVacant(
   view: CopyView,
   member: RecordedMember,
   answer: Answer | undefined,

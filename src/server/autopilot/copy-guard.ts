@@ -1,4 +1,4 @@
-// Applies the rules of copies.ts to one start of a member, and stores what they find in the autopilot's file.
+// Applies the rules of copies.ts and runs.ts to one start of a member, and stores what they find in the autopilot's file.
 import { id64Hex, zeroId } from "../../base/index.ts";
 import {
   admits,
@@ -19,7 +19,8 @@ import {
 } from "./copies.ts";
 import type { Memory } from "./memory.ts";
 import { type AutopilotOptions, timeouts } from "./options.ts";
-import { type Report, serves } from "./report.ts";
+import { type Reached, type Report, serves } from "./report.ts";
+import { placeByPeers, Runs } from "./runs.ts";
 import { type Answers, bareUrl, overlap, type Survey } from "./survey.ts";
 import {
   copyWait,
@@ -40,6 +41,9 @@ export class CopyGuard {
   readonly #options: AutopilotOptions;
   readonly #memory: Memory;
   readonly #survey: Survey;
+  readonly #runs: Runs;
+  /** Whether the other members regard this process as a copy, as of the last poll. */
+  #isRefused = false;
   /** Undefined while this member knows no membership. Its `answers` are always the latest. */
   #view: CopyView | undefined;
   /** Since when this member has had no leader, although another member serves. */
@@ -49,6 +53,7 @@ export class CopyGuard {
     this.#options = options;
     this.#memory = memory;
     this.#survey = survey;
+    this.#runs = new Runs(options);
   }
 
   get mayRun(): boolean {
@@ -110,7 +115,10 @@ export class CopyGuard {
     const isExcluded = cluster?.leaderId === zeroId && recordedPeers(this.#view).some(serves);
     if (isExcluded) this.#excludedSinceMs ??= this.#options.clock.nowMs();
     else this.#excludedSinceMs = undefined;
-    this.place = ownPlace(this.#view);
+    const wasRefused = this.#memory.isRefused;
+    const byPeers = placeByPeers(this.#view, { wasRefused });
+    this.place = byPeers ?? ownPlace(this.#view);
+    this.#isRefused = byPeers === "copy" || (wasRefused && !this.mayRun);
   }
 
   /**
@@ -122,7 +130,12 @@ export class CopyGuard {
     const { self, membership, copies } = this.#view;
     const isCopy = this.place === "copy" || (this.#memory.isCopy && !this.mayRun);
     const isCurrent = isCopy || self.cluster?.isReady === true;
-    this.#memory.update({ copies, isCopy, ...(isCurrent && { members: membership.members }) });
+    this.#memory.update({
+      copies,
+      isCopy,
+      isRefused: this.#isRefused,
+      ...(isCurrent && { members: membership.members }),
+    });
   }
 
   /** The responses on which this member may act. */
@@ -132,7 +145,13 @@ export class CopyGuard {
     return this.#view === undefined ? answers : trustedAnswers(this.#view);
   }
 
+  /** Records a request, and returns what this member has reached at its sender's recorded address. */
+  note(sender: Sender): Reached | undefined {
+    return this.#view && this.#runs.note(this.#view, sender);
+  }
+
   admits(sender: Sender): boolean {
+    if (this.note(sender) === "other-run") return false;
     return this.#view === undefined || admits(this.#view, sender);
   }
 
@@ -149,6 +168,8 @@ export class CopyGuard {
     const copies = runningCopies(view).map(({ report, member }) =>
       report.copyOfId === undefined ? twinWait(member, report) : copyWait(member, report),
     );
+    for (const sender of this.#runs.runningCopies(view))
+      copies.push(copyWait(recordOf(membership, sender.id)!, sender));
     const moves = membership.members.flatMap((member) => {
       const processes = movedProcessesOf(view, member);
       return processes.length > 1 ? severalMovesWait(member, processes) : [];

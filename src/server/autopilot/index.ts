@@ -11,6 +11,7 @@
 // - reconcile.ts: which membership change the leader makes next. steering.ts carries it out.
 // - standing.ts: whether a running member has been removed, or has diverged from the others.
 // - copies.ts: whether a process at a new address has moved, or is a clone of a member.
+// - runs.ts: which of two processes that advertise the same address is the member.
 //
 // A "list" is a member's --initial-cluster. A "wait" is a reason for not acting, with advice for
 // the operator (waits.ts). What a member must remember across restarts is in memory.ts.
@@ -27,4 +28,5 @@ export {
   type Restore,
   runHeader,
 } from "./report.ts";
+export { senderOf } from "./sender.ts";
 export { type AutopilotStatus, type Objection, wait, type Wait } from "./waits.ts";

@@ -40,6 +40,8 @@ interface Content {
   readonly copies?: readonly Claim[];
   /** This disk is a copy, and was started while its original ran. */
   readonly isCopy?: boolean;
+  /** With `isCopy`: the other members found that out, so reaching itself at its address does not clear it. */
+  readonly isRefused?: boolean;
 }
 
 const fileName = "autopilot";
@@ -113,6 +115,9 @@ export class Memory {
   }
   get isCopy(): boolean {
     return this.#content.isCopy === true;
+  }
+  get isRefused(): boolean {
+    return this.isCopy && this.#content.isRefused === true;
   }
   get isForcing(): boolean {
     return this.#content.isForcing === true;
@@ -208,6 +213,7 @@ export class Memory {
       | "members"
       | "copies"
       | "isCopy"
+      | "isRefused"
     >,
   ): void {
     const content = { ...this.#content, ...change };

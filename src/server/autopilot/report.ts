@@ -5,8 +5,13 @@ import type { Member } from "../../core/membership/index.ts";
 export const reportPath = "/quorate/autopilot";
 /** A POST here, with the member's id in X-Raft-To, announces its removal. It then drains its clients. */
 export const drainPath = `${reportPath}/drain`;
-/** The header in which a Raft request names the `runId` of its sender. */
+/** The header in which a Raft request or a poll names the `runId` of its sender. */
 export const runHeader = "X-Quorate-Run";
+/** The header in which a poll names the `copyOfId` of its sender. */
+export const copyHeader = "X-Quorate-Copy-Of";
+
+/** What a member has reached at the recorded address of a run that polls it (runs.ts). */
+export type Reached = "same-run" | "other-run" | "nobody" | "unknown";
 
 /** A member's id, and the addresses of a process that has it. */
 export interface Claim {
@@ -122,6 +127,8 @@ export interface Report {
   readonly copies?: readonly Claim[];
   /** Set if this process is a copy of that member, and does not run. `id` is then 0, so that release 0.6 ignores it too. */
   readonly copyOfId?: Id64 | undefined;
+  /** Set if the run that requested this report advertises its member's recorded address. */
+  readonly reached?: Reached | undefined;
   /** The value of --quorate-autopilot-moved-from. */
   readonly movedFrom?: readonly string[];
   /** Set while the member runs. */
@@ -204,6 +211,7 @@ const isReport = shape({
   runId: optional(isId),
   copies: optional(arrayOf(shape({ id: isId, peerUrls: isUrls }))),
   copyOfId: optional(isId),
+  reached: optional(isText),
   movedFrom: optional(arrayOf(isText)),
   cluster: optional(
     shape({

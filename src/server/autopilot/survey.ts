@@ -3,7 +3,14 @@
 import { decodeUtf8, id64Hex, peerUrls } from "../../base/index.ts";
 import type { AskPeer, PeerAnswer } from "../../io/rafthttp/index.ts";
 import { type AutopilotOptions, timeouts } from "./options.ts";
-import { type Listed, parseReport, type Report, reportPath } from "./report.ts";
+import {
+  copyHeader,
+  type Listed,
+  parseReport,
+  type Report,
+  reportPath,
+  runHeader,
+} from "./report.ts";
 
 export interface Answer {
   /** "withoutAutopilot" is a server without the autopilot. "silent" is unknown, and never counts as empty. */
@@ -101,6 +108,8 @@ export class Survey {
       // the other as a caller, and poll it forever.
       const headers = {
         "X-Server-From": id64Hex(self.id),
+        ...(self.runId !== undefined && { [runHeader]: id64Hex(self.runId) }),
+        ...(self.copyOfId !== undefined && { [copyHeader]: id64Hex(self.copyOfId) }),
         ...(known.includes(url) && { "X-PeerURLs": self.peerUrls.join(",") }),
       };
       const timeoutMs = timeouts.answer * electionMs;

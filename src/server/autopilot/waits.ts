@@ -1,5 +1,6 @@
 // What the autopilot waits for, in the words of the log and of the doctor.
 import { id64Hex } from "../../base/index.ts";
+import type { Sender } from "./copies.ts";
 import { quorumOf } from "../../core/membership/index.ts";
 import { replacerOf } from "./lineage.ts";
 import { type AutopilotOptions, timeouts } from "./options.ts";
@@ -172,12 +173,13 @@ const declareMove = 'see "Declare a move" in docs/autopilot.md';
  * Reports a copy of a member. Both machines show this advice, so it must never tell the operator to
  * stop the original.
  */
-export function copyWait(member: RecordedMember, copy: Report): Wait {
+export function copyWait(member: RecordedMember, copy: Pick<Sender, "peerUrls" | "source">): Wait {
   const original = member.peerUrls.join(",");
   const advertised = copy.peerUrls.join(",");
+  const source = copy.source === undefined ? "" : ` (its requests come from ${copy.source})`;
   const machine =
     advertised === original
-      ? `a machine that does not have that address`
+      ? `a machine that does not have that address${source}`
       : `the machine at ${advertised}`;
   const keep = `keep the original at ${original} running`;
   const otherwise = `If the copy is meant to replace the original, ${declareMove}`;

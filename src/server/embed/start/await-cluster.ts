@@ -3,17 +3,15 @@
 // - With --quorate-backup-guard-bootstrap, a member does not bootstrap an empty cluster while the
 //   backup shows that an earlier cluster has lost its data.
 // - With the autopilot, a member without data waits until it has been admitted to a cluster.
-import type { IncomingHttpHeaders } from "node:http";
 import { join } from "node:path";
-import { id64Hex, peerUrls } from "../../../base/index.ts";
-import { memberIdOf } from "../../../io/rafthttp/index.ts";
+import { id64Hex } from "../../../base/index.ts";
 import {
   type Admission,
   Autopilot,
   drainPath,
   type Objection,
   reportPath,
-  runHeader,
+  senderOf,
 } from "../../autopilot/index.ts";
 import type { MemberBackup } from "../../backup/index.ts";
 import { RemovedError } from "../../healing/index.ts";
@@ -136,19 +134,6 @@ function makeAutopilot(
 }
 
 /**
- * Returns false if the sender may be a copy of a member, such as a cloned machine with the same
- * member ID (server/autopilot/copies.ts). A request that does not name its sender is not one of
- * Raft's, and always passes.
- */
-function isAdmitted(autopilot: Autopilot, headers: IncomingHttpHeaders): boolean {
-  const header = (name: string): string => String(headers[name.toLowerCase()] ?? "");
-  const id = memberIdOf(header("X-Server-From"));
-  const urls = peerUrls(header("X-PeerURLs").split(","));
-  if (id === undefined || urls === undefined) return true;
-  return autopilot.admits({ id, peerUrls: urls, runId: memberIdOf(header(runHeader)) });
-}
-
-/**
  * Sees each peer request before the transport does, and returns true if it has responded. It
  * refuses possible copies of members, and serves the autopilot's two routes: a request to drain
  * this member's clients before its removal, and a request for its report. Even a possible copy gets
@@ -156,8 +141,12 @@ function isAdmitted(autopilot: Autopilot, headers: IncomingHttpHeaders): boolean
  */
 const autopilotRoutes =
   (autopilot: Autopilot, running: Running): Interceptor =>
-  ({ url, method, headers }, response) => {
-    if (url !== reportPath && !isAdmitted(autopilot, headers)) {
+  ({ url, method, headers, socket }, response) => {
+    const header = (name: string): string => String(headers[name.toLowerCase()] ?? "");
+    const head = { header, source: socket.remoteAddress?.replace(/^::ffff:/, "") };
+    // A request that does not name its sender is not one of Raft's, and always passes.
+    const sender = url === reportPath ? undefined : senderOf(head);
+    if (sender !== undefined && !autopilot.admits(sender)) {
       // Closing keeps a refused sender from uploading a snapshot.
       response
         .writeHead(412, { Connection: "close" })
@@ -176,12 +165,11 @@ const autopilotRoutes =
       }
       return true;
     }
-    const callerUrls = String(headers["x-peerurls"] ?? "");
     if (url !== reportPath || method !== "GET") {
-      autopilot.noteCaller(callerUrls);
+      autopilot.noteCaller(header("X-PeerURLs"));
       return false;
     }
     response.setHeader("Content-Type", "application/json");
-    response.end(autopilot.answer(String(headers["x-server-from"]), callerUrls));
+    response.end(autopilot.answer(head));
     return true;
   };
