@@ -68,7 +68,10 @@ function countsOf(world: World): Record<string, number> {
     unanswered: world.unanswered,
     refused: oracle.auth.refused,
     identified: oracle.auth.identified,
-    ...(world.plan.cluster.recordsAuthors && { authors: oracle.authors.compared }),
+    ...(world.plan.cluster.recordsAuthors && {
+      authors: oracle.authors.compared,
+      "copied authors": oracle.authors.copied,
+    }),
     connectionsLost: world.connections.notices,
   };
 }

@@ -8,6 +8,7 @@ import { hold, Violation } from "../judge/violation.ts";
 import { seedFor } from "../plan.ts";
 import { planFrom } from "../swarm.ts";
 import { runAuthorsCluster } from "./clusters.ts";
+import { copyAuthors, type SentSnapshot } from "./late-receiver.ts";
 import { type Files, LoneMember, type Program } from "./lone-member.ts";
 
 const users = ["root", "ann", "bob"] as const;
@@ -32,10 +33,11 @@ interface Copy {
 const keyOf = (revision: number): string => (revision % 13 === 0 ? `cold${revision % 17}` : "hot");
 
 class Scenario {
-  readonly counts = { known: 0, unknown: 0, compacted: 0, forks: 0 };
+  readonly counts = { known: 0, unknown: 0, compacted: 0, forks: 0, copied: 0 };
   readonly #random: RandomSource;
   readonly #member: LoneMember;
   readonly #copies: Copy[] = [];
+  readonly #snapshots: SentSnapshot[] = [];
   #changes: Change[] = [];
   #leases = 0;
   /** Whether a killed process has left writes that the system has not put on the disk yet. */
@@ -54,6 +56,7 @@ class Scenario {
         this.#step();
         this.#check();
       }
+      this.#serveReceivers();
       this.#end();
       this.#handleFiles();
     }
@@ -100,6 +103,15 @@ class Scenario {
     } else if (!auth.isEnabled) this.#ask("authEnable", new Uint8Array(0));
     else if (dice === 15) this.#ask("authDisable", new Uint8Array(0));
     else this.#idle();
+  }
+
+  /** Sends a snapshot, and responds to its receiver and to those of the last lives. */
+  #serveReceivers(): void {
+    const { server } = this.#member;
+    const stamp = server.authors?.snapshotStamp;
+    const authors = this.#changes.map(({ author }) => author);
+    if (stamp !== undefined) this.#snapshots.push({ stamp, authors });
+    for (const sent of this.#snapshots.slice(-4)) this.counts.copied += copyAuthors(server, sent);
   }
 
   #idle(): void {

@@ -16,6 +16,7 @@ import {
   EtcdMember,
 } from "../../src/server/member/index.ts";
 import { initialMembers } from "../../src/io/initial-cluster/index.ts";
+import { authorsAsker } from "./author-requests.ts";
 import { SimClock } from "./clock.ts";
 import { simCredentials } from "./credentials.ts";
 import { SimDatabase } from "./database.ts";
@@ -230,14 +231,16 @@ export class SimMember implements Endpoint {
     if (process.isDead) return;
     if (healer === undefined || this.#scope.checksFounding !== true)
       return this.#serve(process, server, booted);
-    const { reach, stopped } = this.#scope;
-    const ask = simAsker(clock, (url) => {
-      const peer = server.cluster.members().find(({ peerUrls }) => peerUrls.includes(url));
-      return peer && reach?.(this, peer.id);
-    });
+    const { stopped } = this.#scope;
+    const ask = simAsker(clock, (url) => this.#peerAt(server, url));
     healer.checkFounding(server, ask, (refusal) =>
       refusal === undefined ? this.#serve(process, server, booted) : stopped(this, refusal),
     );
+  }
+
+  #peerAt({ cluster }: EtcdMember, url: string): EtcdMember | undefined {
+    const peer = cluster.members().find(({ peerUrls }) => peerUrls.includes(url));
+    return peer && this.#scope.reach?.(this, peer.id);
   }
 
   #serve(process: Process, server: EtcdMember, booted: Booted): void {
@@ -362,7 +365,7 @@ export class SimMember implements Endpoint {
       this.installs++;
       return install(index);
     };
-    const server = new EtcdMember({
+    const server: EtcdMember = new EtcdMember({
       options: serverOptions(plan, this.name),
       booted,
       databaseFile: database,
@@ -372,6 +375,12 @@ export class SimMember implements Endpoint {
         disk: this.#disk,
         path: authorsPath,
         sizes: smallAuthorSizes,
+        ask: authorsAsker({
+          clock,
+          random,
+          reach: (url) => this.#peerAt(server, url),
+          finished: (sender) => this.#scope.authorChecks?.transferred(this.name, server, sender),
+        }),
       },
       credentials: this.#credentials(clock),
       clock,

@@ -43,6 +43,13 @@ const inForkedHistories = mutantsOf("authors", [
     "[other.current].find",
   ],
   [
+    "authors-sent-for-any-snapshot",
+    "a member sends its authors for a snapshot of another history",
+    "server/authors/author-record.ts",
+    "sharedClaim(request.lineage, own).revision",
+    "request.lineage.current.revision",
+  ],
+  [
     "authors-blame-root",
     "an expired lease shows as root's deletion",
     "server/authors/author-record.ts",

@@ -19,7 +19,7 @@ import {
 } from "../operations/team.ts";
 import { tool } from "../peers/peers.ts";
 import { projectRoot } from "../project-root.ts";
-import { until, untilTrue } from "../until.ts";
+import { untilTrue } from "../until.ts";
 import { waitMsMax } from "../wait-limit.ts";
 import { etcdctl, run } from "./command.ts";
 import { databaseOf } from "./directory.ts";
@@ -178,30 +178,88 @@ test("requests to Go's etcd have authors too, with JWTs, certificates, locks and
   );
 });
 
-test("a repaired member knows no earlier author, and the others fill in while one is down", async () => {
-  const flags = [cheapPasswords, "--snapshot-count=5", "--snapshot-catchup-entries=2"];
+const shortLog = [cheapPasswords, "--snapshot-count=5", "--snapshot-catchup-entries=2"];
+
+const untilNames = (endpoints: string, changes: Change[], names: string): Promise<void> =>
+  untilTrue(
+    `${endpoints} has the authors ${names}`,
+    async () => (await namesAt(endpoints, changes)).join() === names,
+  );
+
+/** Lets the commands of `TestCluster` work while auth is on. */
+function etcdctlAsRoot(): Disposable {
+  process.env["ETCDCTL_USER"] = "root:pw";
+  return { [Symbol.dispose]: () => void delete process.env["ETCDCTL_USER"] };
+}
+
+/** Stops the member until the leader has dropped the entries that it lacks. */
+async function leaveBehind(cluster: TestCluster, member: ServerProcess): Promise<void> {
+  // A member keeps its log for a while after it has sent a snapshot, so each gets to lead only once.
+  const { members } = cluster;
+  const leader = members[(members.indexOf(member) + 1) % members.length]!;
+  await cluster.moveLeader(leader);
+  await member.end("SIGTERM");
+  await using root = connectAs("root", leader.endpoint);
+  for (let count = 0; count < 120; count++) await root.put("other", "", { idempotent: true });
+}
+
+const untilSnapshot = (member: ServerProcess): Promise<void> =>
+  untilTrue("a snapshot is installed", () => member.log.includes('"applied snapshot"'));
+
+test("authors survive a round of reboots with snapshots, a repair and a new member", async () => {
+  const flags = [...shortLog, steadyLeader, "--strict-reconfig-check=false"];
   await using cluster = await TestCluster.start(["quorate", "quorate", "quorate"], { flags });
-  const [damaged, other] = cluster.members as [ServerProcess, ServerProcess];
   await enableAuth(cluster.endpoints);
-  const changes: Change[] = [await putAs("ann", cluster.endpoints, "app/k")];
-  await until(
-    "the author is known",
-    async () => (await namesAt(damaged.endpoint, changes))[0] === "ann" || undefined,
-  );
+  using _ = etcdctlAsRoot();
+  const changes = [
+    await putAs("ann", cluster.endpoints, "app/k"),
+    await putAs("bob", cluster.endpoints, "app/k"),
+  ];
+  for (const member of cluster.members) {
+    await leaveBehind(cluster, member);
+    await member.restart();
+    await untilSnapshot(member);
+    await untilNames(member.endpoint, changes, "ann,bob");
+  }
+
+  const damaged = cluster.members[1]!;
   await damaged.end("SIGTERM");
-  await until(
-    "two members know the author",
-    async () => (await namesAt(cluster.endpoints, changes))[0] === "ann" || undefined,
-  );
+  await untilNames(cluster.endpoints, changes, "ann,bob");
   damages["a lost database"](damaged.dataDirectory);
   await damaged.restart();
   await untilTrue("the member is repaired", () => damaged.log.includes(repairedLine));
-  changes.push(await putAs("bob", other.endpoint, "app/k"));
-  assert.deepEqual(await namesAt(damaged.endpoint, changes), ["unknown", "bob"]);
-  await until(
-    "the members are combined",
-    async () => (await namesAt(cluster.endpoints, changes)).join() === "ann,bob" || undefined,
-  );
+  await untilNames(damaged.endpoint, changes, "ann,bob");
+  await damaged.end("SIGTERM");
+  await damaged.restart();
+  await untilNames(damaged.endpoint, changes, "ann,bob");
+
+  const added = await cluster.add("quorate", { name: "added" });
+  await untilSnapshot(added);
+  await untilNames(added.endpoint, changes, "ann,bob");
+});
+
+test("Go's etcd installs a stamped snapshot, and a leader without the flag passes on no authors", async () => {
+  const flags = [...shortLog, steadyLeader];
+  await using cluster = await TestCluster.start(["etcd", "quorate", "quorate"], { flags });
+  const [go, first, second] = cluster.members as [ServerProcess, ServerProcess, ServerProcess];
+  await enableAuth(first.endpoint);
+  using _ = etcdctlAsRoot();
+  const changes = [await putAs("ann", first.endpoint, "app/k")];
+  await leaveBehind(cluster, go);
+  await go.restart();
+  await untilSnapshot(go);
+  await cluster.sameHash();
+
+  await second.end("SIGTERM");
+  await second.restart("--quorate-record-authors=false");
+  await leaveBehind(cluster, first);
+  await first.restart();
+  await untilSnapshot(first);
+  changes.push(await putAs("bob", first.endpoint, "app/k"));
+  assert.deepEqual(await namesAt(first.endpoint, changes), ["unknown", "bob"]);
+  await second.end("SIGTERM");
+  await second.restart();
+  await untilNames(cluster.endpoints, changes, "ann,bob");
 });
 
 test("members of two histories disagree, so the author is unknown", async () => {

@@ -8,13 +8,13 @@ import { mutantNamed } from "../../sim/mutants/mutant-hook.ts";
 import { scaled } from "../scale.ts";
 
 test("an author is right or unknown through crashes, copies, forced starts and other programs", () => {
-  const totals = { known: 0, unknown: 0, compacted: 0, forks: 0 };
+  const totals = { known: 0, unknown: 0, compacted: 0, forks: 0, copied: 0 };
   for (let seed = 1; seed <= scaled(10); seed++) {
     const { violation, counts } = runAuthorsSeed(seed);
     assert.ifError(
       violation && new Error(`npm run sim -- --authors --seed ${seed}: ${violation.message}`),
     );
-    for (const name of ["known", "unknown", "compacted", "forks"] as const)
+    for (const name of ["known", "unknown", "compacted", "forks", "copied"] as const)
       totals[name] += counts[name];
   }
   assert.ok(Math.min(...Object.values(totals)) > 0, JSON.stringify(totals));
@@ -22,13 +22,16 @@ test("an author is right or unknown through crashes, copies, forced starts and o
 
 test("the members of a cluster record what the oracle knows", () => {
   let compared = 0;
+  let copied = 0;
   for (let seed = 1; seed <= scaled(4); seed++) {
     const { violation, counts } = runAuthorsCluster(seed, 3);
     const how = `npm run sim -- --authors --members 3 --seed ${seed}`;
     assert.ifError(violation && new Error(`${how}: ${violation.message}`));
     compared += counts["authors"]!;
+    copied += counts["copied authors"]!;
   }
   assert.ok(compared > 0);
+  assert.ok(copied > 0);
 });
 
 for (const name of ["authors-of-any-run", "authors-without-stamp"]) {

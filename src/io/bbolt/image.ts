@@ -1,4 +1,4 @@
-import { encodeMeta, type Meta } from "./format/meta.ts";
+import { encodeAuthorsStamp, encodeMeta, type Meta } from "./format/meta.ts";
 import { wordsOf } from "./format/page.ts";
 import type { Pager } from "./pages/pager.ts";
 
@@ -37,6 +37,7 @@ export class FileImage {
    */
   readonly #suspects: number[] = [];
   readonly #metas: Buffer;
+  readonly #txid: number;
   readonly #ahead: Buffer;
   readonly #aheadWords: Uint32Array;
   #aheadFrom = 0;
@@ -48,6 +49,7 @@ export class FileImage {
     const { pageBytes } = pager;
     this.#pager = pager;
     this.#seen = seen;
+    this.#txid = meta.txid;
     this.close = close;
     this.size = meta.highWater * pageBytes;
     this.#metas = Buffer.alloc(2 * pageBytes);
@@ -59,6 +61,12 @@ export class FileImage {
     second.writeUInt32LE(1, 0);
     this.#ahead = Buffer.allocUnsafeSlow(readAheadPages * pageBytes);
     this.#aheadWords = wordsOf(this.#ahead);
+  }
+
+  /** Adds the authors' stamp, on the page where this transaction's stamps are read. Call it before reading. */
+  stampAuthors(stamp: Uint8Array): void {
+    const page = this.#metas.subarray((this.#txid % 2) * this.#pager.pageBytes);
+    encodeAuthorsStamp(page, this.#txid, stamp);
   }
 
   get remaining(): number {

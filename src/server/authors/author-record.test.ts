@@ -6,24 +6,58 @@ import { testBackend } from "../../../test/test-backend.ts";
 import { bytesFromLatin1, zeroId } from "../../base/index.ts";
 import { Store } from "../../core/mvcc/index.ts";
 import { readWholeFile, repeatableRandom, silentLog } from "../../io/host/index.ts";
+import type { AskPeer } from "../../io/rafthttp/index.ts";
 import { AuthorRecord } from "./index.ts";
+
+type Stamped = Parameters<AuthorRecord["databaseReplaced"]>[0]["stamped"];
 
 const path = "/db.authors";
 const sizes = { partBytesMax: 2000, blockLength: 8 };
+
+let members = 0;
 
 class Member {
   readonly disk = new ManualDisk();
   readonly clock = new ManualClock();
   readonly store = new Store(testBackend());
   readonly warnings: string[] = [];
-  readonly #stamped = {};
-  readonly #random = repeatableRandom(1);
+  /** Carries this member's requests for authors. */
+  request: (body: Uint8Array) => Uint8Array | undefined = () => undefined;
+  #stamped = this.#stampedWith(undefined);
+  readonly #random = repeatableRandom(++members);
   record = this.open();
 
   open(): AuthorRecord {
     const log = { ...silentLog, warn: (message: string) => void this.warnings.push(message) };
     const deps = { disk: this.disk, clock: this.clock, random: this.#random, log, path, sizes };
-    return new AuthorRecord(deps, { store: this.store, stamped: this.#stamped });
+    const ask: AskPeer = (request, done) =>
+      this.clock.after(1, () => {
+        const body = this.request(request.body!);
+        done(body === undefined ? new Error("refused") : { status: 200, header: () => "", body });
+      });
+    const peers = { ask, urls: () => ["http://peer"] };
+    return new AuthorRecord({ ...deps, peers }, { store: this.store, stamped: this.#stamped });
+  }
+
+  #stampedWith(authorsStamp: Uint8Array | undefined): Stamped {
+    return { authorsStamp, commit: () => this.record.beforeCommit() };
+  }
+
+  installSnapshotOf(sender: Member): void {
+    sender.commit();
+    while (this.store.currentRevision < sender.store.currentRevision) this.put("k", "");
+    this.#stamped = this.#stampedWith(sender.record.snapshotStamp);
+    this.request = (body) => sender.record.pageFor(body);
+    this.record.databaseReplaced({ store: this.store, stamped: this.#stamped });
+  }
+
+  /** Lets this many seconds pass. */
+  run(seconds: number): void {
+    for (let second = 0; second < seconds; second++) {
+      this.clock.settle();
+      this.clock.advance(1000);
+      this.disk.settle();
+    }
   }
 
   put(key: string, user: string): number {
@@ -137,7 +171,7 @@ test("a snapshot during a write leaves none of the earlier authors", () => {
   const member = new Member();
   member.put("k", "ann");
   member.record.beforeCommit();
-  const stamped = {};
+  const stamped = { commit: () => {} };
   member.record.databaseReplaced({ store: member.store, stamped });
   member.put("k", "bob");
   member.commit();
@@ -145,9 +179,78 @@ test("a snapshot during a write leaves none of the earlier authors", () => {
   const deps = {
     disk: member.disk,
     clock: member.clock,
-    random: repeatableRandom(2),
+    random: repeatableRandom(++members),
     log: silentLog,
   };
   const reopened = new AuthorRecord({ ...deps, path }, { store: member.store, stamped });
   assert.deepEqual(member.known(reopened), [3]);
+});
+
+/** A member that has just installed a snapshot with 20 changes, and its sender. */
+function afterSnapshot(): { sender: Member; receiver: Member } {
+  const sender = new Member();
+  const receiver = new Member();
+  for (let count = 0; count < 20; count++) sender.put("k", "ann");
+  receiver.installSnapshotOf(sender);
+  return { sender, receiver };
+}
+
+test("an idle member saves the sender's authors, but none beyond the snapshot", () => {
+  const { sender, receiver } = afterSnapshot();
+  const later = sender.put("k", "ann");
+  receiver.run(30);
+  assert.equal(receiver.known(receiver.open()).length, 20);
+  assert.equal(receiver.record.authorOf(later), undefined);
+});
+
+test("a transfer outlasts the sender's reboot, and keeps the receiver's newer authors", () => {
+  const { sender, receiver } = afterSnapshot();
+  const { request } = receiver;
+  receiver.request = () => undefined;
+  const own = receiver.put("k", "bob");
+  receiver.commit();
+  receiver.run(300);
+  sender.record = sender.open();
+  sender.put("k", "bob");
+  receiver.request = request;
+  receiver.run(60);
+  const record = receiver.open();
+  assert.equal(receiver.known(record).length, 21);
+  assert.deepEqual([record.authorOf(own - 1), record.authorOf(own)], ["ann", "bob"]);
+});
+
+test("an interrupted, damaged or repeated response leaves the authors unknown, with one warning", () => {
+  const faults: ((first: Uint8Array) => Uint8Array | undefined)[] = [
+    () => undefined,
+    (first) => first,
+    (first) => first.subarray(0, -1),
+    (first) => first.with(14, 0),
+  ];
+  for (const fault of faults) {
+    const { sender, receiver } = afterSnapshot();
+    let first: Uint8Array | undefined;
+    receiver.request = (body) => (first ? fault(first) : (first = sender.record.pageFor(body)));
+    receiver.run(800);
+    assert.deepEqual(receiver.known(), []);
+    assert.equal(receiver.warnings.length, 1);
+  }
+});
+
+test("a second snapshot cancels the transfer, also if its sender offers no authors", () => {
+  const { receiver } = afterSnapshot();
+  receiver.clock.settle();
+  receiver.installSnapshotOf(new Member());
+  receiver.request = () => assert.fail("no request is sent");
+  receiver.run(30);
+  assert.deepEqual(receiver.known(), []);
+});
+
+test("a sender that is still copying passes the authors on when it has them", () => {
+  const { receiver } = afterSnapshot();
+  const third = new Member();
+  third.installSnapshotOf(receiver);
+  third.run(10);
+  receiver.run(30);
+  third.run(30);
+  assert.equal(third.known().length, 20);
 });

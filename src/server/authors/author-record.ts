@@ -4,6 +4,7 @@
 // the database commits (authors-file.ts). Each commit also stores a "stamp" in the database, which
 // lets the next start prove that the file describes the same history (lineage.ts). Authors for
 // which there is no such proof are discarded, because an unknown author is better than a wrong one.
+// After a snapshot, the same proof lets the member copy the sender's authors (transfer.ts).
 import { Budget, type Job } from "../../base/index.ts";
 import { type Store, visitModRevisions } from "../../core/mvcc/index.ts";
 import {
@@ -23,7 +24,9 @@ import {
   encodeLineage,
   type Lineage,
   noClaim,
+  sharedClaim,
 } from "./lineage.ts";
+import { type AuthorPeers, decodeRequest, encodePage, fetchingAuthors } from "./transfer.ts";
 
 /**
  * The bound on each of the record's three parts: the newest revisions, the older revisions that keys
@@ -42,6 +45,8 @@ export interface AuthorsLocation {
   readonly path: string;
   /** Smaller sizes than those above, with which a test reaches the bounds. */
   readonly sizes?: Sizes | undefined;
+  /** Replaces the member's own requests to its peers, in the simulator. */
+  readonly ask?: AuthorPeers["ask"];
 }
 
 interface Sizes {
@@ -53,13 +58,17 @@ interface Deps extends AuthorsLocation {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
+  readonly peers?: AuthorPeers | undefined;
 }
 
 /** The member's database, and the store on it. */
 interface Database {
   readonly store: Store;
-  /** See `FileBackend.authorsStamp`. */
-  readonly stamped: { authorsStamp?: Uint8Array | undefined };
+  readonly stamped: {
+    /** See `FileBackend.authorsStamp`. */
+    authorsStamp?: Uint8Array | undefined;
+    commit(done: () => void): void;
+  };
 }
 
 export class AuthorRecord {
@@ -70,7 +79,7 @@ export class AuthorRecord {
   #table: AuthorTable;
   /** The history that the file and the database were proved to share at startup. */
   #loaded: Claim = noClaim;
-  /** Undefined until the first author is recorded, so that nothing is written while auth is off. */
+  /** Undefined until the first author is recorded or expected, so that nothing is written while auth is off. */
   #lineage: Lineage | undefined;
   #savedRevision = 0;
   /** The revision up to which the authors must be saved. Later ones wait for their own commit. */
@@ -82,6 +91,8 @@ export class AuthorRecord {
   /** Infinity while the table is being pruned. */
   #pruneAtBytes = 0;
   #cancelPruning: Cancel = () => {};
+  /** Set while the authors of a snapshot are being copied from its sender. */
+  #cancelCopying: Cancel | undefined;
 
   constructor(deps: Deps, database: Database) {
     this.#deps = deps;
@@ -119,9 +130,29 @@ export class AuthorRecord {
     }
   }
 
+  /** The stamp for a peer's copy of the database's last commit. Undefined if there are no authors to offer. */
+  get snapshotStamp(): Uint8Array | undefined {
+    const hasRecord = this.#lineage !== undefined || this.#loaded !== noClaim;
+    return hasRecord ? this.#database.stamped.authorsStamp : undefined;
+  }
+
+  /**
+   * Responds to a peer's request for authors. Returns undefined unless this record is proved to have the
+   * history of the peer's snapshot. It also does so while it is being copied itself, so that the peer
+   * asks again instead of taking a part for the whole.
+   */
+  pageFor(body: Uint8Array): Uint8Array | undefined {
+    const request = decodeRequest(body);
+    if (request === undefined || this.#cancelCopying !== undefined) return undefined;
+    const own = this.#lineage ?? { current: this.#loaded, previous: noClaim };
+    const to = sharedClaim(request.lineage, own).revision;
+    return to > 0 ? encodePage(this.#table, { from: request.from, to }) : undefined;
+  }
+
   /**
    * Discards all authors, because a snapshot has replaced the database. Nothing proves that it continues
-   * the same history: the leader may have been restored from a backup with the same ids.
+   * the same history: the leader may have been restored from a backup with the same ids. If the sender has
+   * stamped the snapshot, its authors are copied in the background.
    */
   databaseReplaced(database: Database): void {
     this.#cancelPruning();
@@ -133,11 +164,19 @@ export class AuthorRecord {
     this.#savedRevision = 0;
     this.#dueRevision = 0;
     this.#attempt(() => this.#discardFile());
+    this.#cancelCopying?.();
+    this.#cancelCopying = undefined;
+    const { clock, peers, random } = this.#deps;
+    const stamp = database.stamped.authorsStamp;
+    if (stamp === undefined || peers === undefined) return;
+    this.#lineage = beginRun(noClaim, random);
+    this.#cancelCopying = drive(clock, this.#copying(peers, stamp));
   }
 
   /** Saves what is left. Call it after the database's last commit. */
   close(done: () => void): void {
     this.#cancelPruning();
+    this.#cancelCopying?.();
     const finish = (): void => {
       this.#attempt(() => this.#file.close());
       done();
@@ -145,6 +184,29 @@ export class AuthorRecord {
     this.#save();
     if (this.#isSaving) this.#afterSaving = finish;
     else finish();
+  }
+
+  *#copying(peers: AuthorPeers, stamp: Uint8Array): Job {
+    const { clock, log } = this.#deps;
+    const { store, stamped } = this.#database;
+    const revision = store.currentRevision;
+    // The sender's record has three parts, and grows a little further while it is pruned.
+    const limits = { blockLength: this.#sizes.blockLength, bytesMax: 4 * this.#sizes.partBytesMax };
+    const table = yield* fetchingAuthors({ peers, clock, stamp, revision, ...limits });
+    this.#cancelCopying = undefined;
+    if (table === undefined) {
+      log.warn("failed to copy the authors of earlier changes from a peer", { revision });
+      return;
+    }
+    this.#cancelPruning();
+    this.#pruneAtBytes = 0;
+    table.append(this.#table);
+    this.#table = table;
+    this.#savedRevision = 0;
+    // An idle member must commit too, because a commit stamps this run and saves the table. The new
+    // file replaces the old one by a rename, and both are true of this run, so a crash may leave either.
+    stamped.commit(() => {});
+    log.info("copied the authors of earlier changes from a peer", { revision });
   }
 
   #load(): void {

@@ -97,6 +97,11 @@ export class AuthorTable {
     return this.#blocks[firstIndex(this.#blocks, (block) => block.lastRevision >= revision)];
   }
 
+  /** Takes over the blocks of a table whose revisions are all above `lastRevision`. */
+  append(later: AuthorTable): void {
+    this.#setBlocks([...this.#blocks, ...later.#blocks]);
+  }
+
   dropAfter(revision: number): void {
     if (this.lastRevision <= revision) return;
     const at = firstIndex(this.#blocks, (block) => block.lastRevision > revision);

@@ -40,19 +40,19 @@ export function runFrame(lineage: Lineage): Uint8Array {
   return frame;
 }
 
-/** Encodes the block's revisions from this position on, with only the names that they use. */
-export function revisionsFrame(block: AuthorBlock, from: number): Uint8Array {
+/** Encodes the block's revisions between these positions, with only the names that they use. */
+export function revisionsFrame(block: AuthorBlock, from: number, end = block.length): Uint8Array {
   const names: Uint8Array[] = [];
   const indexInFrame = new Int32Array(block.names.length).fill(-1);
   let namesBytes = 2;
-  for (let position = from; position < block.length; position++) {
+  for (let position = from; position < end; position++) {
     const index = block.nameIndexes[position]!;
     if (indexInFrame[index] !== -1) continue;
     const name = encodeUtf8(block.names[index]!);
     indexInFrame[index] = names.push(name) - 1;
     namesBytes += 2 + name.length;
   }
-  const frame = newFrame(kinds.revisions, namesBytes + (block.length - from) * revisionBytes);
+  const frame = newFrame(kinds.revisions, namesBytes + (end - from) * revisionBytes);
   const view = viewOf(frame);
   view.setUint16(headBytes, names.length, true);
   let at = headBytes + 2;
@@ -61,7 +61,7 @@ export function revisionsFrame(block: AuthorBlock, from: number): Uint8Array {
     frame.set(name, at + 2);
     at += 2 + name.length;
   }
-  for (let position = from; position < block.length; position++, at += revisionBytes) {
+  for (let position = from; position < end; position++, at += revisionBytes) {
     view.setFloat64(at, block.revisions[position]!, true);
     view.setUint16(at + 8, indexInFrame[block.nameIndexes[position]!]!, true);
   }

@@ -4,7 +4,7 @@
 // revisions. So a member draws a random id for each run, that is, for each period in which it applies
 // entries to one database without a restart. A run sees exactly one history. The file and every commit of
 // the database say which run's history they have, and up to which revision. Go's etcd and earlier versions
-// of Quorate erase that stamp with their first commit, and a snapshot does not have it.
+// of Quorate erase that stamp with their first commit, and a snapshot for a client does not have it.
 //
 // A crash can leave either the file or the database in the previous run. Both therefore name that run too,
 // and neither has to wait for the other.

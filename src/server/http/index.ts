@@ -1,9 +1,11 @@
 // server/http: the plain HTTP endpoints for probes, dashboards and peers.
 import type { RequestListener } from "../../io/http/index.ts";
+import { authorsPeerPath } from "../authors/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 import { debugVars, type ProcessVariables } from "./debug-vars.ts";
 import { hashKv } from "./hash-kv.ts";
 import { type HealthCounts, healthRoutes } from "./health.ts";
+import { peerAuthors } from "./peer-authors.ts";
 import { clusterRoutes, routeOf } from "./peer-cluster.ts";
 import { leaseRoutes } from "./peer-lease.ts";
 import { type Handler, onlyGet, replyJson, router } from "./reply.ts";
@@ -49,6 +51,7 @@ export const peerHttp = (member: EtcdMember): RequestListener =>
       ...clusterRoutes(member),
       ...leaseRoutes(member),
       ["/members/hashkv", hashKv(member)],
+      [authorsPeerPath, peerAuthors(member)],
     ]),
     routeOf,
   );

@@ -150,7 +150,18 @@ export class EtcdMember implements MemberState {
   #openAuthors(): AuthorRecord | undefined {
     const { authors, clock, random, log } = this.#deps;
     const database = { store: this.store, stamped: this.backend.durable };
-    return authors && new AuthorRecord({ ...authors, clock, random, log }, database);
+    const ask = authors?.ask ?? this.#deps.ask;
+    const peers = ask && { ask, urls: () => this.#peerUrlsLeaderFirst() };
+    return authors && new AuthorRecord({ ...authors, clock, random, log, peers }, database);
+  }
+
+  #peerUrlsLeaderFirst(): string[] {
+    const { lead } = this.loop;
+    return this.cluster
+      .members()
+      .filter(({ id }) => id !== this.memberId)
+      .toSorted((one, other) => Number(other.id === lead) - Number(one.id === lead))
+      .flatMap(({ peerUrls }) => peerUrls);
   }
 
   #makePeers(): Peers | undefined {

@@ -17,6 +17,8 @@ export interface SnapshotSendingDeps {
   readonly durable: () => DurableBackend;
   /** The state at the newest commit. */
   readonly committed: () => CommittedState | undefined;
+  /** See `AuthorRecord.snapshotStamp`. */
+  readonly authorsStamp?: () => Uint8Array | undefined;
   readonly send: (snapshot: OutgoingSnapshot) => void;
 }
 
@@ -87,6 +89,8 @@ export class SnapshotSending {
     const { clock, log, send } = this.#deps;
     const { index, term, confState } = committed;
     message.snapshot = { data: committed.data(), metadata: { index, term, confState } };
+    const stamp = this.#deps.authorsStamp?.();
+    if (stamp !== undefined) copy.stampAuthors(stamp);
     const fields = {
       from: id64Hex(message.from),
       to: id64Hex(message.to),

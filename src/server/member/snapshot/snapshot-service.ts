@@ -5,6 +5,7 @@ import { admitsLegacyMembers, ClusterRecords } from "../../../core/apply/index.t
 import type { Member } from "../../../core/membership/index.ts";
 import { type Message, type Snapshot, snapshotIndex } from "../../../core/raft/index.ts";
 import { readV2Store, type StoredMembership, type V2Content } from "../../../io/snap/index.ts";
+import type { AuthorRecord } from "../../authors/index.ts";
 import type { BackendHost } from "../backend-host.ts";
 import { correctMembers } from "./old-members.ts";
 import { lessorFor } from "../leases/lease-clock.ts";
@@ -15,7 +16,9 @@ import { type Prepared, ReceivedDatabase } from "./received-database.ts";
 import { SnapshotSending } from "./snapshot-sending.ts";
 import { Snapshots } from "./snapshots.ts";
 
-type Owner = Pick<MemberState, "backend" | "cluster" | "loop" | "peers">;
+type Owner = Pick<MemberState, "backend" | "cluster" | "loop" | "peers"> & {
+  readonly authors: AuthorRecord | undefined;
+};
 
 /**
  * Checks the member list of a snapshot from the leader. Returning an error stops this member before
@@ -56,6 +59,7 @@ export class SnapshotService {
       log: deps.log,
       durable: () => owner.backend.durable,
       committed: () => this.#committed ?? this.#stateAtOpening(),
+      authorsStamp: () => owner.authors?.snapshotStamp,
       send: (snapshot) => owner.peers?.transport.sendSnapshot(snapshot),
     });
   }
