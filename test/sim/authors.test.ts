@@ -1,7 +1,7 @@
 // Authors in histories that fork, and in whole clusters.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { runAuthorsCluster } from "../../sim/authors/clusters.ts";
+import { runAuthorsCluster, runAuthorsReboots } from "../../sim/authors/clusters.ts";
 import { runAuthorsSeed } from "../../sim/authors/scenario.ts";
 import { hunt } from "../../sim/mutants/hunt.ts";
 import { mutantNamed } from "../../sim/mutants/mutant-hook.ts";
@@ -22,15 +22,22 @@ test("an author is right or unknown through crashes, copies, forced starts and o
 
 test("the members of a cluster record what the oracle knows", () => {
   let compared = 0;
-  let copied = 0;
   for (let seed = 1; seed <= scaled(4); seed++) {
     const { violation, counts } = runAuthorsCluster(seed, 3);
     const how = `npm run sim -- --authors --members 3 --seed ${seed}`;
     assert.ifError(violation && new Error(`${how}: ${violation.message}`));
     compared += counts["authors"]!;
-    copied += counts["copied authors"]!;
   }
   assert.ok(compared > 0);
+});
+
+test("a member that needs a snapshot after a reboot gets all authors that the sender knows", () => {
+  let copied = 0;
+  for (let seed = 1; seed <= scaled(3); seed++) {
+    const { violation, counts } = runAuthorsReboots(seed);
+    assert.ifError(violation && new Error(`seed ${seed}: ${violation.message}`));
+    copied += counts["copied authors"]!;
+  }
   assert.ok(copied > 0);
 });
 
