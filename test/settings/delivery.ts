@@ -50,8 +50,15 @@ async function importSharedBase(path: string, prefix: string): Promise<boolean> 
   return !isWarned;
 }
 
+interface Delivered {
+  readonly text: string;
+  /** The lines that the imports marked as warnings. */
+  readonly importWarnings: readonly string[];
+  readonly renderMessages: readonly string[];
+}
+
 /** The user follows the advice: they add the flags that they are told to, and delete the keys that are named. */
-export async function deliver(delivery: Delivery): Promise<{ text: string; messages: string[] }> {
+export async function deliver(delivery: Delivery): Promise<Delivered> {
   const { way, paths, format, profiles = [] } = delivery;
   const start = `p${count++}/`;
   const prefixes = new Set<string>();
@@ -86,5 +93,9 @@ export async function deliver(delivery: Delivery): Promise<{ text: string; messa
   const flags = [`--format=${format}`, `--optional=${[...prefixes].join()}`];
   if (printed.includes("--keep-case")) flags.push("--keep-case");
   const { status, out, err } = await quorate(etcd, "render", ...prefixes, ...flags);
-  return { text: status === 0 ? out : "", messages: (printed + err).split("\n") };
+  return {
+    text: status === 0 ? out : "",
+    importWarnings: printed.match(/^warning: .*/gm) ?? [],
+    renderMessages: err.split("\n"),
+  };
 }

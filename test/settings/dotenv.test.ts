@@ -4,6 +4,7 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { test } from "node:test";
 import { seededRandom } from "../../src/base/index.ts";
+import { combineFiles, parseImport } from "../../src/operations/transfer/index.ts";
 import { pythonParsers, whyNoPytest } from "../client/recipe-tools.ts";
 import { seedsFrom } from "../seed.ts";
 import { deliver, directoryWith } from "./delivery.ts";
@@ -48,8 +49,15 @@ def load(paths):
     return dict(os.environ)
 print(json.dumps([[load(paths) for paths in pair] for pair in json.load(sys.stdin)]))`;
 
-/** These messages appear for every override, reference or lower-case name, so they cannot excuse a wrong result. */
-const routine = /several values were given|python-dotenv expands|dotenv-expand|--keep-case/;
+/** Render says this for every reference, so it cannot excuse a wrong result. */
+const routine = /python-dotenv expands|dotenv-expand/;
+
+/** The variables that an import of these files says may expand differently. */
+function warnedByImport(files: readonly [string, string][]): string[] {
+  const parsed = files.map(([name, text]) => parseImport(Buffer.from(text), { name }));
+  const notes = combineFiles(parsed, {}).notes.filter(({ kind }) => kind === "expansion");
+  return notes.flatMap(({ keys = [] }) => keys.map(({ key }) => String(key)));
+}
 
 type Variables = Record<string, string>;
 
@@ -72,10 +80,12 @@ test("python-dotenv loads the same values, or a message names them", { skip }, a
     const directory = directoryWith(files);
     const paths = files.map(([name]) => join(directory, name));
     for (const way of ["one import", "a prefix for each file"] as const) {
-      const { text, messages } = await deliver({ way, paths, format: "env" });
+      const { text, renderMessages } = await deliver({ way, paths, format: "env" });
       const rendered = join(directoryWith([[".env", text]]), ".env");
-      const warnings = messages.filter((message) => !routine.test(message)).join("\n");
+      const warnings = renderMessages.filter((message) => !routine.test(message)).join("\n");
       const warned = namesOf(seed).filter((name) => new RegExp(`/${name}\\b`).test(warnings));
+      const imports = way === "one import" ? [files] : files.map((file) => [file]);
+      warned.push(...imports.flatMap(warnedByImport));
       cases.push({
         label: `QUORATE_SEED=${seed}, ${way}`,
         pair: [paths, [rendered]],

@@ -38,6 +38,7 @@ const history: CommandSpec = {
   flags: [
     bool("prefix", "all keys with this prefix"),
     string("since", "begin at this revision or time"),
+    bool("no-authors", "do not show who made each change"),
     full,
     json,
   ],
@@ -220,6 +221,10 @@ A directory is imported with one value for each file.`,
     string("prefix", "a prefix to add to every key"),
     string("separator", "the separator that joins nested names into a key", { default: "/" }),
     flags.strings("profile", "the Spring profiles to import; use default if none is active"),
+    bool(
+      "as-written",
+      "store each file's keys under their own names, without combining the files or applying Spring's rules",
+    ),
     bool("if-absent", "do not overwrite existing keys"),
     bool("force", "has no effect: an import overwrites existing keys by default"),
     ...writeFlags.filter(({ name }) => name !== "force"),

@@ -55,6 +55,8 @@ interface RunOptions {
   readonly acceptsConflicts?: boolean;
   /** The last line. Default: "N keys changed". */
   readonly summary?: (report: Report) => string;
+  /** The command's own fields of the JSON output. */
+  readonly json?: object;
 }
 
 /** Returns the exit code. With `--dry-run` it only shows the plan. */
@@ -87,7 +89,7 @@ export async function runPlan(
     signal: trap?.signal,
     onProgress: isQuiet || isJson(call) ? undefined : (changes) => call.out(linesOf(call, changes)),
   });
-  if (isJson(call)) call.out(jsonLine(planJson(plan, report)));
+  if (isJson(call)) call.out(jsonLine({ ...planJson(plan, report), ...options.json }));
   const [first = 0, ...later] = report.revisions;
   if (later.length > 0)
     call.err(
@@ -133,9 +135,13 @@ export function refusePlan(call: Call, plan: Plan, error: string, hint?: string)
   throw new ExitError(1, error, hint);
 }
 
-function showPlan(call: Call, plan: Plan, { isQuiet = false }: RunOptions): void {
+function showPlan(call: Call, plan: Plan, { isQuiet = false, json }: RunOptions): void {
   const hasValues = !isQuiet || call.flags.bool("full");
-  call.out(isJson(call) ? jsonLine(planJson(plan)) : linesOf(call, plan.changes, { hasValues }));
+  call.out(
+    isJson(call)
+      ? jsonLine({ ...planJson(plan), ...json })
+      : linesOf(call, plan.changes, { hasValues }),
+  );
   printNotes(call, plan);
 }
 

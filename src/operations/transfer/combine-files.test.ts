@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { combineFiles } from "./combine-files.ts";
 import { parseImport } from "./import.ts";
+import { noteText } from "./notes.ts";
 
 function combined(
   files: Record<string, string>,
@@ -15,7 +16,10 @@ function combined(
   const pairs = keys.map(({ key, value }) =>
     [key, value!].map((part) => Buffer.from(part).toString()),
   );
-  return { keys: Object.fromEntries(pairs) as Record<string, string>, notes: notes.join("\n") };
+  return {
+    keys: Object.fromEntries(pairs) as Record<string, string>,
+    notes: notes.map(noteText).join("\n"),
+  };
 }
 
 test("a later file replaces a list, and overrides another spelling", () => {
@@ -25,7 +29,7 @@ test("a later file replaces a list, and overrides another spelling", () => {
     "application-prod.properties": "n[0]=prod1\ndb.host=b",
   });
   assert.deepEqual(keys, { "p/db/host": "b", "p/db/port": "1", "p/n[0]": "prod1" });
-  assert.match(notes, /^application.properties:2: .* not imported: "p\/n\[1\]"$/);
+  assert.match(notes, /^application.properties:2: .* not written: "p\/n\[1\]"$/m);
 });
 
 test("records are written exactly as they are", () => {
@@ -65,7 +69,8 @@ test("the name of a file counts as a profile", () => {
     "application.yml": "a: 1\n---\nspring.profiles: test\na: 2",
     "application-prod.yml": "a: 3",
   };
-  assert.deepEqual(combined(files, ["prod"]), { keys: { "p/a": "3" }, notes: "" });
+  assert.deepEqual(combined(files, ["prod"]).keys, { "p/a": "3" });
+  assert.doesNotMatch(combined(files, ["prod"]).notes, /prod/);
   assert.throws(() => combined(files, ["prd"]), /Choose from "test", "prod"/);
   assert.match(combined(files, ["test"]).notes, /prod.yml is imported, although --profile/);
   const both = { "application-dev.yml": "a: 1", "application-prod.yml": "a: 2" };
@@ -135,6 +140,6 @@ test("a name that doubles the prefix's separator is reported", () => {
 test("a backslash that stays before a $ is reported", () => {
   for (const line of ["A=pa\\$word", "A='pa\\$word'"]) {
     const { notes } = parseImport(Buffer.from(line), { name: ".env" });
-    assert.match(notes.join("\n"), /"A" is stored with the backslash/);
+    assert.match(notes.map(noteText).join("\n"), /"A" is stored with the backslash/);
   }
 });

@@ -53,7 +53,11 @@ export function readCsv(file: ImportFile, isEscaped: boolean | undefined): "csv"
       cells.length === columns.length &&
       cells.every((cell, at) => columnName(cell) === columns[at]);
     if (isHeader || cells.every((cell) => cell.trim() === "")) {
-      file.note(line, `rows that ${isHeader ? "repeat the header" : "are blank"} are skipped`);
+      file.note(
+        line,
+        "reading",
+        `rows that ${isHeader ? "repeat the header" : "are blank"} are skipped`,
+      );
       continue;
     }
     const [key, value] = ["key", "value"].map((name) => cells[columns.indexOf(name)]);
@@ -80,12 +84,13 @@ export function readCsv(file: ImportFile, isEscaped: boolean | undefined): "csv"
       return isOurs === true ? decoded : literal;
     };
     if (value === "" && /^(?:total|sum)$/i.test(key))
-      file.note(line, `${quoted(key)} looks like a row of totals, but is read as a key`);
+      file.note(line, "syntax", `${quoted(key)} looks like a row of totals, but is read as a key`);
     file.add(line, read(key), read(value));
   }
   if (escapedLines.length > 0)
     file.note(
       escapedLines[0]!,
+      "reading",
       `escapes such as \\n are decoded in ${escapedLines.length} of the cells, ` +
         "starting here. The format plain-csv stores them as written",
     );
@@ -96,7 +101,7 @@ function rowsOf(file: ImportFile, header: { line: number; separator: string }) {
   const { text } = file;
   const above = text.split("\n", header.line - 1);
   if (above.some((line) => /[^\s,;|]/.test(line) && !/^sep=.$/.test(line)))
-    file.note(1, "the lines above the header are skipped");
+    file.note(1, "reading", "the lines above the header are skipped");
   // In a file whose header has a space after the separator, such spaces belong to no cell.
   const padding = text.split("\n", header.line).at(-1)!.includes(`${header.separator} `)
     ? " *"
@@ -117,11 +122,11 @@ function rowsOf(file: ImportFile, header: { line: number; separator: string }) {
       const [all, inQuotes, bare] = match;
       end = match[3]!;
       const written = inQuotes === undefined ? bare! : `"${inQuotes}"`;
-      if (all !== written + end) file.note(line, "spaces around cells are dropped");
+      if (all !== written + end) file.note(line, "reading", "spaces around cells are dropped");
       // A line break inside quotes is a part of the value, so it stays as the file has it.
       const value = inQuotes?.replaceAll("\n", () => file.lineEndings[line++ - 1]!);
       if (value?.includes("\r\n") === true)
-        file.note(row.line, "CRLF inside a cell is stored as CRLF");
+        file.note(row.line, "reading", "CRLF inside a cell is stored as CRLF");
       row.cells.push(value?.replaceAll('""', '"') ?? bare!);
       if (end === "\n") line++;
     }

@@ -32,12 +32,14 @@ export function readEnv(file: ImportFile): void {
         if (/\\[t"\\$]/.test(double ?? ""))
           file.note(
             line,
+            "syntax",
             String.raw`\t, \\, \" and \$ in ${quoted(name)} are decoded, as by Docker Compose. ` +
               "Node's dotenv keeps them, and so do single quotes",
           );
         if ((single ?? backtick)?.endsWith("\\") === true)
           file.note(
             line,
+            "syntax",
             `${quoted(name)} ends in a backslash. Node's dotenv may treat the text after it as part of the value`,
           );
         [text, value, mayExpand] = [
@@ -48,16 +50,19 @@ export function readEnv(file: ImportFile): void {
       } else if (value.includes("#"))
         file.note(
           line,
+          "syntax",
           `the # in ${quoted(name)} is stored as part of the value. Node's dotenv treats it as a comment`,
         );
       if (value.includes("\\$"))
         file.note(
           line,
+          "expansion",
           `${quoted(name)} is stored with the backslash before its $, and quorate run passes both on`,
         );
       if (mayExpand && /\$[{A-Z_]/.test(value))
         file.note(
           line,
+          "expansion",
           "variables such as ${NAME} are stored as written, and quorate run does not expand them",
         );
       file.add(line, name, value);

@@ -4,6 +4,7 @@ import { escapeForTerminal } from "../../base/index.ts";
 import { OperationError } from "../connection/index.ts";
 import { quoted } from "./import-file.ts";
 import type { Imported } from "./import.ts";
+import type { Note } from "./notes.ts";
 import { exclusionNote, otherProfileAdvice } from "./profiles.ts";
 
 interface FileName {
@@ -47,7 +48,19 @@ export function checkProfiles(files: readonly Imported[], chosen: readonly strin
   );
 }
 
-export function profileFileNotes(files: readonly Imported[], chosen: readonly string[]): string[] {
+export function fileNameNotes(files: readonly Imported[], chosen: readonly string[]): Note[] {
+  // An empty file overrides nothing, but its name can still introduce a profile.
+  const filled = files.filter(({ keys }) => keys.length > 0);
+  const texts = [
+    ...profileFileNotes(files, chosen),
+    ...defaultFileNotes(filled),
+    ...modeNotes(filled),
+    ...orderNotes(filled, chosen),
+  ];
+  return texts.map((text) => ({ kind: "override", text }));
+}
+
+function profileFileNotes(files: readonly Imported[], chosen: readonly string[]): string[] {
   if (files.length === 0) return [];
   const named = files.map(fileNameOf).filter(({ profile }) => profile !== undefined);
   if (chosen.length === 0) {
@@ -66,14 +79,14 @@ export function profileFileNotes(files: readonly Imported[], chosen: readonly st
 }
 
 /** Spring skips `application-default.yml` once another profile is active. */
-export const defaultFileNotes = (files: readonly Imported[]): string[] =>
+const defaultFileNotes = (files: readonly Imported[]): string[] =>
   files.flatMap((file) => {
     const { label, profile } = fileNameOf(file);
-    return profile === "default" && file.keys.length > 0 ? exclusionNote(label, file.keys) : [];
+    return profile === "default" ? exclusionNote(label, file.keys) : [];
   });
 
 /** The pattern `.env*` matches the files of all modes, but a program reads those of only one. */
-export function modeNotes(files: readonly Imported[]): string[] {
+function modeNotes(files: readonly Imported[]): string[] {
   const mode = /(?<=^\.env\.)(?:dev|development|test|staging|prod|production)\b/;
   const modes = new Set(files.flatMap((file) => mode.exec(fileNameOf(file).stem)?.[0] ?? []));
   if (modes.size < 2) return [];
@@ -100,7 +113,7 @@ function takesPrecedence(high: FileName, low: FileName, chosen: readonly string[
 }
 
 /** A shell sorts `application*.yml` so that the base file comes last. */
-export function orderNotes(files: readonly Imported[], chosen: readonly string[]): string[] {
+function orderNotes(files: readonly Imported[], chosen: readonly string[]): string[] {
   const names = files.map(fileNameOf);
   return names.flatMap((later, index) => {
     const earlier = names.slice(0, index).find((each) => takesPrecedence(each, later, chosen));

@@ -2,6 +2,8 @@ import { escapeForTerminal } from "../../base/index.ts";
 import { OperationError } from "../connection/index.ts";
 import type { WantedKey } from "../history/index.ts";
 import { decodeFile, type EncodingOptions } from "./encodings.ts";
+import type { Note, NoteKind } from "./notes.ts";
+import type { OmissionReason, OmittedKey } from "./omitted-keys.ts";
 
 /** One file while it is read: its text, and the keys and notes found so far. */
 export class ImportFile {
@@ -10,7 +12,8 @@ export class ImportFile {
   /** Each line ending as the file has it. */
   readonly lineEndings: readonly string[];
   readonly keys: WantedKey[] = [];
-  readonly notes: string[] = [];
+  readonly omitted: OmittedKey[] = [];
+  readonly notes: Note[] = [];
   /** The Spring profiles that its documents name. */
   readonly profiles = new Set<string>();
   readonly #name: string;
@@ -29,13 +32,18 @@ export class ImportFile {
 
   /** `why` must have stored text escaped. */
   refuse(line: number, why: string): never {
-    throw new OperationError(`${this.#name}:${line}: ${why}`);
+    throw new OperationError(`${this.#originOf(line)}: ${why}`);
   }
 
   /** The same text is noted only for its first line. */
-  note(line: number, text: string): void {
-    if (!this.#noted.has(text)) this.notes.push(`${this.#name}:${line}: ${text}`);
+  note(line: number, kind: NoteKind, text: string, keys?: Note["keys"]): void {
+    if (!this.#noted.has(text)) this.notes.push({ kind, origin: this.#originOf(line), text, keys });
     this.#noted.add(text);
+  }
+
+  omit(line: number, name: string, reason: OmissionReason): void {
+    const key = Buffer.concat([this.#prefix, Buffer.from(name)]);
+    this.omitted.push({ key, origin: this.#originOf(line), reason });
   }
 
   add(line: number, key: string | Uint8Array, value: string | Uint8Array, lease?: bigint): void {
@@ -46,18 +54,21 @@ export class ImportFile {
         ? Buffer.from(part)
         : this.refuse(line, "the text contains an unpaired surrogate");
     };
-    const origin = `${this.#name}:${line}`;
     this.keys.push({
       key: Buffer.concat([this.#prefix, bytesOf(key)]),
       value: bytesOf(value),
       lease,
-      origin,
+      origin: this.#originOf(line),
     });
+  }
+
+  #originOf(line: number): string {
+    return `${this.#name}:${line}`;
   }
 
   #decode(bytes: Uint8Array, options: EncodingOptions): string {
     const { text, note, fault } = decodeFile(bytes, options);
-    if (note !== undefined) this.note(1, note);
+    if (note !== undefined) this.note(1, "syntax", note);
     if (fault === undefined) return text;
     return this.refuse(
       text.slice(0, fault.at).split("\n").length,

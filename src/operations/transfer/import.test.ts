@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { exporter, exportFormats, type ImportOptions, parseImport } from "./index.ts";
+import { exporter, exportFormats, type ImportOptions, parseImport, noteText } from "./index.ts";
 import { fc } from "../../../test/fast-check.ts";
 
 const read = (text: string | Buffer, options: Partial<ImportOptions> = {}) => {
@@ -135,7 +135,10 @@ test("where readers disagree, a note names the line", () => {
   ];
   for (const [text, value, note] of cases) {
     assert.equal(read(text)["b"], value);
-    assert.match(parseImport(Buffer.from(text), { name: "f" }).notes.join("\n"), note);
+    assert.match(
+      parseImport(Buffer.from(text), { name: "f" }).notes.map(noteText).join("\n"),
+      note,
+    );
   }
 });
 

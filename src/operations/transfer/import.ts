@@ -7,11 +7,13 @@ import { ImportFile } from "./import-file.ts";
 import { readRecords, recordFormatOf } from "./records.ts";
 import { jsonTrees, yamlTrees } from "./syntax-tree.ts";
 import { readNested } from "./nested.ts";
-import { chooseSettings } from "./profiles.ts";
+import { asWrittenAdvice, type ChoiceOptions, chooseSettings } from "./profiles.ts";
 import { readProperties } from "./properties.ts";
 import { adviceForOtherFormat } from "./other-formats.ts";
 import { hasFlatValues, tomlTree } from "./toml.ts";
-import { isRenderWarning, noteRenderLosses, noteSeparator } from "./render-warnings.ts";
+import type { Note } from "./notes.ts";
+import type { OmittedKey } from "./omitted-keys.ts";
+import { noteRenderLosses, noteSeparator } from "./render-warnings.ts";
 
 export const importFormats = [
   "list",
@@ -39,6 +41,8 @@ export interface ImportOptions {
   readonly separator?: string | undefined;
   /** The Spring profiles whose documents apply. */
   readonly profiles?: readonly string[] | undefined;
+  /** Files are not combined. Without `profiles`, documents are not either, and a condition is an ordinary key. */
+  readonly asWritten?: boolean | undefined;
 }
 
 export interface Imported {
@@ -47,8 +51,9 @@ export interface Imported {
   readonly format: ImportFormat;
   /** In the file's order. */
   readonly keys: readonly WantedKey[];
-  /** What a person should know about how the file was read. Safe to print. */
-  readonly notes: readonly string[];
+  /** The settings that were left out when its documents were chosen and combined. */
+  readonly omitted: readonly OmittedKey[];
+  readonly notes: readonly Note[];
   /** The Spring profiles that the file names. */
   readonly profiles: readonly string[];
 }
@@ -102,9 +107,12 @@ function preferToml(
 ): Imported | OperationError {
   const toml = tryParse(bytes, { ...options, format: "toml" });
   if (guessed instanceof OperationError) return toml;
-  const guessedWith = (note: string): Imported => ({ ...guessed, notes: [note, ...guessed.notes] });
+  const guessedWith = (note: Note): Imported => ({ ...guessed, notes: [note, ...guessed.notes] });
   if (toml instanceof OperationError)
-    return guessedWith(`${toml.message}. It is read as ${guessed.format}`);
+    return guessedWith({
+      kind: "syntax",
+      text: `${toml.message}. It is read as ${guessed.format}`,
+    });
   const differing = guessed.keys.find(({ key, value }, index) => {
     const other = toml.keys[index];
     return other === undefined || !equalBytes(key, other.key) || !equalBytes(value!, other.value!);
@@ -116,12 +124,15 @@ function preferToml(
   });
   const values = guessed.keys.map(({ value }) => Buffer.from(value!).toString());
   if (!hasFlatValues(text, values)) return toml;
-  const flat = guessedWith(
-    `${differing.origin}: this TOML has no tables, so its names, lists and numbers are stored as written. ` +
+  const flat = guessedWith({
+    kind: "reading",
+    origin: differing.origin,
+    text:
+      "this TOML has no tables, so its names, lists and numbers are stored as written. " +
       "To split names at dots and store lists as JSON, choose the format toml. " +
       "Adding a table has the same effect, and the keys with the old names then remain until you delete them",
-  );
-  return { ...flat, notes: [...flat.notes, ...toml.notes.filter(isRenderWarning)] };
+  });
+  return { ...flat, notes: [...flat.notes, ...toml.notes.filter(({ kind }) => kind === "type")] };
 }
 
 function parseFile(bytes: Uint8Array, options: ImportOptions): Imported {
@@ -139,39 +150,47 @@ function parseFile(bytes: Uint8Array, options: ImportOptions): Imported {
     file.keys.length > 0 &&
     !["properties", "nested", "toml"].includes(format)
   )
-    file.note(1, `the format ${format} has no profiles, so all keys are read`);
-  if (file.keys.length === 0) file.note(1, "this file has no keys");
+    file.note(1, "reading", `the format ${format} has no profiles, so all keys are read`);
+  if (file.keys.length === 0) file.note(1, "reading", "this file has no keys");
   const notes = [...file.notes, ...(format === "list" || format === "csv" ? lockNotes(file) : [])];
-  return { name, format, keys: file.keys, notes, profiles: [...file.profiles] };
+  return {
+    name,
+    format,
+    keys: file.keys,
+    omitted: file.omitted,
+    notes,
+    profiles: [...file.profiles],
+  };
 }
 
 /**
  * Warns of keys that look like locks. CSV and the exports of earlier versions do not mark leases,
  * so only the name, `NAME/LEASE`, reveals a lock.
  */
-function lockNotes({ keys }: ImportFile): string[] {
+function lockNotes({ keys }: ImportFile): Note[] {
   const locks = keys.filter(
     ({ key, lease }) =>
       lease === undefined && /\/[\da-f]{15,16}(?:-\d+)?$/.test(latin1FromBytes(key)),
   );
   if (locks.length === 0) return [];
-  return [
-    `${locks[0]!.origin}: ${keyCount(locks.length)} named like a lock or an election ` +
-      `would never expire, because the file does not specify a lease: ${keyList(locks)}`,
-  ];
+  const text =
+    `${keyCount(locks.length)} named like a lock or an election ` +
+    `would never expire, because the file does not specify a lease: ${keyList(locks)}`;
+  return [{ kind: "loss", origin: locks[0]!.origin, text }];
 }
 
 function read(
   file: ImportFile,
-  { name, format, separator = "/", profiles = [] }: ImportOptions,
+  { name, format, separator = "/", profiles = [], asWritten = false }: ImportOptions,
 ): ImportFormat {
+  const choice = { separator, profiles, asWritten };
   // From the first character that is not in a comment.
   const start = file.text
     .slice(/^(?:\s+|(?:#|\/\/).*|\/\*[^]*?\*\/)*/.exec(file.text)![0].length)
     .slice(0, 4096);
   if (start.startsWith("```")) file.refuse(1, "remove the Markdown ``` lines around the content");
   if (format === "properties") {
-    const settings = chooseSettings(file, readProperties(file), { profiles, separator });
+    const settings = chooseSettings(file, readProperties(file), choice);
     noteRenderLosses(file, settings);
     for (const { line, key, value } of settings) {
       // A name at the top level is usually a complete key.
@@ -182,25 +201,33 @@ function read(
     return format;
   }
   if (format === "toml") {
-    readNested(file, [tomlTree(file)], { separator, profiles, isGuessed: false });
+    // TOML has only one document, so there is nothing to choose if its condition is an ordinary key.
+    readNested(file, [tomlTree(file)], {
+      ...choice,
+      profiles: asWritten ? [] : profiles,
+      isGuessed: false,
+    });
     return format;
   }
   if (start === "") return format ?? "list";
   const kind = format ?? flatFormatOf(name, start, file.text);
   if (kind === "csv" || kind === "plain-csv") return readCsv(file, format && format === "csv");
   if (kind === "env") {
-    if (format === undefined && !/\.env\b/i.test(name)) checkNotProperties(file);
+    if (format === undefined && !/\.env\b/i.test(name)) checkNotProperties(file, choice);
     readEnv(file);
     return kind;
   }
   // YAML may begin with a bracket too, but then its names need no double quotes.
   const isJson = /^[[{]/.test(start) && !/^[[\s]*\{\s*[\w']/.test(start);
   if (!isJson && /^[[{]/.test(start) && !/\.ya?ml$/i.test(name))
-    file.note(1, "this is not JSON, because a name has no double quotes. It is read as YAML");
+    file.note(
+      1,
+      "reading",
+      "this is not JSON, because a name has no double quotes. It is read as YAML",
+    );
   const trees = isJson ? jsonTrees(file) : yamlTrees(file);
   const found = kind ?? recordFormatOf(trees, isJson) ?? "nested";
-  if (found === "nested")
-    readNested(file, trees, { separator, profiles, isGuessed: format === undefined });
+  if (found === "nested") readNested(file, trees, { ...choice, isGuessed: format === undefined });
   else readRecords(file, trees, found, { isGuessed: format === undefined, isJson });
   return found;
 }
@@ -209,16 +236,21 @@ function read(
  * Checks that the file is not Java properties. Without a file name to go by, as on standard input,
  * those look like a .env file.
  */
-function checkNotProperties(file: ImportFile): void {
+function checkNotProperties(file: ImportFile, { asWritten }: ChoiceOptions): void {
   const lines = file.text.split("\n");
   const advice = "If this is a Java properties file, choose the format properties";
   const profile = lines.findIndex((line) => line.startsWith("spring.config.activate."));
-  if (profile >= 0)
-    file.refuse(profile + 1, `the format env would merge this Spring profile. ${advice}`);
+  const hasDocuments = /^#---/m.test(file.text);
+  if (profile >= 0 && (hasDocuments || !asWritten))
+    file.refuse(
+      profile + 1,
+      `the format env would merge this Spring profile. ${advice}${hasDocuments ? "" : asWrittenAdvice}`,
+    );
   const differing = lines.findIndex((line) =>
     /^\s*(?:!|[\w-]+\.[^=]*=(?:\s*["']|.*(?:\s#|\\)))/.test(line),
   );
-  if (differing >= 0) file.note(differing + 1, `this line is read as in a .env file. ${advice}`);
+  if (differing >= 0)
+    file.note(differing + 1, "syntax", `this line is read as in a .env file. ${advice}`);
 }
 
 /** Undefined for JSON and YAML. */

@@ -1,5 +1,6 @@
 import { combineFiles } from "./combine-files.ts";
 import { type ImportOptions, parseImport } from "./import.ts";
+import { noteText } from "./notes.ts";
 
 /** The keys and notes of a file, as text. */
 export function imported(
@@ -11,5 +12,8 @@ export function imported(
   const pairs = keys.map(
     ({ key, value }) => [Buffer.from(key).toString(), Buffer.from(value!).toString()] as const,
   );
-  return { keys: Object.fromEntries(pairs), notes: [...file.notes, ...notes].join("\n") };
+  return {
+    keys: Object.fromEntries(pairs),
+    notes: [...file.notes, ...notes].map(noteText).join("\n"),
+  };
 }

@@ -10,4 +10,6 @@ export {
   type ImportOptions,
   parseImport,
 } from "./import.ts";
+export { isWarning, type Note, noteText, warningsLast } from "./notes.ts";
+export type { OmittedKey } from "./omitted-keys.ts";
 export { overwriteNotes, storedKeyNotes } from "./stored-keys.ts";

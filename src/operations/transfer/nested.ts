@@ -2,13 +2,11 @@
 import { type ImportFile, quoted } from "./import-file.ts";
 import { isRecord } from "./records.ts";
 import { literalInList, type Tree } from "./syntax-tree.ts";
-import { chooseSettings, type Setting } from "./profiles.ts";
+import { type ChoiceOptions, chooseSettings, type Setting } from "./profiles.ts";
 import { noteRenderLosses, noteSeparator } from "./render-warnings.ts";
 
-interface NestedOptions {
-  readonly separator: string;
+interface NestedOptions extends ChoiceOptions {
   readonly isGuessed: boolean;
-  readonly profiles: readonly string[];
 }
 
 export function readNested(file: ImportFile, trees: readonly Tree[], options: NestedOptions): void {
@@ -52,11 +50,12 @@ function settingsOf(
       }
       return;
     }
-    if (tree.kind === "list") file.note(tree.line, "a list is stored as one value, in JSON");
+    if (tree.kind === "list")
+      file.note(tree.line, "reading", "a list is stored as one value, in JSON");
     if (tree.kind === "scalar" && tree.style !== "string" && /^(?:null|~)$/i.test(tree.text))
       file.refuse(
         tree.line,
-        `${quoted(key)} is null, which etcd cannot store. Write "" for an empty value, or "null"`,
+        `${quoted(key)} is null, which etcd cannot store. Write "" for an empty value, or remove the setting`,
       );
     const value = tree.kind === "scalar" ? tree.text : jsonOf(file, tree);
     settings.push({ line: tree.line, key, property, value, tree });
@@ -82,6 +81,7 @@ function settingsOf(
 function noteEmptyName(file: ImportFile, line: number): void {
   file.note(
     line,
+    "name",
     "a key cannot represent an empty name, so quorate render would lose it or refuse the prefix. " +
       "Rename it, or store the whole file as one value with etcdctl put",
   );
@@ -93,7 +93,11 @@ function jsonOf(file: ImportFile, tree: Tree): string {
     const names = new Set<string>();
     const members = tree.entries.map(([name, inner]) => {
       if (names.has(name))
-        file.note(inner.line, `a map in a list has ${quoted(name)} twice. Both are stored`);
+        file.note(
+          inner.line,
+          "syntax",
+          `a map in a list has ${quoted(name)} twice. Both are stored`,
+        );
       names.add(name);
       return `${JSON.stringify(name)}:${jsonOf(file, inner)}`;
     });
@@ -103,6 +107,6 @@ function jsonOf(file: ImportFile, tree: Tree): string {
   const literal = literalInList(tree.text);
   if (literal !== undefined) return literal;
   if (!Number.isNaN(Number(tree.text)))
-    file.note(tree.line, "in a list, a number such as .5 or 010 becomes text");
+    file.note(tree.line, "type", "in a list, a number such as .5 or 010 becomes text");
   return JSON.stringify(tree.text);
 }

@@ -64,7 +64,10 @@ test("a file of one profile needs a choice too, and its condition is not stored"
     ["a.toml", 'a = 1\n[spring.config.activate]\non-profile = "dev"'],
     ["a.properties", "spring.config.activate.on-profile=dev\na=1"],
   ] as const) {
-    assert.throws(() => imported(text, { name }), /"dev". Choose one with --profile NAME$/);
+    assert.throws(
+      () => imported(text, { name }),
+      /"dev". Choose one with --profile NAME\. .*--as-written$/,
+    );
     assert.deepEqual(imported(text, { name, profiles: ["dev"] }).keys, { a: "1" });
   }
   assert.throws(
@@ -111,5 +114,5 @@ test("spring.config.import is stored with a warning, even if a later document cl
     assert.match(notes, warning);
   }
   const unused = "a: 1\n---\nspring.profiles: dev\nspring.config.import: db.yml";
-  assert.equal(imported(unused, { name: "a.yml", profiles: ["default"] }).notes, "");
+  assert.doesNotMatch(imported(unused, { name: "a.yml", profiles: ["default"] }).notes, warning);
 });

@@ -5,6 +5,7 @@ import {
   configImportNotes,
   type Entry,
   pathOf,
+  propertyOf,
   quotedKeys,
 } from "../settings/index.ts";
 import { type ImportFile, quoted } from "./import-file.ts";
@@ -18,6 +19,12 @@ export interface Setting {
   readonly value: string;
   /** The value as it was parsed, in a format that has types. */
   readonly tree?: Tree;
+}
+
+export interface ChoiceOptions {
+  readonly profiles: readonly string[];
+  readonly separator: string;
+  readonly asWritten: boolean;
 }
 
 type Document = readonly Setting[];
@@ -37,45 +44,77 @@ export const otherProfileAdvice = (names: ReadonlySet<string>): string =>
     ? ". For another profile, also name its file application-NAME.yml, which may be empty"
     : ", or use --profile default if none of them is active";
 
+export const asWrittenAdvice =
+  ". To store the condition as an ordinary key, use quorate import --as-written";
+
 /**
  * Returns the settings of the documents that apply to the profiles, without their conditions. A later
  * document overrides an earlier one. A file that has a condition is refused if no profile is chosen.
+ * `asWritten` lifts that refusal only for a single document, because several would mix the environments.
  */
 export function chooseSettings(
   file: ImportFile,
   documents: readonly Document[],
-  { profiles, separator }: { readonly profiles: readonly string[]; readonly separator: string },
+  options: ChoiceOptions,
 ): Setting[] {
+  const { profiles, asWritten } = options;
   const conditions = documents.flat().filter(isCondition);
   const names = new Set(conditions.flatMap(({ value }) => tokensOf(value)).filter(isName));
   for (const name of names) file.profiles.add(name);
-  if (profiles.length === 0 && conditions.length > 0) {
+  const hasDocuments = documents.length > 1;
+  if (profiles.length === 0 && conditions.length > 0 && (hasDocuments || !asWritten)) {
     const hasMainSettings = documents.some((document) => !document.some(isCondition));
     file.refuse(
       conditions[0]!.line,
       `this file has settings for the Spring profiles ${[...names].map(quoted).join(", ")}. ` +
         "Choose one with --profile NAME" +
-        (hasMainSettings ? otherProfileAdvice(names) : ""),
+        (hasMainSettings ? otherProfileAdvice(names) : "") +
+        (hasDocuments ? "" : asWrittenAdvice),
     );
   }
-  if (profiles.length === 0 && documents.length > 1)
-    file.note(documents[1]![0]?.line ?? 1, `the file's ${documents.length} documents are merged`);
-  const applying = documents.filter((document) => applies(file, document, profiles));
-  for (const document of applying) noteExclusion(file, document);
-  const chosen = applying.map((document) => document.filter((setting) => !isCondition(setting)));
+  if (profiles.length === 0 && hasDocuments)
+    file.note(
+      documents[1]![0]?.line ?? 1,
+      "reading",
+      `the file's ${documents.length} documents are merged`,
+    );
+  if (profiles.length === 0 && asWritten) return documents.flat();
+  const chosen = chooseDocuments(file, documents, profiles);
   for (const setting of chosen.flat().filter(({ value }) => value !== "")) {
-    for (const note of configImportNotes(setting, setting.property)) file.note(setting.line, note);
+    for (const note of configImportNotes(setting, setting.property))
+      file.note(setting.line, "override", note);
   }
-  const settings = chosen.length === 1 ? chosen[0]! : combineDocuments(file, chosen, separator);
+  const settings = chosen.length === 1 ? chosen[0]! : combineDocuments(file, chosen, options);
   for (const { line, property } of settings) {
     if (/^spring\.profiles\.(?:active|default|include|group)\b/.test(property))
       file.note(
         line,
+        "reading",
         `${quoted(property)} is stored, but only --profile selects which documents are imported, ` +
           "and no other file is read because of it",
       );
   }
   return settings;
+}
+
+/** Returns the documents that apply, without their conditions. */
+function chooseDocuments(
+  file: ImportFile,
+  documents: readonly Document[],
+  profiles: readonly string[],
+): Setting[][] {
+  const chosen: Setting[][] = [];
+  for (const document of documents) {
+    for (const { line, key } of document.filter(isCondition)) file.omit(line, key, "condition");
+    const settings = document.filter((setting) => !isCondition(setting));
+    if (applies(file, document, profiles)) {
+      noteExclusion(file, document);
+      chosen.push(settings);
+    } else {
+      for (const { line, key } of settings) file.omit(line, key, "profile");
+    }
+  }
+  return chosen;
 }
 
 /**
@@ -89,7 +128,11 @@ function noteExclusion(file: ImportFile, document: Document): void {
     .find(({ value }) => tokensOf(value).some(excludes));
   const settings = document.filter((setting) => !isCondition(setting));
   if (condition === undefined || settings.length === 0) return;
-  file.note(condition.line, exclusionNote(`the document for ${quoted(condition.value)}`, settings));
+  file.note(
+    condition.line,
+    "override",
+    exclusionNote(`the document for ${quoted(condition.value)}`, settings),
+  );
 }
 
 /** The remedy depends on the project's other files and prefixes, so only the manual gives it. */
@@ -101,13 +144,19 @@ export const exclusionNote = (source: string, settings: readonly Pick<Entry, "ke
 function combineDocuments(
   file: ImportFile,
   documents: readonly Document[],
-  separator: string,
+  { profiles, separator }: ChoiceOptions,
 ): Setting[] {
   const layers = documents.map((document) =>
     document.map((setting) => ({ ...setting, path: pathOf(setting.key, separator) })),
   );
   const { settings, warnings } = combineLayers(layers);
-  for (const { entry, text } of warnings) file.note(entry.line, text);
+  for (const { entry, text } of warnings) file.note(entry.line, "override", text);
+  const finalKeys = new Map(settings.map(({ name, first }) => [name, first.key]));
+  for (const { line, key, path } of layers.flat()) {
+    const finalKey = finalKeys.get(propertyOf(path));
+    if (finalKey === undefined) file.omit(line, key, profiles.length > 0 ? "profile" : "list");
+    else if (finalKey !== key) file.omit(line, key, "spelling");
+  }
   return settings.map(({ entry, first }) => ({ ...entry, key: first.key }));
 }
 

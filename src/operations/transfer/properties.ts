@@ -29,6 +29,7 @@ export function readProperties(file: ImportFile): Setting[][] {
         if (documents.at(-1)!.length > 0 && isNextToComment(lines, at))
           file.note(
             at + 1,
+            "syntax",
             "a new document begins here, but Spring ignores a separator next to a comment. Remove one of the two",
           );
         documents.push([]);
@@ -54,7 +55,11 @@ function settingOf(file: ImportFile, line: number, text: string): Setting {
         if (letter === "u")
           file.refuse(line, "\\u needs four hexadecimal digits. Write \\\\ for a backslash");
         if (/\w/.test(letter) && escapes[letter] === undefined)
-          file.note(line, "a single backslash is dropped, as in Java. Write \\\\ to keep one");
+          file.note(
+            line,
+            "reading",
+            "a single backslash is dropped, as in Java. Write \\\\ to keep one",
+          );
         return escapes[letter] ?? letter;
       },
     );
@@ -63,11 +68,14 @@ function settingOf(file: ImportFile, line: number, text: string): Setting {
   if (!/[=:]/.test(start.slice(name.length)))
     file.note(
       line,
+      "reading",
       "this name is not followed by = or :, so it ends at the first space, as in Java",
     );
   if (/[^\\][ \t]$/.test(value))
-    file.note(line, "spaces at the end of a value are stored, as in Java");
-  if (/^(["']).*\1$/.test(value)) file.note(line, "quotes around a value are stored, as in Java");
-  if (value.includes("${")) file.note(line, "variables such as ${NAME} are stored as written");
+    file.note(line, "reading", "spaces at the end of a value are stored, as in Java");
+  if (/^(["']).*\1$/.test(value))
+    file.note(line, "reading", "quotes around a value are stored, as in Java");
+  if (value.includes("${"))
+    file.note(line, "reading", "variables such as ${NAME} are stored as written");
   return { line, key, property: key, value: unescaped(value) };
 }

@@ -100,7 +100,7 @@ function kvsOf(file: ImportFile, answer: Mapping): Tree[] {
   }
   const more = fieldOf(answer, "more");
   if (more?.kind === "scalar" && more.text === "true")
-    file.note(more.line, "this dump was truncated by a limit; the cluster had more keys");
+    file.note(more.line, "loss", "this dump was truncated by a limit; the cluster had more keys");
   const kvs = fieldOf(answer, "kvs");
   return kvs === undefined ? [] : [kvs];
 }
@@ -128,9 +128,9 @@ const readers: Readonly<Record<RecordFormat, (file: ImportFile, record: KeyRecor
   },
   consul(file, record) {
     if (record.has("flags") && record.text("flags") !== "0")
-      file.note(record.line, "Consul's flags have no counterpart in etcd and are dropped");
+      file.note(record.line, "loss", "Consul's flags have no counterpart in etcd and are dropped");
     if (record.has("session"))
-      file.note(record.line, "a key that a Consul session holds becomes a plain key");
+      file.note(record.line, "loss", "a key that a Consul session holds becomes a plain key");
     file.add(record.line, record.text("key"), record.has("value") ? record.base64("value") : "");
   },
 };
@@ -174,7 +174,7 @@ function checkNotConsul(file: ImportFile, records: readonly KeyRecord[]): void {
   if (texts.some((value) => value.length > 4 || value.endsWith("=")))
     file.refuse(records[0]!.line, advice);
   if (texts.length > 0 || values.some((value) => value.length > 16 || value.endsWith("=")))
-    file.note(records[0]!.line, advice);
+    file.note(records[0]!.line, "syntax", advice);
 }
 
 /** One record, whose fields are all known to its format. */

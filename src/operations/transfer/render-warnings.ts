@@ -1,6 +1,6 @@
 // Warns if a file relies on types, on the order of names, or on a name that contains the separator.
 // etcd stores only keys and text, so only an import can notice that.
-import { isList, isTypedValue, quotedKeys } from "../settings/index.ts";
+import { isList, isTypedValue } from "../settings/index.ts";
 import { type ImportFile, quoted } from "./import-file.ts";
 import type { Setting } from "./profiles.ts";
 import { literalInList, type Tree } from "./syntax-tree.ts";
@@ -54,7 +54,12 @@ export function noteRenderLosses(file: ImportFile, settings: readonly Setting[])
     }
   }
   for (const [loss, all] of affected)
-    file.note(all[0]!.line, `quorate render ${warnings[loss]}: ${quotedKeys(all)}`);
+    file.note(
+      all[0]!.line,
+      loss === "empty" ? "empty" : "type",
+      `quorate render ${warnings[loss]}`,
+      all,
+    );
 }
 
 /** `name` is meant as one part of a key. */
@@ -67,10 +72,8 @@ export function noteSeparator(
   if (!name.replaceAll(/\[[^[\]]*\]/g, "").includes(separator)) return;
   file.note(
     line,
+    "name",
     `a name contains the separator ${quoted(separator)}, so quorate render would split it. ` +
       'To use a different --separator, see "Formats" in docs/import-export.md',
   );
 }
-
-export const isRenderWarning = (note: string): boolean =>
-  Object.values(warnings).some((text) => note.includes(text));

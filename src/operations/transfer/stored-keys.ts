@@ -14,19 +14,14 @@ import {
   treeOf,
 } from "../settings/index.ts";
 import { textOf } from "../values/index.ts";
-import type { CombineOptions, FileEntry } from "./combine-files.ts";
+import type { CombinedFiles, CombineOptions, FileEntry } from "./combine-files.ts";
+import { listNote, type Note } from "./notes.ts";
+import { keyNames } from "./omitted-keys.ts";
 
 interface StoredOptions extends CombineOptions {
   /** The import keeps the keys that exist. */
   readonly ifAbsent?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
-}
-
-interface StoredKeyNote {
-  /** Safe to print. */
-  readonly text: string;
-  /** The keys that the note advises to delete. The caller adds a command for each. */
-  readonly obsolete?: readonly string[];
 }
 
 interface KeyEntry extends Entry {
@@ -40,15 +35,21 @@ const obsoleteKeysMax = 100;
 /** Call this before the import writes. */
 export async function storedKeyNotes(
   etcd: Etcd,
-  settings: readonly FileEntry[],
+  combined: CombinedFiles,
   options: StoredOptions,
-): Promise<StoredKeyNote[]> {
-  if (settings.length === 0) return [];
+): Promise<Note[]> {
+  const { settings } = combined;
+  if (settings.length === 0 || options.asWritten === true) return [];
   const stored = await readStored(etcd, settings, options);
-  if (typeof stored !== "string") return compare(stored, settings, options);
+  if (typeof stored !== "string") return compare(stored, combined, options);
   const hasItems = settings.some(({ path }) => /\[\d+\]/.test(propertyOf(path)));
   return hasItems
-    ? [{ text: `could not look for list items of an earlier import, because ${stored}` }]
+    ? [
+        {
+          kind: "stored",
+          text: `could not look for list items of an earlier import, because ${stored}`,
+        },
+      ]
     : [];
 }
 
@@ -102,45 +103,62 @@ function sharedFolder(settings: readonly FileEntry[], separator: string): Uint8A
 
 function compare(
   stored: readonly KeyEntry[],
-  imported: readonly KeyEntry[],
+  { keys, settings: imported, omittedFromLast }: CombinedFiles,
   options: StoredOptions,
-): StoredKeyNote[] {
+): Note[] {
   const keepsStored = options.ifAbsent === true;
   const [losing, winning] = keepsStored ? [imported, stored] : [stored, imported];
-  const { settings, warnings } = combineLayers([losing, winning]);
+  const { settings, warnings } = combineLayers<KeyEntry>([losing, winning]);
   const kept = new Set(settings.map(({ entry }) => latin1FromBytes(entry.key)));
   const surplus = losing.filter(({ key }) => !kept.has(latin1FromBytes(key)));
-  const conditions = stored.filter(({ path }) => conditionKindOf(propertyOf(path)) !== undefined);
-  const notes = warnings.map(({ text }) => ({ text }));
-  if (keepsStored && surplus.length > 0)
-    notes.push({
-      text: `these keys are added to a list or setting that is already stored, so a program gets a mixture: ${quotedKeys(surplus)}`,
-    });
+  // A program may read a key that the last file sets, so no note may advise deleting it.
+  const needed = keyNames([...keys, ...omittedFromLast]);
+  const mayDelete = ({ key }: KeyEntry): boolean => !needed.has(latin1FromBytes(key));
+  const omitted = keyNames(omittedFromLast);
+  const stale = stored.filter(({ key }) => omitted.has(latin1FromBytes(key)));
   const tree = treeOf(imported, () => {});
-  const importedKeys = new Set(imported.map(({ key }) => latin1FromBytes(key)));
-  const colliding = stored.filter(
-    ({ key, path }) => collides(path, tree) && !importedKeys.has(latin1FromBytes(key)),
-  );
-  if (colliding.length > 0)
-    notes.push({
-      text:
-        "these stored keys are a value where the import has a map, or the reverse, so quorate render " +
-        `will refuse to write JSON or YAML. If they are obsolete, delete them: ${quotedKeys(colliding)}`,
-    });
   return [
-    ...notes,
-    ...deletionNote(
-      "these keys are left over from a list or setting that this import replaces, " +
-        "so quorate render would mix them with the new ones or refuse them. If they are obsolete, delete them",
-      keepsStored ? [] : surplus,
+    ...warnings.map(({ text }): Note => ({ kind: "override", text })),
+    ...listNote(
+      "stored",
+      "these keys are added to a list or setting that is already stored, so a program gets a mixture",
+      keepsStored ? surplus : [],
+    ),
+    ...listNote(
+      "stored",
+      "these stored keys are a value where the import has a map, or the reverse, so quorate render " +
+        "will refuse to write JSON or YAML. If they are obsolete, delete them",
+      stored.filter(({ path }) => collides(path, tree)).filter(mayDelete),
+    ),
+    ...listNote(
+      "stored",
+      "the last file sets these stored keys, but they are not updated, " +
+        "and quorate render would mix them with the new ones or refuse them",
+      stale.filter((entry) => !isCondition(entry)),
+    ),
+    ...listNote(
+      "stored",
+      `${conditionWarning} (see "Limits with Spring" in docs/reference/render.md), and this import does not update it`,
+      stale.filter(isCondition),
     ),
     ...deletionNote(
-      "a stored condition can make Spring ignore the whole rendered file. " +
+      "these keys are left over from a list or setting that this import replaces, " +
+        "so quorate render would mix them with the new ones or refuse them. " +
+        "If your programs still read them, use quorate import --as-written. If they are obsolete, delete them",
+      keepsStored ? [] : surplus.filter(mayDelete),
+    ),
+    ...deletionNote(
+      `${conditionWarning}. ` +
         "If the stored settings are right for every environment that renders this prefix, delete it",
-      conditions,
+      stored.filter(isCondition).filter(mayDelete),
     ),
   ];
 }
+
+const conditionWarning = "a stored condition can make Spring ignore the whole rendered file";
+
+const isCondition = ({ path }: KeyEntry): boolean =>
+  conditionKindOf(propertyOf(path)) !== undefined;
 
 /** Says whether the path ends at a map of the tree, or continues below one of its values. */
 function collides(path: readonly string[], tree: Tree<KeyEntry>): boolean {
@@ -153,9 +171,15 @@ function collides(path: readonly string[], tree: Tree<KeyEntry>): boolean {
   return children !== undefined;
 }
 
-function deletionNote(text: string, entries: readonly KeyEntry[]): StoredKeyNote[] {
+function deletionNote(text: string, entries: readonly KeyEntry[]): Note[] {
   if (entries.length === 0) return [];
   const obsolete = entries.slice(0, obsoleteKeysMax).map(({ key }) => textOf(key)!);
   const rest = entries.length - obsolete.length;
-  return [{ text: rest > 0 ? `${text}, and import again to see ${rest} more` : text, obsolete }];
+  return [
+    {
+      kind: "stored",
+      text: rest > 0 ? `${text}, and import again to see ${rest} more` : text,
+      obsolete,
+    },
+  ];
 }

@@ -14,8 +14,10 @@ import {
   combineFiles,
   type Imported,
   importFormats,
+  noteText,
   parseImport,
   storedKeyNotes,
+  warningsLast,
 } from "../../../operations/transfer/index.ts";
 import { escapeBytes, unescaped } from "../../../operations/values/index.ts";
 import { type Context, currentRevision, rangeOf, type Selection } from "../context.ts";
@@ -180,19 +182,21 @@ async function importFile(context: Context, args: Import): Promise<Plan> {
       profiles: chosen,
     }),
   );
-  const { keys, settings, notes } = combineFiles([imported], { prefix, profiles: chosen });
+  const combined = combineFiles([imported], { prefix, profiles: chosen });
+  const { keys, notes } = combined;
   // All keys are read at one revision, so that the same plan can be made again.
   const at = args.at ?? (keys[0] && (await currentRevision(context, { from: keys[0].key })));
   const plan = await planState(context.etcd, keys, { ...planOptions(context, args), at, ifAbsent });
   const { etcd, signal } = context;
-  const storedNotes = await storedKeyNotes(etcd, settings, { prefix, ifAbsent, signal });
-  const storedWarnings = storedNotes.map(({ text, obsolete = [] }) => {
-    const commands = obsolete.map((key) => deleteCommand(context, key));
+  const storedNotes = await storedKeyNotes(etcd, combined, { prefix, ifAbsent, signal });
+  const warnings = warningsLast([...imported.notes, ...notes, ...storedNotes]).map((note) => {
+    const text = noteText(note);
+    const commands = (note.obsolete ?? []).map((key) => deleteCommand(context, key));
     return commands.length > 0 ? `${text}, after the import: ${commands.join(" && ")}` : text;
   });
   const { options = [], ...rest } = await actionPlanOf(context, plan, args, {
     permissions: await permissionsOf(context),
-    warnings: [...imported.notes, ...notes, ...storedWarnings],
+    warnings,
     expiredLabel: "Include all keys with leases, even if they will never expire",
   });
   const [warning] = overwriteWarnings(plan);

@@ -16,6 +16,10 @@ import {
   exportFormats,
   type Imported,
   importFormats,
+  isWarning,
+  type Note,
+  noteText,
+  type OmittedKey,
   overwriteNotes,
   parseImport,
   storedKeyNotes,
@@ -27,6 +31,7 @@ import { choiceOf } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
 import { readDirectory } from "../import-directory.ts";
 import { exportPages } from "../export-pages.ts";
+import { bytesJson } from "../json.ts";
 import { checkWritable, planOptionsOf, runPlan } from "../run-plan.ts";
 import { userNameOf } from "../../../operations/connection/index.ts";
 
@@ -37,12 +42,12 @@ export const importKeys = (call: Call): Promise<number | void> =>
     const files: Imported[] = [];
     for (const path of call.arguments) files.push(await readImport(call, path));
     const combined = combineFiles(files, options);
-    for (const note of combined.notes) call.err(`${note}\n`);
+    printInformation(call, combined.notes);
     const ifAbsent = call.flags.bool("if-absent");
     if (ifAbsent && call.flags.bool("force"))
       throw new ExitError(128, "--if-absent and --force cannot be used together");
     const plan = await planWrites(etcd, combined.keys, { ...planOptionsOf(call), ifAbsent });
-    const storedNotes = await storedKeyNotes(etcd, combined.settings, { ...options, ifAbsent });
+    const storedNotes = await storedKeyNotes(etcd, combined, { ...options, ifAbsent });
     const existing = plan.leftOut.filter(({ reason }) => reason === "exists").length;
     const leased = plan.leftOut.filter(({ reason }) => isLeaseReason(reason));
     const summaryOf = (count: number, verb: string, appeared = 0): string =>
@@ -60,6 +65,7 @@ export const importKeys = (call: Call): Promise<number | void> =>
       onConflict: ifAbsent ? "skip" : "overwrite",
       isQuiet: true,
       acceptsConflicts: true,
+      json: { omitted: combined.omitted.map(omittedJson) },
       summary: (report: Report) =>
         [
           ...overwriteNotes(plan, report),
@@ -73,26 +79,48 @@ export const importKeys = (call: Call): Promise<number | void> =>
         "hint: add --leased to import keys whose lease does " +
           "not exist in this cluster. They will never expire\n",
       );
-    // Until the new keys are all written, the old ones are still needed.
-    const ending = call.flags.bool("dry-run") ? ". Do so only after the real import:" : ":";
-    for (const { text, obsolete = [] } of status === 0 ? storedNotes : []) {
-      call.err(obsolete.length > 0 ? `${text}${ending}\n` : `${text}\n`);
-      for (const key of obsolete)
-        call.err(`    ${suggestedCommand(call, ["etcdctl", "del"], { key })}\n`);
-    }
     if (call.flags.bool("dry-run")) call.err(`${summaryOf(plan.changes.length, "would be put")}\n`);
+    for (const { notes } of [...files, combined]) printWarnings(call, notes);
+    // Until the new keys are all written, the old ones are still needed.
+    if (status === 0) printWarnings(call, storedNotes);
     return status;
   });
+
+const omittedJson = ({ key, reason, origin }: OmittedKey): object => ({
+  ...bytesJson("key", key),
+  reason,
+  origin,
+});
+
+function printInformation(call: Call, notes: readonly Note[]): void {
+  for (const note of notes.filter((each) => !isWarning(each))) call.err(`${noteText(note)}\n`);
+}
+
+function printWarnings(call: Call, notes: readonly Note[]): void {
+  const ending = call.flags.bool("dry-run") ? ". Do so only after the real import:" : ":";
+  for (const note of notes.filter(isWarning)) {
+    const { obsolete = [] } = note;
+    call.err(`warning: ${noteText(note)}${obsolete.length > 0 ? ending : ""}\n`);
+    for (const key of obsolete)
+      call.err(`    ${suggestedCommand(call, ["etcdctl", "del"], { key })}\n`);
+  }
+}
 
 function sharedOptionsOf({ flags }: Call): {
   prefix: Uint8Array;
   separator: string;
   profiles: string[];
+  asWritten: boolean;
 } {
   const separator = flags.string("separator");
   if (separator === "") throw new ExitError(128, "--separator must not be empty");
   const profiles = flags.strings("profile").map((each) => each.trim());
-  return { prefix: Buffer.from(flags.string("prefix")), separator, profiles };
+  return {
+    prefix: Buffer.from(flags.string("prefix")),
+    separator,
+    profiles,
+    asWritten: flags.bool("as-written"),
+  };
 }
 
 /** The path `-` is standard input. */
@@ -114,7 +142,7 @@ async function readImport(call: Call, path: string): Promise<Imported> {
   const imported = parseImport(bytes, options);
   const { format, notes } = imported;
   if (format !== "list") call.err(`reading ${escapeForTerminal(name)} with --format=${format}\n`);
-  for (const note of notes) call.err(`${note}\n`);
+  printInformation(call, notes);
   suggestSlash(call, options.prefix, imported);
   return imported;
 }
@@ -134,7 +162,14 @@ async function readImportDirectory(
   });
   for (const note of [subject, ...notes]) call.err(`${note}\n`);
   // The files are records: their names and contents are not read as settings.
-  const input: Imported = { name: path, format: "list", keys, notes, profiles: [] };
+  const input: Imported = {
+    name: path,
+    format: "list",
+    keys,
+    omitted: [],
+    notes: [],
+    profiles: [],
+  };
   suggestSlash(call, options.prefix, input);
   return input;
 }
