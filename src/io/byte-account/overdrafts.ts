@@ -3,7 +3,9 @@
 // that is longer than the budget would never pass. Three rules bound the memory that this costs:
 //
 // 1. Only one call overdraws at a time. The grants rotate between the call that has waited longest, the
-//    newest call, and the call with the shortest message.
+//    newest call, and the call with the shortest message. Each choice covers a weakness of the others. The
+//    oldest keeps a long message from starving, but after a flood of half-sent uploads it is one of them.
+//    The newest serves clients that came after the flood. The shortest serves a small put in the middle of it.
 // 2. A call that is found waiting for its client is slow. It keeps its overdraft, but another call may get
 //    one too, so a slow client does not hold up the others. If the slow clients' remaining bytes would use
 //    up the budget, a further overdraft is given only when all of them have stopped sending.
@@ -64,8 +66,8 @@ export class Overdrafts {
     const isCrowded = open.size >= slowCallsMax;
     const [oldest] = waiters;
     const rotation = this.#grants % 3;
-    const next =
-      isCrowded || rotation === 1 ? newestOf(waiters) : rotation === 0 ? oldest! : shortest;
+    let next = rotation === 0 ? oldest! : shortest;
+    if (isCrowded || rotation === 1) next = newestOf(waiters);
     if (isCrowded && [...open.keys()].some(({ serial }) => serial >= next.holder.serial))
       return undefined;
     this.#grants++;
