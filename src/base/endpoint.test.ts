@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { httpUrlOf, parseEndpoint, parseEndpoints } from "./endpoint.ts";
+import { redactLogins, redactSplitLogins } from "./redact-logins.ts";
 
 test("only the scheme, host and port of an endpoint count, and an empty host is this machine", () => {
   const urls = {
@@ -32,6 +33,28 @@ test("the error for an invalid endpoint contains no password, however that is wr
   for (const [at, text] of texts.entries()) {
     assert.throws(() => parseEndpoint(text), { message: `invalid endpoint "${errors[at]}"` });
   }
+});
+
+test("no piece of a password is shown if its commas split the endpoint", () => {
+  const message = 'invalid endpoint "<redacted>@a:1"';
+  for (const login of ["http://ann:se,cret", "ann:se,cr,et", "https://ann:,s:e,c@r,et"]) {
+    assert.throws(() => parseEndpoints(`${login}@a:1`.split(",")), { message });
+    assert.equal(redactLogins(`b:1,${login}@a:1,c:1`), "b:1,<redacted>@a:1,c:1");
+  }
+});
+
+test("a valid endpoint is not taken for a piece of a password", () => {
+  for (const text of [
+    "a:1",
+    ":1/v@3",
+    "[::1]:1",
+    "http://a",
+    "http://[::1]",
+    "http://u:p@a",
+    "unix:@a",
+    "unix:a",
+  ])
+    assert.deepEqual(redactSplitLogins(["b:x", text, "y@c:1"]), ["b:x", text, "<redacted>@c:1"]);
 });
 
 test("a list needs one valid endpoint, and its other items are reported unless they are empty", () => {

@@ -1,7 +1,7 @@
 // Parses the addresses that programs connect to, as etcd's client does
 // (client/v3/internal/endpoint).
 import { socketPathOf } from "./go-url.ts";
-import { redactLogins } from "./redact-logins.ts";
+import { redactLogins, redactSplitLogins } from "./redact-logins.ts";
 
 export interface Endpoint {
   /**
@@ -48,7 +48,9 @@ export function parseEndpoints(
 ): Endpoint[] {
   if (texts.length === 0) throw new Error("etcdclient: no available endpoints");
   const endpoints = texts.flatMap((text) => tryParseEndpoint(text) ?? []);
-  const invalid = texts.filter((text) => text !== "" && tryParseEndpoint(text) === undefined);
+  const invalid = redactSplitLogins(texts).filter(
+    (text) => text !== "" && tryParseEndpoint(text) === undefined,
+  );
   if (endpoints.length === 0) throw new Error(invalidEndpointText(invalid[0] ?? ""));
   for (const text of invalid) onInvalid(invalidEndpointText(text));
   return endpoints;

@@ -52,7 +52,7 @@ export {
   splitUrl,
   tryParseEndpoint,
 } from "./endpoint.ts";
-export { redacted, redactLogins, redactUrlLogins } from "./redact-logins.ts";
+export { redacted, redactLogins, redactSplitLogins, redactUrlLogins } from "./redact-logins.ts";
 export { enumName } from "./enum-name.ts";
 export { errnoTexts, errorText } from "./error-text.ts";
 export {

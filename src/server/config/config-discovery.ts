@@ -1,4 +1,5 @@
 // The discovery flags, with which a cluster's first members find each other through another etcd.
+import { redactSplitLogins } from "../../base/index.ts";
 import type { Flags } from "./flag-table.ts";
 import type { FlagValues } from "./flags.ts";
 
@@ -37,7 +38,7 @@ export function readDiscovery(
   // An explicit flag always has at least one element, even if that is the empty string.
   const isGiven = !isFile && given.has("discovery-endpoints");
   const list = flags.discoveryEndpoints;
-  const listed = list === "" && !isGiven ? [] : list.split(",");
+  const listed = list === "" && !isGiven ? [] : redactSplitLogins(list.split(","));
   return {
     token: flags.discoveryToken,
     endpoints: isFile ? listed : [...new Set(listed)].toSorted(),

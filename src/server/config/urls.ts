@@ -1,6 +1,12 @@
 // URL lists as etcd's client/pkg/types and pkg/flags read them.
 import { isIP } from "node:net";
-import { printedUrl, socketPathOf, splitHostPort, urlProblem } from "../../base/index.ts";
+import {
+  printedUrl,
+  socketPathOf,
+  splitHostPort,
+  urlProblem,
+  redactSplitLogins,
+} from "../../base/index.ts";
 
 export interface ListenUrl {
   /** Trimmed and as Go's url.String() prints it. */
@@ -15,7 +21,7 @@ export interface ListenUrl {
 /** Reads a comma-separated list; throws an Error with etcd's text. Sorted, without duplicates. */
 export function parseUrls(list: string): ListenUrl[] {
   const unique = new Map<string, ListenUrl>();
-  for (const item of list.split(",")) {
+  for (const item of redactSplitLogins(list.split(","))) {
     const url = parseUrl(item.trim());
     unique.set(url.text, url);
   }

@@ -1,6 +1,6 @@
 // `etcd gateway start`: etcdmain/gateway.go. Its flags are cobra's, not the server's.
 import { lookup } from "node:dns/promises";
-import { parseHostPort, redactLogins, splitUrl } from "../../base/index.ts";
+import { parseHostPort, redactLogins, splitUrl, redactSplitLogins } from "../../base/index.ts";
 import { flags, type FlagSet } from "../../io/command-line/index.ts";
 import type { Log } from "../../io/host/index.ts";
 import { nodeClock } from "../../io/host/node/index.ts";
@@ -38,7 +38,7 @@ async function start(given: FlagSet, log: Log): Promise<void> {
   if (listen === undefined)
     throw refusal("failed to validate listen address:", given.string("listen-addr"));
   const discovery = discoveryOf(given, "trusted-ca-file");
-  const found = await proxyEndpoints(discovery, given.strings("endpoints"), log);
+  const found = await proxyEndpoints(discovery, redactSplitLogins(given.strings("endpoints")), log);
   const endpoints = found.map(({ url, ...rank }) => {
     // The gateway only forwards bytes, so any scheme will do.
     const address = parseHostPort(splitUrl(url).hostPort);

@@ -1,6 +1,11 @@
 // Reads the connection flags and ETCDCTL_* variables in etcdctl's order, so the first error is the
 // same.
-import { errorText, parseEndpoints, variableOfFlag } from "../../../base/index.ts";
+import {
+  errorText,
+  parseEndpoints,
+  variableOfFlag,
+  redactSplitLogins,
+} from "../../../base/index.ts";
 import { discoverEndpoints } from "../../../io/dns/index.ts";
 import { redactValue } from "../../../io/host/index.ts";
 import type { ClientTls } from "../../../io/http/index.ts";
@@ -105,7 +110,7 @@ function readVariables({ command, environment, err, flags }: Call): void {
 
 /** The endpoints of `--discovery-srv`, or else of `--endpoints`. */
 async function endpointsOf({ flags, err }: Call): Promise<readonly string[]> {
-  const given = flags.strings("endpoints").map((endpoint) => endpoint.trim());
+  const given = redactSplitLogins(flags.strings("endpoints")).map((endpoint) => endpoint.trim());
   const domain = flags.string("discovery-srv");
   if (domain === "") return given;
   const serviceName = flags.string("discovery-srv-name");

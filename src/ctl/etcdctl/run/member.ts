@@ -1,6 +1,6 @@
 // member add, remove, update, promote and list, and move-leader.
 import { methods } from "../../../client/wire/index.ts";
-import { quoteText, redactLogins, urlProblem } from "../../../base/index.ts";
+import { quoteText, redactLogins, urlProblem, redactSplitLogins } from "../../../base/index.ts";
 import { type Call, ExitError, onlyArgument } from "../../../io/command-line/index.ts";
 import { connect } from "../cluster/client.ts";
 import { eachEndpoint } from "../cluster/each-member.ts";
@@ -22,7 +22,7 @@ const memberArgument = (call: Call): bigint =>
 function peerUrls({ flags }: Call): string[] {
   const text = flags.string("peer-urls");
   if (text === "") throw new ExitError(128, "member peer urls not provided");
-  const urls = text.split(",");
+  const urls = redactSplitLogins(text.split(","));
   for (const url of urls) {
     const error = urlProblem(url.trim());
     if (error !== undefined) throw new ExitError(1, error);
