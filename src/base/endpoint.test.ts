@@ -40,6 +40,7 @@ test("no piece of a password is shown if its commas split the endpoint", () => {
   for (const login of ["http://ann:se,cret", "ann:se,cr,et", "https://ann:,s:e,c@r,et"]) {
     assert.throws(() => parseEndpoints(`${login}@a:1`.split(",")), { message });
     assert.equal(redactLogins(`b:1,${login}@a:1,c:1`), "b:1,<redacted>@a:1,c:1");
+    assert.doesNotMatch(redactLogins(`[${login}@a:1]`), /ann|se|et/);
   }
 });
 

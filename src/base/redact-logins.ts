@@ -15,8 +15,8 @@ export const redactUrlLogins = (text: string): string =>
 
 const hasScheme = /:\/\/|^\s*unixs?:/i;
 const endsInPort = /:\+?\d+(?:[/?#]|\s*$)/;
-/** `user:` and the start of a password, with or without a scheme. */
-const startOfLogin = /^(?!\s*unixs?:)(?:[^:]*:\/\/)?[^:/?#@[]*:(?!\/\/)[^@]*$/i;
+/** `user:` and the start of a password, with or without a scheme. A flag prints its list in brackets. */
+const startOfLogin = /^(?!\s*unixs?:)(?:[^:]*:\/\/|\[)?[^:/?#@[]*:(?!\/\/)[^@]*$/i;
 /** An `@` that is not in the path or query after a port. */
 const endOfLogin = /^(?![^@]*:\+?\d+[/?#]).*@/s;
 
