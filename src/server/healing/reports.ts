@@ -107,6 +107,10 @@ function whenAlone(options: HealingOptions, part: DamagedPart): Record<string, s
   const fromDatabase = `\`etcdutl snapshot restore ${source} --data-dir NEW\``;
   const alternative = options.hasBackup ? `, or ${fromBackup} if that has a newer revision,` : "";
   const command = isLog ? fromDatabase + alternative : fromBackup;
+  const lastResort = isLog
+    ? ""
+    : ". Without a backup, keep the files: `bbolt surgery` on a copy may save some of the data " +
+      '(see "A corrupted single member" in docs/healing.md)';
   return {
     reason: "it does not know of any other member",
     lost: isLog
@@ -114,6 +118,7 @@ function whenAlone(options: HealingOptions, part: DamagedPart): Record<string, s
       : "the writes after your last backup",
     advice:
       `run ${command} and start the member with the data directory NEW. If it has peers ` +
-      "after all, start it on an empty directory with --initial-cluster-state=existing instead",
+      "after all, start it on an empty directory with --initial-cluster-state=existing instead" +
+      lastResort,
   };
 }
