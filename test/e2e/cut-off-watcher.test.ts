@@ -1,6 +1,6 @@
 // A watch on a member that is cut off until it needs a snapshot. etcd once sent such a watcher
-// events from before its start revision. etcd's own scenario for that bug, Issue15271, cuts only
-// half of a member's connections.
+// events from before its start revision. etcd's own scenarios for such bugs, Issue15271 and
+// Issue20221, cut only half of a member's connections.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { connect } from "../../src/client/index.ts";
@@ -37,14 +37,19 @@ for (const kind of sampled<Kind>(["quorate"], bothKinds)) {
     for (let count = 0; count < 150; count++) await write();
     // A client that has seen these revisions on another member resumes on the one that lags.
     using resumed = await rawWatch(victim.endpoint, { key: "k", startRevision: revisions[100]! });
+    // This watcher's start is still in the future after the snapshot.
+    const startRevision = revisions.at(-1)! + 2;
+    using future = await rawWatch(victim.endpoint, { key: "k", startRevision });
     for (const heal of heals) heal();
     await untilTrue("the snapshot is applied", () => victim.log.includes("applied snapshot"));
     await write();
+    await write();
     const last = revisions.at(-1)!;
-    await untilTrue("both have the last event", () =>
-      [early, resumed].every((watch) => watch.revisions.includes(last)),
+    await untilTrue("all have the last event", () =>
+      [early, resumed, future].every((watch) => watch.revisions.includes(last)),
     );
     assert.deepEqual(early.revisions, revisions);
     assert.deepEqual(resumed.revisions, revisions.slice(100));
+    assert.deepEqual(future.revisions, [last]);
   });
 }

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { test, type TestContext } from "node:test";
 import { type Code, readRecord, type Run, runRecorded, statusLines } from "./record.ts";
 import type { Stage } from "./stages.ts";
+import { testStage } from "./test-files.ts";
 
 const script = (name: string, source = ""): Stage => ({
   name,
@@ -67,6 +68,14 @@ test("the status tells this code from earlier code, and skipped tests from a pas
     "never ran f",
     "6 stages at commit c2: 1 passed, 1 failed, 1 skipped tests, 1 passed earlier, 1 never ran, 1 failed earlier",
   ]);
+});
+
+test("the status names the cases that a passed stage did not judge", async (t) => {
+  const { file, run, status } = setUp(t);
+  const source = "require('node:test')('all', (t) => t.diagnostic('not judged: One: too slow'))";
+  writeFileSync(`${file}.cjs`, source);
+  await run("c1", [testStage("a", [`${file}.cjs`])]);
+  assert.equal(status("c1", "a")[0], "passed a (commit c1, seed 1, not judged: One: too slow)");
 });
 
 test("a stage that outlasts the run's minutes is stopped, and has not failed", async (t) => {

@@ -16,6 +16,8 @@ const resultSchema = v.object({
   seconds: v.number(),
   commit: v.string(),
   digest: v.string(),
+  /** The cases that ran without reaching a verdict. */
+  unjudged: v.optional(v.array(v.string())),
 });
 export type Result = v.InferOutput<typeof resultSchema>;
 
@@ -79,6 +81,7 @@ export function statusLines(
       `${result.seconds} s`,
     ];
     if (failures > 0) facts?.push(`failures on this code: ${failures}`);
+    for (const one of result?.unjudged ?? []) facts?.push(`not judged: ${one}`);
     return `${state.padEnd(15)} ${name}${facts ? ` (${facts.join(", ")})` : ""}`;
   });
   const totals = states.toReversed().flatMap((state) => {
@@ -146,6 +149,7 @@ export async function runRecorded(
         seconds,
         commit: code.commit,
         digest,
+        unjudged: outcome.unjudged?.length ? [...outcome.unjudged] : undefined,
       };
       appendFileSync(file, `${JSON.stringify(result)}\n`);
       if (result.outcome === "failed") console.log(`QUORATE_SEED=${seed} repeats ${name}.`);

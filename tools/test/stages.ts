@@ -30,6 +30,8 @@ export interface Outcome {
   readonly wasStopped?: boolean;
   /** The reason of each skipped test. */
   readonly skips: readonly string[];
+  /** The cases that a test has reported with the diagnostic "not judged: CASE". */
+  readonly unjudged?: readonly string[];
   /** The output of a stage that failed. */
   readonly output?: readonly string[];
   /** The names and errors of its failed tests. */
@@ -67,6 +69,7 @@ for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => p
 class StageLog {
   readonly output: string[] = [];
   readonly skips: string[] = [];
+  readonly unjudged: string[] = [];
   readonly failures: string[] = [];
   lastPassed: string | undefined;
   readonly #stage: Stage;
@@ -93,6 +96,7 @@ class StageLog {
         return this.#keep(lines);
       }
       case "output":
+        this.unjudged.push(...(/^not judged: (.*)/.exec(event.text)?.slice(1) ?? []));
         return this.#keep(event.text.split("\n"));
     }
   }
@@ -119,7 +123,7 @@ export async function runStage(stage: Stage, signal?: AbortSignal): Promise<Outc
   });
   children.add(child);
   const log = new StageLog(stage);
-  const { output, skips, failures } = log;
+  const { output, skips, unjudged, failures } = log;
   let isInterrupted = false;
   let wasStopped = false;
   let silence: NodeJS.Timeout | undefined;
@@ -159,9 +163,9 @@ export async function runStage(stage: Stage, signal?: AbortSignal): Promise<Outc
   if (isSkipRefused) output.push("No test may be skipped in this run.");
   const hasPassed = code === 0 && !isInterrupted && !isSkipRefused;
   console.log(`${hasPassed ? "ok  " : "FAIL"} ${name} (${seconds.toFixed(1)} s)`);
-  if (hasPassed) return { name, hasPassed, skips, seconds };
+  if (hasPassed) return { name, hasPassed, skips, unjudged, seconds };
   console.log(output.join("\n"));
-  return { name, hasPassed, skips, seconds, output, failures };
+  return { name, hasPassed, skips, unjudged, seconds, output, failures };
 }
 
 /** Starts the stages in their order, one on each core. With `bails`, none begins after a failure. */
@@ -216,6 +220,7 @@ export function conclude(outcomes: readonly Outcome[]): void {
   for (const line of [
     ...timeSummary(outcomes),
     ...skipSummary(outcomes),
+    ...outcomes.flatMap(({ unjudged = [] }) => unjudged.map((one) => `not judged: ${one}`)),
     ...failureSummary(outcomes),
   ])
     console.log(line);

@@ -67,11 +67,12 @@ test(
       if (unjudged !== undefined) notJudged.push(`${scenario}: ${unjudged}`);
       else if (verdict !== "PASS") failed.push([scenario, ...failedParts].join(" "));
     }
+    // The gate's record keeps these lines.
+    for (const scenario of notJudged) t.diagnostic(`not judged: ${scenario}`);
     assert.deepEqual(failed, [], `the log is in ${logFile}`);
     assert.ok(
       scenarios.length - notJudged.length >= judgedMin,
       `not judged: ${notJudged.join(", ")}`,
     );
-    for (const scenario of notJudged) t.diagnostic(`not judged: ${scenario}`);
   },
 );
