@@ -42,7 +42,7 @@ export interface Status {
 }
 
 /** Errors that pass: a member is starting, an election runs, or a learner is still behind. */
-const transient =
+export const transient =
   /ECONN|socket hang|reading from server: EOF|abort|timed out|deadline|leader|dropped|not capable|unavailable|auth token|auth store|user name is empty|stopped/i;
 
 export const base64 = (plain: string): string => Buffer.from(plain).toString("base64");
