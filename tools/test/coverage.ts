@@ -1,4 +1,4 @@
-// npm run coverage: the share of each module's lines that the tests of `npm test` run.
+// npm run coverage: the share of each module's lines that are run by the tests that need only Node.
 // `npm run coverage -- WORD…` runs only the test files whose path has one of the words.
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,10 +1,10 @@
-// Finds the test files of each tier, and makes the stages that run them. A file's folder decides its tier.
+// Finds the test files of each tier, and makes the stages that run them.
 import { join } from "node:path";
 import { fetchedNode } from "../../test/package/nodes.ts";
 import { filesMatching } from "../files.ts";
 import { root, type Stage } from "./stages.ts";
 
-/** The folders of test/ that belong to `npm test`, the slowest first. They need only Node. */
+/** The folders of test/ whose tests need only Node, the slowest first. */
 const basicFolders = [
   "sim",
   "fuzz",
@@ -15,6 +15,22 @@ const basicFolders = [
   "released",
   "cluster",
 ];
+
+/** The beginnings of the paths of long searches, large inputs and older releases' files. */
+const bulk = [
+  "test/sim/",
+  "test/fuzz/",
+  "test/bbolt/",
+  "test/released/",
+  "test/playground/scenes.",
+  "src/core/mvcc/range/sliced-range.",
+  "src/io/backend/defrag.space.",
+  "src/io/wal/wal.crash.",
+];
+
+/** Returns true if a test runs in the second tier although it needs only Node. One simulation stays in the first. */
+export const isBulk = (file: string): boolean =>
+  file !== "test/sim/smoke.test.ts" && bulk.some((start) => file.startsWith(start));
 
 export const unitTests = (): string[] => filesMatching("{src,sim,tools,bench}/**/*.test.ts");
 export const basicTests = (): string[] => [
@@ -53,6 +69,9 @@ const compileCache = { NODE_COMPILE_CACHE: join(root, ".cache/compile") };
 
 /** A test's process is short and has one core, so early and parallel collections only cost time. */
 const collectLate = ["--initial-old-space-size=400", "--single-threaded-gc"];
+
+/** The sources contain no symbolic links, and looking for them is a large part of loading a module. */
+const skipRealPaths = "--preserve-symlinks";
 
 /** Makes a download fail at once. */
 const offline = { npm_config_offline: "true", GOPROXY: "off", PIP_NO_INDEX: "1" };
@@ -97,7 +116,7 @@ export const basicStages = (
 ): Stage[] =>
   [...Map.groupBy(files, moduleOf)].map(([name, group], at) => ({
     // The Go programs are hidden, so that these tests do the same on every machine.
-    ...withEnvironment(testStage(name, group, flagsOf(at)), {
+    ...withEnvironment(testStage(name, group, [skipRealPaths, ...flagsOf(at)]), {
       ...offline,
       QUORATE_PEERS: join(root, ".cache/no-peers"),
     }),
