@@ -4,7 +4,7 @@ import { rmSync } from "node:fs";
 import { describe, test } from "node:test";
 import { backingKind } from "../e2e/server-process.ts";
 import { fc } from "../fast-check.ts";
-import type { Workspace } from "../operations/render-workspace.ts";
+import type { Job } from "../operations/render-workspace.ts";
 import { seedsFrom } from "../seed.ts";
 import { untilTrue } from "../until.ts";
 import { type Answer, reportOf, startFleet } from "./fleet.ts";
@@ -25,7 +25,7 @@ type Event = readonly [kind: EventKind, machine: number];
 
 interface Machine {
   readonly name: string;
-  job: ReturnType<Workspace["start"]> | undefined;
+  job: Job | undefined;
   isCounted: boolean;
 }
 

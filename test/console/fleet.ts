@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import { type Etcd, op } from "../../src/client/index.ts";
 import type { DeliverySummary } from "../../src/console/server/index.ts";
 import { type Kind, ServerProcess } from "../e2e/server-process.ts";
-import { Workspace } from "../operations/render-workspace.ts";
+import { type Job, Workspace } from "../operations/render-workspace.ts";
 import { untilTrue } from "../until.ts";
 import { answers, ask, startTestConsole } from "./test-console.ts";
 
@@ -75,7 +75,7 @@ export async function startFleet(kind: Kind) {
     compact: async () => etcd.compact((await etcd.put("other", "")).revision),
     dismiss: (args: object | undefined) => ask(url, "run", { action: "dismiss", args }),
     /** Kills a renderer, and ends its lease without the wait. */
-    async kill(job: ReturnType<Workspace["start"]>, name: string): Promise<void> {
+    async kill(job: Job, name: string): Promise<void> {
       job.child.kill("SIGKILL");
       await job.status;
       const report = await reportOf(etcd, name);

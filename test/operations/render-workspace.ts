@@ -10,7 +10,7 @@ import { projectRoot } from "../project-root.ts";
 import { untilTrue } from "../until.ts";
 import { waitMsMax } from "../wait-limit.ts";
 
-interface Job {
+export interface Job {
   readonly child: ChildProcessWithoutNullStreams;
   /** The exit code or the signal. */
   readonly status: Promise<number | string>;
