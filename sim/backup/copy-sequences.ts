@@ -1,9 +1,11 @@
-// Written sequences in which a copy of a cluster reaches the same backup storage. A copy must raise no alarm
-// for its original, and must not hide a real loss.
+// Written sequences in which a copy of a cluster reaches the same backup storage. A copy must not hide a real
+// loss. An outdated copy raises no alarm for its original, and one that shares its timeline costs an acknowledgement.
 import assert from "node:assert/strict";
-import { acknowledgeDataLoss, isLost } from "../../src/backup/index.ts";
+import { acknowledgeDataLoss, isLost, readDataLosses } from "../../src/backup/index.ts";
 import { hold } from "../judge/violation.ts";
+import { lossReported, noFalseAlarm } from "./losses.ts";
 import { restoreContext } from "./restore-checks.ts";
+import { tryResolve } from "./restored-state.ts";
 import type { Script } from "./script.ts";
 import {
   backedUp,
@@ -16,8 +18,7 @@ import type { Cluster } from "./site.ts";
 
 /** A writer looks for records of losses, and reviews its timeline, once a minute. */
 const reviewMs = 66_000;
-const noAlarm = "a copy raises no alarm of data loss for its original";
-const lossReported = "a real loss of data is reported";
+const dayMs = 86_400_000;
 
 /** Returns a cluster with a backup, and a copy of it that has no writer yet. */
 async function withCopy(script: Script): Promise<{ production: Cluster; copy: Cluster }> {
@@ -32,7 +33,7 @@ async function withCopy(script: Script): Promise<{ production: Cluster; copy: Cl
 async function expectNoAlarm(script: Script, { writers }: Cluster): Promise<void> {
   const { status } = writers.at(-1)!;
   await script.run(reviewMs, () => status.dataLosses > 0);
-  hold(status.dataLosses === 0, noAlarm, () => `${status.dataLosses} losses`);
+  hold(status.dataLosses === 0, noFalseAlarm, () => `${status.dataLosses} losses`);
 }
 
 /** Checks that the cluster's writer counts a loss, and that the storage shows its oldest timeline as lost. */
@@ -41,6 +42,29 @@ async function expectLoss(script: Script, { writers }: Cluster): Promise<void> {
   await script.run(reviewMs + 6000);
   hold(status.dataLosses > 0, lossReported, () => "the writer counts no loss");
   hold(isLost(await oldestReport(script)), lossReported, () => "the timeline is not shown as lost");
+}
+
+/** Follows the advice for a copy that has written to production's timeline: stop it, and acknowledge. */
+async function dismissCopy(script: Script, production: Cluster, copy: Cluster): Promise<void> {
+  await script.run(reviewMs);
+  for (const { status } of production.writers)
+    hold(status.dataLosses > 0, lossReported, () => "foreign writes are not reported");
+  script.killWriters(copy);
+  await script.run(1000).then(() => acknowledgeAll(script));
+}
+
+async function acknowledgeAll(script: Script): Promise<void> {
+  const { archive } = restoreContext(script, script.store);
+  for (const { timeline } of await readDataLosses(archive))
+    await acknowledgeDataLoss(archive, timeline);
+  await script.run(6000);
+}
+
+/** Makes the cluster begin a new timeline, by compacting while it has no writer. */
+async function leaveGap(script: Script, cluster: Cluster): Promise<void> {
+  script.killWriters(cluster);
+  await script.puts(cluster, 8).then(() => script.compact(cluster));
+  await restartWriter(script, cluster);
 }
 
 const oldestReport = async (script: Script) =>
@@ -94,7 +118,7 @@ async function withLongLivedCopy(script: Script): Promise<{ production: Cluster;
   await script.uploaded(production).then(() => restartWriter(script, production));
   await script.run(4 * reviewMs).then(() => script.puts(production, 1));
   await script.rest(production);
-  assert.equal((await oldestReport(script)).runs!.length, 1, "the first run is gone");
+  assert.equal((await oldestReport(script)).ends!.length, 1, "the first run is gone");
   const { archive } = restoreContext(script, script.store);
   assert.ok(await acknowledgeDataLoss(archive, (await oldestReport(script)).id));
   return { production, copy };
@@ -127,7 +151,11 @@ export const copySequences: Readonly<Record<string, Sequence>> = {
     script.killWriters(copy);
     await expectNoAlarm(script, production);
     const [own, copied] = (await reportsOf(script)).toSorted((a, b) => (a.id < b.id ? -1 : 1));
-    hold(!isLost(own!), noAlarm, () => "the backup storage shows the original's timeline as lost");
+    hold(
+      !isLost(own!),
+      noFalseAlarm,
+      () => "the backup storage shows the original's timeline as lost",
+    );
     assert.deepEqual(own!.copies, [copied!.id]);
   },
   "a copy keeps writing while the original restarts twice": async (script) => {
@@ -154,14 +182,10 @@ export const copySequences: Readonly<Record<string, Sequence>> = {
     const { production, copy } = await withCopy(script);
     script.startWriter(copy);
     await script.rest(copy).then(() => script.puts(copy, 3));
-    await expectNoAlarm(script, production);
-    const losses = (await reportsOf(script)).map(({ lostBy }) => lostBy);
-    hold(!losses.some(Boolean), noAlarm, () => "the original has recorded a loss");
-    assert.equal(losses.length, 2, "the original has begun a new timeline");
-    // Without a write of its own, production could be the copy's original after a revert.
-    await script.puts(production, 1).then(() => script.uploaded(production));
-    await script.puts(copy, 3, 700).then(() => restartWriter(script, production));
-    await expectNoAlarm(script, production);
+    await script.run(reviewMs).then(() => script.puts(copy, 1));
+    await dismissCopy(script, production, copy);
+    assert.equal(await timelineCount(script), 2, "the original has begun a new timeline");
+    await restartWriter(script, production).then(() => expectNoAlarm(script, production));
   },
   "a copy that takes the place of its original is told of the loss after each restart": async (
     script,
@@ -189,13 +213,40 @@ export const copySequences: Readonly<Record<string, Sequence>> = {
     await script.run(6000);
     await expectLoss(script, production);
   },
-  "the copy of an idle cluster starts soon after its original was paused": async (script) => {
-    const { production, copy } = await withCopy(script);
-    production.writers[0]!.pause(8000);
-    await script.run(9000);
-    script.startWriter(copy);
-    await script.rest(copy).then(() => script.puts(copy, 3));
+  "a revert is undone after the reverted cluster has had writes": async (script) => {
+    const { production: reverted, copy: later } = await afterLoss(script);
+    await script.puts(reverted, 1).then(() => script.rest(reverted));
+    script.killWriters(reverted);
+    // Nothing is left to compare with the reverted cluster's timeline.
+    await script.compact(later).then(() => restartWriter(script, later));
+    const lost = (await reportsOf(script)).filter(isLost).map(({ id }) => id);
+    assert.deepEqual(lost, script.holdings.timelinesOf(reverted));
+    await acknowledgeAll(script).then(() => restartWriter(script, later));
+    await expectNoAlarm(script, later);
+  },
+  "a copy applies the retention for two days after production has died": async (script) => {
+    script.retention = { count: 0, timelineAgeMs: dayMs };
+    const production = await backedUp(script);
+    await script.puts(production, 1).then(() => script.uploaded(production));
+    await leaveGap(script, production);
+    const copy = await backedUp(script);
+    for (const cluster of [copy, production]) await script.puts(cluster, 2, 1500);
+    await acknowledgeAll(script).then(() => script.killWriters(production));
+    copy.writers[0]!.clock.jumpWall(2 * dayMs);
+    await script.run(3 * reviewMs);
+    const left = await script.store.folders();
+    const kept = script.holdings.timelinesOf(production).map((id) => left.includes(id));
+    assert.deepEqual(kept, [false, true], "only the timeline before the gap has expired");
+    assert.match((await tryResolve(script, { at: {} })) as string, /^several timelines match/);
+  },
+  "an alarm outlasts a gap, and so does its acknowledgement": async (script) => {
+    const { production } = await afterLoss(script);
+    await leaveGap(script, production).then(() => expectLoss(script, production));
+    await acknowledgeAll(script).then(() => leaveGap(script, production));
     await expectNoAlarm(script, production);
+    script.killWriters(production);
+    const { writers } = await backedUp(script);
+    assert.equal(writers[0]!.status.dataLosses, 1, "only the last of four timelines is lost");
   },
   "a cluster loses data after a copy was tested": async (script) => {
     const { production, copy } = await withCopy(script);
@@ -220,7 +271,9 @@ export const copySequences: Readonly<Record<string, Sequence>> = {
     await script.puts(copy, 3, 700).then(() => script.rest(copy));
     await script.run(3000).then(() => script.killWriters(copy));
     await expectLoss(script, await backedUp(script));
-    const left = (await reportsOf(script)).find(({ beside }) => beside !== undefined)!;
+    const left = (await reportsOf(script)).find(
+      ({ id }) => id === script.holdings.timelinesOf(production)[1],
+    )!;
     hold(isLost(left), lossReported, () => "only the copy's timeline is shown as lost");
   },
   "the original of a read-only copy restarts": async (script) => {
@@ -280,8 +333,8 @@ export const copySequences: Readonly<Record<string, Sequence>> = {
     await script.run(2 * reviewMs);
     assert.equal(await timelineCount(script), 3, "both have begun a new timeline");
     await script.puts(production, 1).then(() => script.uploaded(production));
-    await script.puts(copy, 3, 700).then(() => restartWriter(script, production));
-    await expectNoAlarm(script, production);
+    await script.puts(copy, 3, 700).then(() => dismissCopy(script, production, copy));
+    await restartWriter(script, production).then(() => expectNoAlarm(script, production));
   },
   "a cluster leaves its timeline to a copy, after an older copy was only read": async (script) => {
     const { production, copy: older } = await withCopy(script);
@@ -294,10 +347,14 @@ export const copySequences: Readonly<Record<string, Sequence>> = {
       await script.run(10_000).then(() => script.puts(copy, copy === fresh ? 3 : 0));
       await script.uploaded(copy).then(() => script.killWriters(copy));
     }
-    await script.run(reviewMs).then(() => script.puts(production, 1));
+    await dismissCopy(script, production, fresh).then(() => script.puts(production, 1));
     await script.uploaded(production).then(() => restartWriter(script, production));
     await expectNoAlarm(script, production);
-    assert.equal(await timelineCount(script), 3, "it has begun a timeline of its own");
+    assert.equal(
+      await timelineCount(script),
+      2,
+      "it continues the older copy's timeline, all of whose writes it has",
+    );
   },
   "both writers of a cluster leave their timeline to a copy": async (script) => {
     const { production, copy } = await withCopy(script);
@@ -307,7 +364,7 @@ export const copySequences: Readonly<Record<string, Sequence>> = {
     script.startWriter(copy);
     await script.rest(copy).then(() => script.puts(copy, 1));
     await script.uploaded(copy).then(() => script.killWriters(copy));
-    await script.run(reviewMs).then(() => script.puts(production, 1));
+    await dismissCopy(script, production, copy).then(() => script.puts(production, 1));
     assert.equal(await timelineCount(script), 2, "the second writer has joined the first");
     await expectNoAlarm(script, production);
   },
@@ -371,7 +428,7 @@ export const copySequences: Readonly<Record<string, Sequence>> = {
     script.startWriter(copy);
     await script.rest(copy).then(() => script.puts(copy, 1));
     await script.rest(copy).then(() => script.killWriters(copy));
-    await script.run(reviewMs).then(() => script.puts(production, 3));
+    await dismissCopy(script, production, copy).then(() => script.puts(production, 3));
     await script.uploaded(production).then(() => restartWriter(script, production));
     await script.run(4 * reviewMs).then(() => restartWriter(script, production));
     assert.equal(

@@ -5,6 +5,7 @@ import { copySequences } from "./copy-sequences.ts";
 import { judge } from "./judge.ts";
 import type { Tally } from "./life.ts";
 import { lives, runLife } from "./lives.ts";
+import { runLosses } from "./losses.ts";
 import { historiesIn, tryRestore } from "./restored-state.ts";
 import { Script } from "./script.ts";
 import { backedUp, reportsOf, type Sequence, timelineCount } from "./sequence-steps.ts";
@@ -242,6 +243,7 @@ export async function runSequences(
     if (from === 1)
       for (const sequence of Object.values(sequences)) compared += await runSequence(1, sequence);
     for (; seed < from + seeds; seed++) {
+      await runLosses(seed);
       compared += await runSequence(seed);
       tallies.push(await runLife(seed));
     }

@@ -8,6 +8,7 @@ import {
   saveSnapshot,
 } from "../../src/backup/index.ts";
 import { blockingCodec } from "../../src/backup/archive/compression.ts";
+import type { Retention } from "../../src/backup/archive/retention.ts";
 import { parseSchedule } from "../../src/backup/record/schedule.ts";
 import type { ObjectStore } from "../../src/backup/store/object-store.ts";
 import type { UnaryMethod, Wire } from "../../src/client/wire/index.ts";
@@ -81,7 +82,7 @@ export class Site {
   /** What the writers have logged. */
   readonly lines: string[] = [];
   /** For the writers that are started from now on. */
-  retention = { count: 0 };
+  retention: Retention = { count: 0 };
   /** Every request of a writer fails. */
   isStoreDown = false;
   #writers = 0;

@@ -145,7 +145,7 @@ async function checkNoAlarm({ storage, leaders, nowMs }: World): Promise<void> {
   const { lineage, revision } = leaders[0]!.data!.log;
   const clusterId = id64Hex(lineage.clusterId);
   const timelines = await relateByComparing(
-    storage.reports(),
+    { reports: storage.reports(), records: storage.records },
     clusterId,
     async () =>
       async ({ id }) => ({

@@ -1,4 +1,6 @@
 // The backup storage: one timeline for each lineage that has had a leader.
+import type { LossRecords } from "../../src/backup/archive/data-loss.ts";
+import type { RunEnd } from "../../src/backup/archive/run-ends.ts";
 import { candidatesOf, hasPeerUrl } from "../../src/backup/candidates.ts";
 import type { TimelineReport } from "../../src/backup/inspect.ts";
 import { id64Hex } from "../../src/base/index.ts";
@@ -15,10 +17,18 @@ export interface Timeline {
   readonly lostBy?: string;
 }
 
+/** Each timeline has one run, whose sequence number grows with every upload. */
+const endOf = ({ lastWriteMs, log }: Timeline): RunEnd => ({
+  run: "a",
+  sequence: lastWriteMs,
+  revision: log.revision,
+});
+
 export class Storage {
   isDown = false;
   /** The timeline that was written last comes last. */
   timelines: Timeline[] = [];
+  records: LossRecords = { markers: [], alarms: [], facts: [] };
 
   upload(log: Log, nowMs: number): void {
     if (this.isDown) return;
@@ -38,6 +48,13 @@ export class Storage {
   uploadFromCopy(log: Log, nowMs: number): string {
     const lostBy = id64Hex(log.lineage.clusterId);
     const id = `${new Date(nowMs).toISOString().replaceAll(/[:-]|\.\d+/g, "")}-c0b1ed`;
+    const original = this.timelines.find((one) => one.log.lineage === log.lineage)!;
+    const loss = { clusterId: lostBy, timeline: original.id, owner: id };
+    this.records = {
+      markers: [loss],
+      alarms: [loss],
+      facts: [{ ...loss, kind: "lacks", end: endOf(original) }],
+    };
     this.timelines = [
       ...this.timelines.map((one) => (one.log.lineage === log.lineage ? { ...one, lostBy } : one)),
       {
@@ -71,7 +88,8 @@ export class Storage {
       lastGapMs: 0,
       lastRevision: log.revision,
       lostBy,
-      runs: [{ startMs: firstWriteMs, endMs: lastWriteMs }],
+      ends: [endOf(this.timeline(id))],
+      recordsOwners: true,
       unreadable: undefined,
     }));
   }

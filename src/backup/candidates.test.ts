@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { candidatesOf, irreplaceable } from "./candidates.ts";
+import { candidatesOf, candidatesText, irreplaceable } from "./candidates.ts";
 import type { TimelineReport } from "./inspect.ts";
 
 const hourMs = 3_600_000;
@@ -71,4 +71,27 @@ test("a timeline before a gap can expire, also while a copy is running", () => {
   const next = timeline("p1-gap", 3, 51);
   assert.deepEqual(sparedOf(timeline("p1", 0, 2), next), ["p1-gap"]);
   assert.deepEqual(sparedOf(original, copy, next), ["p1-copy", "p1-gap"]);
+});
+
+test("a wrong clock hides neither a copy's original nor a later timeline", () => {
+  assert.deepEqual(idsOf([original, timeline("p1-copy", 90, 99)]), ["p1", "p1-copy"]);
+  const first = { ...timeline("p1", 5, 6), seenBy: ["p1-later"] };
+  assert.deepEqual(idsOf([timeline("p1-later", 0, 1), first]), ["p1-later", "p1"]);
+});
+
+test("the choice shows only what differs, and does not say which timeline is the copy's", () => {
+  const marked = { ...original, lostBy: "p1", lossOwners: ["p1-copy"] };
+  const [, ...lines] = candidatesText([marked, copy])
+    .replaceAll(/1970\S+Z/g, "TIME")
+    .split("\n");
+  assert.deepEqual(lines.slice(0, 2), [
+    "  p1: up to revision 9 (TIME), begun TIME; it has writes that timeline p1-copy lacks",
+    "  p1-copy: up to revision 9 (TIME), begun TIME",
+  ]);
+  assert.match(lines[2]!, /^A copy of the cluster may have written one of these/);
+  const unrelated = { ...timeline("s1", 0, 2), members: ["other"] };
+  assert.match(
+    candidatesText([original, unrelated]),
+    /\), cluster s1, members other, peer URLs s$/,
+  );
 });

@@ -11,6 +11,7 @@ import type { Archive } from "./archive/archive.ts";
 import { jitterMs, pointText, timelineStartMs, timeText } from "./archive/names.ts";
 import type { Timeline } from "./archive/timeline.ts";
 import {
+  haveSameId,
   inspectTimelines,
   keyText,
   lossText,
@@ -32,8 +33,13 @@ export const beganMs = ({ id, firstWriteMs }: TimelineReport): number =>
  */
 export const wereWrittenConcurrently = (one: TimelineReport, other: TimelineReport): boolean =>
   (one.lastWriteMs > beganMs(other) + jitterMs && other.lastWriteMs > beganMs(one) + jitterMs) ||
-  one.beside?.includes(other.id) === true ||
-  other.beside?.includes(one.id) === true;
+  hasRunBeside(one, other) ||
+  hasRunBeside(other, one);
+
+const hasRunBeside = (
+  { beside, copies, knownCopies }: TimelineReport,
+  { id }: TimelineReport,
+): boolean => [beside, copies, knownCopies].some((ids) => ids?.includes(id));
 
 export const hasPeerUrl = (report: TimelineReport, peerUrls: readonly string[] = []): boolean =>
   report.peerUrls?.some((url) => peerUrls.includes(url)) === true;
@@ -48,10 +54,9 @@ const mayContinueRival = (
   reports: readonly TimelineReport[],
 ): boolean =>
   next.clusterId === earlier.clusterId &&
-  reports.some((rival) => areRivals(rival, earlier) && !wereWrittenConcurrently(rival, next));
-
-const areRivals = (one: TimelineReport, other: TimelineReport): boolean =>
-  one.copies?.includes(other.id) === true || other.copies?.includes(one.id) === true;
+  reports
+    .filter((rival) => hasRunBeside(rival, earlier) || hasRunBeside(earlier, rival))
+    .some((rival) => haveSameId(rival, earlier) && !wereWrittenConcurrently(rival, next));
 
 /**
  * Returns the last timeline of each cluster that has keys and no successor, in the order of
@@ -70,7 +75,9 @@ export function candidatesOf(
     const isOnlyOne = last.length === 1 && last[0]!.endsMisdated !== true;
     const isSucceeded = (earlier: TimelineReport): boolean =>
       !wereWrittenConcurrently(earlier, next) &&
-      !mayContinueRival(next, earlier, withKeys) &&
+      // A timeline is not older than one that its writer found in the storage, whatever its date says.
+      !next.seenBy?.includes(earlier.id) &&
+      !mayContinueRival(next, earlier, last) &&
       (isOnlyOne ||
         hasPeerUrl(earlier, next.peerUrls) ||
         (earlier.clusterId !== undefined && earlier.clusterId === next.clusterId));
@@ -126,7 +133,7 @@ export function peerUrlsText(
 ): string {
   if (report.peerUrls === undefined) return "peer URLs unknown";
   const match = hasPeerUrl(report, ownUrls) ? ", which match this cluster's" : "";
-  return `peer URLs ${report.peerUrls.map(printable).join(" ")}${match}`;
+  return `peer URLs ${report.peerUrls.toSorted().map(printable).join(" ")}${match}`;
 }
 
 /**
@@ -137,11 +144,54 @@ export const identityText = (report: TimelineReport, ownUrls?: readonly string[]
   `timeline ${report.id} (cluster ${report.clusterId ?? "unknown"}, begun ${timeText(beganMs(report))}, ` +
   `${peerUrlsText(report, ownUrls)}${keyText(report)})`;
 
-/** Describes a candidate in one line, with everything that distinguishes it from the others. */
-export function candidateText(report: TimelineReport, ownUrls?: readonly string[]): string {
-  const text =
-    `${report.id}: up to ${pointText(report.newestRestorable!)}, begun ${timeText(beganMs(report))}, ` +
-    `${timelineText(report)}, ${peerUrlsText(report, ownUrls)}`;
+/** What listings and manifests say about a timeline. Each position has the same subject for all timelines. */
+const detailsOf = (report: TimelineReport, ownUrls?: readonly string[]): string[] => [
+  `begun ${timeText(beganMs(report))}`,
+  `first revision ${report.startRevision ?? "unknown"}`,
+  `cluster ${report.clusterId ?? "unknown"}`,
+  `members ${printable(report.members?.toSorted().join(" ") ?? "unknown")}`,
+  `last writer ${printable(report.lastWriter ?? "unknown")}`,
+  peerUrlsText(report, ownUrls),
+];
+
+/** Describes a candidate in one line: where it ends, and how it differs from the other `candidates`. */
+export function candidateText(
+  report: TimelineReport,
+  candidates: readonly TimelineReport[],
+  ownUrls?: readonly string[],
+): string {
+  const all = candidates.map((candidate) => detailsOf(candidate, ownUrls));
+  const differences = detailsOf(report, ownUrls).filter((detail, at) =>
+    all.some((details) => details[at] !== detail),
+  );
+  const end = `${report.id}: up to ${pointText(report.newestRestorable!)}`;
+  const text = [end, ...differences].join(", ") + keyText(report);
   const loss = lossText(report);
   return loss === undefined ? text : `${text}; ${loss}`;
 }
+
+export const choicePage = '"Choose a timeline" in docs/copies.md';
+
+/** A copy has either its original's cluster ID or, if it was restored, usually its member names. */
+const mayBeCopyOf = (one: TimelineReport, other: TimelineReport): boolean =>
+  haveSameId(one, other) ||
+  one.isRestored === true ||
+  one.members?.some((name) => other.members?.includes(name)) === true;
+
+/** Returns the lines that follow a list of timelines, if one of them may be a copy's. */
+export function copyDoubtText(reports: readonly TimelineReport[]): string {
+  if (!reports.some((one) => reports.some((other) => one !== other && mayBeCopyOf(one, other))))
+    return "";
+  return (
+    "\nA copy of the cluster may have written one of these timelines, even the one with the newest writes." +
+    `\nCompare their keys before you choose: see ${choicePage}.`
+  );
+}
+
+/** Lists the candidates for an operator to choose from, each on a new line. */
+export const candidatesText = (
+  candidates: readonly TimelineReport[],
+  ownUrls?: readonly string[],
+): string =>
+  candidates.map((report) => `\n  ${candidateText(report, candidates, ownUrls)}`).join("") +
+  copyDoubtText(candidates);

@@ -8,7 +8,7 @@ import { nodeHost } from "../io/host/node/index.ts";
 import { Archive } from "./archive/archive.ts";
 import { batchesOf, BatchWriter } from "./archive/batch.ts";
 import { nodeCodec } from "./archive/compression.ts";
-import { recordDataLoss } from "./archive/data-loss.ts";
+import { addLossRecords } from "./archive/data-loss.ts";
 import { DamagedObjectError, KeyError, parseKeys, sealer, unseal } from "./archive/envelope.ts";
 import { changesName, nameParser, partNames, type Run, snapshotName } from "./archive/names.ts";
 import { basesInUse, expiredOnDemand, prune, type Rules } from "./archive/retention.ts";
@@ -203,7 +203,7 @@ test("another timeline expires by its own rule, unless it may be the only copy o
         await archive.write(name, [
           Buffer.from(JSON.stringify({ clusterId: at === 3 ? "b" : "a" })),
         ]);
-    await recordDataLoss(archive, { clusterId: "a", timeline: ids[1]! });
+    await addLossRecords(archive, { markers: [{ clusterId: "a", timeline: ids[1]! }] });
     await pruneTimelines(archive, ids[4]!, { count: 1, nowMs: 12 * dayMs, ...rules });
     const left = await archive.store.call("folders");
     return ids.filter((id) => !left.includes(id));

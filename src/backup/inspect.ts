@@ -2,16 +2,16 @@
 // timeline.
 import { errorText } from "../base/index.ts";
 import type { Archive } from "./archive/archive.ts";
-import { type MemberIds, readManifest } from "./archive/manifest.ts";
+import { knownCopiesIn, type MemberIds, readManifest } from "./archive/manifest.ts";
 import { heartbeatMs } from "./archive/batch.ts";
-import { isCopyOf, type RunPeriod, runPeriodsOf } from "./archive/copies.ts";
-import { readDataLosses } from "./archive/data-loss.ts";
+import { type LossRecords, readLossRecords } from "./archive/data-loss.ts";
 import { DamagedObjectError, KeyError } from "./archive/envelope.ts";
 import { jitterMs, type Point } from "./archive/names.ts";
+import { runEndsOf } from "./archive/run-ends.ts";
 import type { Hole, Timeline } from "./archive/timeline.ts";
+import { ownersOf, startedBeside, type TimelineState } from "./loss-rules.ts";
 
-export interface TimelineReport {
-  readonly id: string;
+export interface TimelineReport extends TimelineState {
   /** In hex. Undefined when it cannot be read; `unreadable` then says why. */
   readonly clusterId: string | undefined;
   /** The members' names. Undefined when unknown, as in a timeline of release 0.2. */
@@ -21,10 +21,6 @@ export interface TimelineReport {
   readonly memberIds?: MemberIds | undefined;
   /** The timelines that other clusters were seen to be writing at the same time. */
   readonly beside?: readonly string[] | undefined;
-  /** The timelines that its manifest attributes to copies. */
-  readonly knownCopies?: readonly string[] | undefined;
-  /** The timelines that its manifest shows to be older than one of its runs, despite their dates. */
-  readonly earlier?: readonly string[] | undefined;
   /** The revision at which it began. Releases up to 0.6 did not record it. */
   readonly startRevision?: number | undefined;
   /** True if its cluster's revision is higher than its Raft index, which only a restore can cause. */
@@ -33,6 +29,7 @@ export interface TimelineReport {
   /** By the writers' clocks. */
   readonly firstWriteMs: number;
   readonly lastWriteMs: number;
+  readonly lastManifestMs?: number | undefined;
   /** True if a clock jumped back near the end, so the last write may be later than `lastWriteMs`. */
   readonly endsMisdated?: boolean;
   /** The last writer's `--interval`. Undefined for `backup save`, and when unknown. */
@@ -51,12 +48,16 @@ export interface TimelineReport {
    * `inspectTimelines`.
    */
   readonly lostBy?: string | undefined;
-  /** When its continuous writers ran. */
-  readonly runs?: readonly RunPeriod[];
-  /** The timelines that copies of its cluster have written. Set by `inspectTimelines`. */
+  /** The timelines that own that loss. This field and the next three are set by `inspectTimelines`. */
+  readonly lossOwners?: readonly string[];
+  /** True if only clusters that started next to its running writer have recorded that loss. */
+  readonly hasOutlivedLoss?: boolean;
+  /** The timelines with its cluster ID that started next to its running writer. */
   readonly copies?: readonly string[];
-  /** Another cluster than those copies may have recorded its loss. Set by `inspectTimelines`. */
-  readonly hasSuccessor?: boolean;
+  /** The timelines whose writers found this one in the storage, and did not continue it. */
+  readonly seenBy?: readonly string[];
+  /** The running cluster writes it. Set by `relateToCluster`. */
+  readonly isOwn?: boolean;
   /** A copy of the running cluster wrote it. Set by `relateToCluster`. */
   readonly isOfCopy?: boolean;
   /** Why `relateToCluster` could not tell whether the running cluster writes it. */
@@ -79,56 +80,57 @@ export async function inspectTimelines(
   archive: Archive,
   timelines: Iterable<Timeline> | AsyncIterable<Timeline>,
 ): Promise<TimelineReport[]> {
-  const losses = await readDataLosses(archive);
+  const records = await readLossRecords(archive);
   const reports: TimelineReport[] = [];
   for await (const timeline of timelines) reports.push(await inspectTimeline(archive, timeline));
+  return withLosses(reports, records);
+}
+
+function withLosses(reports: readonly TimelineReport[], records: LossRecords): TimelineReport[] {
   // Several clusters may have started empty in a row. Report the last of them.
   const beganMs = new Map(reports.map(({ clusterId, firstWriteMs }) => [clusterId, firstWriteMs]));
   const order = (id: string): number => beganMs.get(id) ?? 0;
-  losses.sort((a, b) => order(a.clusterId) - order(b.clusterId));
-  const lost = new Map(losses.map(({ timeline, clusterId }) => [timeline, clusterId]));
-  return reports.map((report) => ({
-    ...report,
-    lostBy: lost.get(report.id),
-    copies: copiesOf(report, reports).map(({ id }) => id),
-    hasSuccessor:
-      losses.some(
-        ({ timeline, clusterId }) => timeline === report.id && clusterId !== report.clusterId,
-      ) ||
-      (lost.has(report.id) && reports.some((other) => isSuccessor(other, report))),
-  }));
+  const markers = records.markers.toSorted((a, b) => order(a.clusterId) - order(b.clusterId));
+  return reports.map((report) => {
+    const own = markers.filter(({ timeline }) => timeline === report.id);
+    const facts = records.facts.filter(({ timeline }) => timeline === report.id);
+    const about = { ...records, facts };
+    const siblings = reports.filter((other) => other !== report && haveSameId(other, report));
+    const copies = siblings.map(({ id }) => id).filter((id) => startedBeside(id, report, about));
+    const lossOwners = own.flatMap((marker) => ownersOf(marker, about));
+    // A writer of release 0.7 does not name itself, so any that has started since may own the marker too.
+    const hasUnnamedOwner = siblings.some(
+      ({ recordsOwners, lastManifestMs = 0 }) =>
+        !recordsOwners && lastManifestMs > report.lastWriteMs,
+    );
+    return {
+      ...report,
+      lostBy: own.at(-1)?.clusterId,
+      lossOwners,
+      hasOutlivedLoss:
+        copies.length > 0 &&
+        !hasUnnamedOwner &&
+        own.every(({ clusterId }) => clusterId === report.clusterId) &&
+        lossOwners.every((id) => copies.includes(id)),
+      copies,
+      seenBy: facts.map(({ owner }) => owner),
+    };
+  });
 }
 
-/**
- * Returns true if a cluster with the same ID began to write `later` after `earlier` had ended. It may have
- * recorded a loss, and a marker does not say which writers have recorded it.
- */
-function isSuccessor(later: TimelineReport, earlier: TimelineReport): boolean {
-  if (later === earlier || later.clusterId !== earlier.clusterId) return false;
-  if (later.lastWriteMs < earlier.lastWriteMs || isCopyOf(earlier.id, later)) return false;
-  // A cluster that goes back to the image from which a copy was started can continue the copy's timeline.
-  const { runs = [] } = later;
-  return !isCopyOf(later.id, earlier) || runs.some(({ startMs }) => startMs > earlier.lastWriteMs);
-}
+export const haveSameId = (one: TimelineReport, other: TimelineReport): boolean =>
+  one.clusterId !== undefined && one.clusterId === other.clusterId;
 
-export const copiesOf = (
-  original: TimelineReport,
-  reports: readonly TimelineReport[],
-): TimelineReport[] =>
-  reports.filter(
-    ({ id, clusterId }) =>
-      clusterId !== undefined && clusterId === original.clusterId && isCopyOf(id, original),
-  );
+/** For commands that see only the storage. A running cluster's own losses come from `lossesOf`. */
+export const isLost = ({ lostBy, hasOutlivedLoss }: TimelineReport): boolean =>
+  lostBy !== undefined && hasOutlivedLoss !== true;
 
-/** Returns true if a loss is recorded for the timeline, and a copy of its cluster does not explain that. */
-export const isLost = ({ clusterId, lostBy, copies = [], hasSuccessor }: TimelineReport): boolean =>
-  lostBy !== undefined && (lostBy !== clusterId || copies.length === 0 || hasSuccessor === true);
-
-/** Says who lacks the timeline's writes. Returns undefined if no loss is recorded. */
-export function lossText(report: TimelineReport): string | undefined {
-  if (isLost(report)) return "a later cluster has lost these writes";
-  if (report.lostBy === undefined) return undefined;
-  return `a copy of this cluster lacks these writes, and has written timeline ${report.copies!.join(", ")}`;
+/** Says who lacks the timeline's writes, but not which side is right. Returns undefined if no loss is recorded. */
+export function lossText({ lostBy, lossOwners = [] }: TimelineReport): string | undefined {
+  if (lostBy === undefined) return undefined;
+  const owner =
+    lossOwners.length === 0 ? "another timeline" : `timeline ${lossOwners.toSorted().at(-1)}`;
+  return `it has writes that ${owner} lacks`;
 }
 
 /**
@@ -160,7 +162,8 @@ export async function inspectTimeline(
     intervalMs: undefined,
     newestRestorable: end && { revision: end.revision, timeMs: end.timeMs },
     holes: timeline.holes(),
-    runs: runPeriodsOf(timeline),
+    ends: runEndsOf(timeline.heads),
+    lastManifestMs: timeline.manifests.at(-1)?.timeMs,
     lastGapMs: 0,
     firstRevision: timeline.objects[0]!.revision,
     lastRevision: timeline.newest.revision,
@@ -170,10 +173,10 @@ export async function inspectTimeline(
     const manifest = await readManifest(archive, timeline);
     if (manifest !== undefined) {
       const { mark, members, writer: lastWriter, intervalMs, lastGapMs } = manifest;
-      const { peerUrls, beside, knownCopies, earlier, memberIds, startRevision } = manifest;
+      const { peerUrls, beside, recordsOwners, memberIds, startRevision } = manifest;
       const isRestored = mark.revision > (mark.raftIndex ?? Infinity);
       const cluster = { clusterId: mark.clusterId, members, peerUrls, memberIds, isRestored };
-      const others = { beside, knownCopies, earlier };
+      const others = { beside, recordsOwners, knownCopies: knownCopiesIn(manifest, timeline) };
       return { ...listed, ...cluster, ...others, startRevision, lastWriter, intervalMs, lastGapMs };
     }
     const snapshot = timeline.snapshots.at(-1);

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { LossRecords } from "./archive/data-loss.ts";
 import type { TimelineReport } from "./inspect.ts";
 import { relateByComparing } from "./own-timeline.ts";
 
@@ -18,15 +19,22 @@ const report = (id: string, fields: Partial<TimelineReport>): TimelineReport => 
   firstRevision: 2,
   lastRevision: 2,
   unreadable: undefined,
+  recordsOwners: true,
   ...fields,
 });
-const shared = report("t1", { lastRevision: 6, copies: ["t2"] });
-const marked = { ...shared, lostBy: "c" };
-const left = report("t2", { beside: ["t1"], copies: ["t1"] });
+const end = { run: "a", sequence: 7, revision: 6 };
+const loss = { clusterId: "c", timeline: "t1", owner: "t2" };
+const records: LossRecords = {
+  markers: [loss],
+  alarms: [loss],
+  facts: [{ ...loss, kind: "lacks", end }],
+};
+const ahead = report("t1", { lastRevision: 6, lostBy: "c", ends: [end] });
+const behind = report("t2", {});
 
 /** Returns the timelines that a cluster has lost and those of its copies, if it has the writes of `matching`. */
 async function relate(reports: TimelineReport[], matching: string[]): Promise<object> {
-  const related = await relateByComparing(reports, "c", () =>
+  const related = await relateByComparing({ reports, records }, "c", () =>
     Promise.resolve(({ id }) =>
       Promise.resolve({ is: matching.includes(id) ? "same" : "different" }),
     ),
@@ -37,25 +45,19 @@ async function relate(reports: TimelineReport[], matching: string[]): Promise<ob
   };
 }
 
-test("a cluster that matches only the timeline of a read-only copy has lost data", async () => {
-  assert.deepEqual(await relate([left, marked], ["t2"]), { lost: ["t1"], copies: [] });
+test("a loss applies to the cluster that writes the owner's timeline", async () => {
+  assert.deepEqual(await relate([behind, ahead], ["t2"]), { lost: ["t1"], copies: [] });
 });
 
-test("an acknowledged loss does not become a copy's timeline", async () => {
-  const reports = [left, shared, report("t3", {})];
-  assert.deepEqual(await relate(reports, ["t2", "t3"]), { lost: [], copies: [] });
+test("a cluster that matches both timelines writes the longer one, and is told of its copy", async () => {
+  assert.deepEqual(await relate([ahead, behind], ["t1", "t2"]), { lost: [], copies: ["t2"] });
 });
 
-test("a cluster that matches both timelines writes the shared one", async () => {
-  const original = { ...shared, beside: ["t2"], startRevision: 1 };
-  assert.deepEqual(await relate([original, left], ["t1", "t2"]), { lost: [], copies: ["t2"] });
+test("a timeline that was written while the cluster was stopped is not called a copy's", async () => {
+  const returned = { ...ahead, ends: [end, { ...end, run: "b", sequence: 8 }] };
+  assert.deepEqual(await relate([behind, returned], ["t1"]), { lost: [], copies: [] });
 });
 
-test("an idle cluster that left its timeline to a copy is told of the copy", async () => {
-  assert.deepEqual(await relate([shared, left], ["t2"]), { lost: [], copies: ["t1"] });
-});
-
-test("a write in the new timeline shows which cluster left the shared one", async () => {
-  const reports = [marked, { ...left, firstRevision: 3, lastRevision: 3 }];
-  assert.deepEqual(await relate(reports, ["t2"]), { lost: [], copies: ["t1"] });
+test("every marker applies to a cluster that matches no timeline", async () => {
+  assert.deepEqual(await relate([ahead, behind], []), { lost: ["t1"], copies: [] });
 });

@@ -1,8 +1,11 @@
 // Finds out which timeline a running cluster writes, when a copy of the cluster has used the same storage.
 // The storage alone cannot tell, because both have one cluster ID. So the cluster's data is compared.
 import { errorText } from "../base/index.ts";
-import { withOpenEnd } from "./archive/copies.ts";
-import { copiesOf, type TimelineReport } from "./inspect.ts";
+import type { Archive } from "./archive/archive.ts";
+import { type LossRecords, readLossRecords } from "./archive/data-loss.ts";
+import { endOf } from "./archive/run-ends.ts";
+import type { TimelineReport } from "./inspect.ts";
+import { lackedEnd, lossesOf } from "./loss-rules.ts";
 import {
   compare,
   comparedTimelinesMax,
@@ -13,71 +16,58 @@ import {
 } from "./record/comparison.ts";
 
 /**
- * Returns the reports as they apply to the running cluster with this ID. The timeline that it writes is not
- * lost, and neither are those of its copies, which get `isOfCopy`. `connect` is called only if the reports
- * leave a doubt.
+ * Returns the reports as they apply to the running cluster with this ID. Only its own losses keep their
+ * `lostBy`. `connect` is called only if the reports leave a doubt.
  */
-export const relateToCluster = (
+export const relateToCluster = async (
+  archive: Archive,
   reports: readonly TimelineReport[],
   clusterId: string,
   connect: () => Promise<ComparisonContext>,
 ): Promise<readonly TimelineReport[]> =>
-  relateByComparing(reports, clusterId, async () => {
-    const context = await connect();
-    return (report) => verdictOn(context, report);
-  });
+  await relateByComparing(
+    { reports, records: await readLossRecords(archive) },
+    clusterId,
+    async () => {
+      const context = await connect();
+      return (report) => verdictOn(context, report);
+    },
+  );
 
 /** Compares the running cluster's data with a timeline. */
 type Compare = (report: TimelineReport) => Promise<Pick<Verdict, "is">>;
 
 /** The rule of `relateToCluster`, which the operator simulation runs with its own comparison. */
 export async function relateByComparing(
-  reports: readonly TimelineReport[],
+  { reports, records }: { reports: readonly TimelineReport[]; records: LossRecords },
   clusterId: string,
   connect: () => Promise<Compare>,
 ): Promise<readonly TimelineReport[]> {
   const withSameId = reports.filter((report) => report.clusterId === clusterId);
-  const doubtful = withSameId
-    .filter(({ lostBy, copies = [] }) => lostBy === clusterId || copies.length > 0)
-    .slice(-comparedTimelinesMax);
-  if (doubtful.length === 0) return reports;
+  const isDoubtful = ({ id, lostBy, copies = [] }: TimelineReport): boolean =>
+    lostBy === clusterId ||
+    copies.length > 0 ||
+    records.facts.some(({ kind, timeline }) => kind === "lacks" && timeline === id);
+  if (!withSameId.some(isDoubtful)) return reports;
+  // Like a writer, prefer the longest match, and then the last written one.
+  const inOrder = withSameId
+    .slice(-comparedTimelinesMax)
+    .toReversed()
+    .toSorted((a, b) => b.lastRevision - a.lastRevision);
   const uncompared = new Map<string, string>();
   try {
     const compareWith = await connect();
-    for (const report of inOrderOfProof(doubtful, withSameId)) {
+    for (const report of inOrder) {
       const { is } = await compareWith(report);
-      if (is === "same") return await withOwnTimeline(compareWith, reports, report);
+      if (is === "same") return withOwnTimeline(reports, records, report);
       if (is === "unknown") uncompared.set(report.id, "the cluster has compacted those revisions");
     }
   } catch (error) {
-    for (const { id } of doubtful) uncompared.set(id, errorText(error));
+    for (const { id } of inOrder) uncompared.set(id, errorText(error));
   }
   return reports.map((report) =>
     uncompared.has(report.id) ? { ...report, uncompared: uncompared.get(report.id)! } : report,
   );
-}
-
-/**
- * Returns the timelines of which a match shows that the cluster writes them, with the last written one first.
- * A timeline that was begun to leave a shared one matches both clusters until it has a write. So it comes last,
- * and not at all if a writer has since begun another timeline or recorded a loss of the shared one.
- */
-function inOrderOfProof(
-  doubtful: readonly TimelineReport[],
-  withSameId: readonly TimelineReport[],
-): TimelineReport[] {
-  const sharedOf = ({ beside = [] }: TimelineReport): TimelineReport[] =>
-    withSameId.filter(({ id }) => beside.includes(id));
-  const matchesEitherSide = (report: TimelineReport): boolean =>
-    report.lastRevision === report.startRevision && sharedOf(report).length > 0;
-  const isDisputed = (report: TimelineReport): boolean =>
-    withSameId.some(({ id }) => id > report.id) ||
-    sharedOf(report).some(({ lostBy }) => lostBy === report.clusterId);
-  const lastFirst = doubtful.toReversed();
-  return [
-    ...lastFirst.filter((report) => !matchesEitherSide(report)),
-    ...lastFirst.filter((report) => matchesEitherSide(report) && !isDisputed(report)),
-  ];
 }
 
 async function verdictOn(context: ComparisonContext, { id }: TimelineReport): Promise<Verdict> {
@@ -87,20 +77,21 @@ async function verdictOn(context: ComparisonContext, { id }: TimelineReport): Pr
   return await compare(context, stored, await liveMarkOf(context));
 }
 
-async function withOwnTimeline(
-  compareWith: Compare,
+function withOwnTimeline(
   reports: readonly TimelineReport[],
+  records: LossRecords,
   own: TimelineReport,
-): Promise<TimelineReport[]> {
-  const copies = new Set<TimelineReport>();
-  for (const other of copiesOf(withOpenEnd(own), reports)) {
-    // A second writer of the same cluster can also begin a timeline, for example after a gap.
-    const isAhead = other.lastRevision > own.lastRevision;
-    if (!isAhead || (await compareWith(other)).is !== "same") copies.add(other);
-  }
+): TimelineReport[] {
+  const lost = lossesOf(own, own.clusterId!, records);
+  // An idle writer may not have uploaded since the copy started, but its cluster is evidently running.
+  const startedInLastRun = (owner: string): boolean =>
+    lackedEnd(records, { owner, timeline: own.id })?.run === endOf(own.ends ?? []).run;
   return reports.map((report) => {
-    if (report !== own && !copies.has(report)) return report;
+    if (lost.includes(report.id)) return { ...report, lostBy: own.clusterId };
     const lostBy = report.lostBy === own.clusterId ? undefined : report.lostBy;
-    return { ...report, lostBy, isOfCopy: report !== own };
+    const isOfCopy =
+      own.copies?.includes(report.id) === true ||
+      (report.clusterId === own.clusterId && startedInLastRun(report.id));
+    return { ...report, lostBy, isOwn: report === own, isOfCopy };
   });
 }

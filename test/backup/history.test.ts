@@ -106,9 +106,7 @@ test("a copy of a machine that reaches the backup storage does not make its clus
   cpSync(server.dataDirectory, image, { recursive: true });
   await server.restart();
   await site.reaches((await etcd.put("a", "2")).revision);
-  const { timeline, lastWriteTime } = (await site.list()).at(-1)!;
-  // A timeline's name tells only the second in which it began.
-  await untilTrue("the next second has begun", () => Date.now() > Date.parse(lastWriteTime) + 1000);
+  const { timeline } = (await site.list()).at(-1)!;
 
   const prepare = async ({ dataDirectory }: ServerProcess): Promise<void> =>
     cpSync(image, dataDirectory, { recursive: true });
@@ -136,7 +134,7 @@ test("a copy of a machine that reaches the backup storage does not make its clus
     return (await site.list()).every(({ dataLoss }) => !dataLoss);
   });
   const restore = ["restore", `--data-dir=${site.home}/r`];
-  await site.refuses(/a copy of this cluster lacks these writes/, ...restore);
+  await site.refuses(/A copy of the cluster may have written one of these/, ...restore);
   await site.run("backup", "delete", copied, "--force");
   assert.doesNotMatch(await doctor(server), /copy|lost/);
   assert.match(await site.run(...restore), /^restored revision /);

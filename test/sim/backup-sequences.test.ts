@@ -1,6 +1,7 @@
 // Sequences of mishaps around one store, in the simulator. `npm run sim -- --backup` runs more random ones.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { runLosses } from "../../sim/backup/losses.ts";
 import { runSequence, sequences } from "../../sim/backup/sequences.ts";
 
 for (const [name, sequence] of Object.entries(sequences))
@@ -10,3 +11,7 @@ for (const [name, sequence] of Object.entries(sequences))
 for (const seed of [1, 21])
   test(`restores are right after the random sequence of seed ${seed}`, async () =>
     assert.ok((await runSequence(seed)) > 0));
+
+for (const seed of [2, 9, 20])
+  test(`losses are reported despite the copies and wrong clocks of seed ${seed}`, () =>
+    runLosses(seed));

@@ -1,91 +1,125 @@
-// Records that a cluster has lost data. A writer that finds its cluster behind a stored timeline
-// writes an empty marker object. Until an operator removes it, the marker keeps the warnings active
-// and protects that timeline from retention.
-//
-// A writer whose cluster has the lost writes also removes the marker, because the lost volume may be back.
-// But its cluster may be only a copy, so it leaves a "regained" object for each other recent timeline.
-// If the cluster that lacks the writes is still writing one of those, its writer puts the marker back.
+// Reads and writes the empty objects that record which timeline lacks the writes of which. The rules that
+// use them are in ../loss-rules.ts, and docs/internals/backup.md explains both.
 import type { Archive } from "./archive.ts";
+import { endOf, listHeads, type RunEnd, runEndsOf } from "./run-ends.ts";
 
-/** The cluster lacks writes that the timeline contains. */
+/**
+ * A marker: some cluster with this ID lacks writes of the timeline. Every release reads it. It protects
+ * the timeline from retention, and makes a restore ask.
+ */
 export interface DataLoss {
   readonly clusterId: string;
   readonly timeline: string;
 }
 
-/** A removed marker that still applies to the writer of `otherTimeline`. */
-interface Regained extends DataLoss {
-  readonly otherTimeline: string;
+/** The cluster that writes the timeline `owner` has this loss, and nobody has acknowledged it. */
+export interface Alarm extends DataLoss {
+  readonly owner: string;
+}
+
+/** What was true of `owner` when `timeline` had reached `end`. It stays after an acknowledgement. */
+export interface Fact {
+  /**
+   * - lacks: `owner` lacks writes of `timeline`.
+   * - waives: it lacks them, and that needs no alarm, usually because an operator has acknowledged it.
+   * - follows: it has taken the place of `timeline` with no sign of a loss, as after a gap.
+   */
+  readonly kind: "lacks" | "waives" | "follows";
+  readonly owner: string;
+  readonly timeline: string;
+  readonly end: RunEnd;
+}
+
+export interface LossRecords {
+  readonly markers: readonly DataLoss[];
+  readonly alarms: readonly Alarm[];
+  readonly facts: readonly Fact[];
 }
 
 const folder = "data-loss/";
-const nameOf = ({ clusterId, timeline }: DataLoss): string =>
+const markerName = ({ clusterId, timeline }: DataLoss): string =>
   `${folder}cluster-${clusterId}-${timeline}`;
-const regainedName = ({ clusterId, timeline, otherTimeline }: Regained): string =>
-  `${folder}regained-${clusterId}-${timeline}.${otherTimeline}`;
+/** Release 0.7 gives this name the same meaning, so its `acknowledge` ends our alarms too. */
+const alarmName = ({ clusterId, timeline, owner }: Alarm): string =>
+  `${folder}regained-${clusterId}-${timeline}.${owner}`;
+const factName = ({ kind, owner, timeline, end }: Fact): string =>
+  `${folder}${kind}.${owner}.${timeline}.${end.run}-${end.sequence}-${end.revision}`;
 
-async function readRecords(
-  archive: Archive,
-): Promise<{ losses: DataLoss[]; regained: Regained[] }> {
-  const losses: DataLoss[] = [];
-  const regained: Regained[] = [];
-  for (const name of await archive.store.call("listAll", folder)) {
-    const [, kind, clusterId = "", timeline = "", otherTimeline] =
-      /^(\w+)-([\da-f]+)-([\w-]+)(?:\.([\w-]+))?$/.exec(name.slice(folder.length)) ?? [];
-    if (kind === "cluster" && otherTimeline === undefined) losses.push({ clusterId, timeline });
-    if (kind === "regained" && otherTimeline !== undefined)
-      regained.push({ clusterId, timeline, otherTimeline });
+const lossPattern = /^(cluster|regained)-([\da-f]+)-([\w-]+)(?:\.(\d[\w-]+))?$/;
+const factPattern = /^(lacks|waives|follows)\.([\w-]+)\.([\w-]+)\.([\da-f]+)-(\d+)-(\d+)$/;
+
+function parseFact(name: string): Fact | undefined {
+  const [, kind, owner = "", timeline = "", run = "", sequence, revision] =
+    factPattern.exec(name) ?? [];
+  if (kind === undefined) return undefined;
+  const end = { run, sequence: Number(sequence), revision: Number(revision) };
+  return { kind: kind as Fact["kind"], owner, timeline, end };
+}
+
+export async function readLossRecords(archive: Archive): Promise<LossRecords> {
+  const paths = await archive.store.call("listAll", folder);
+  const names = paths.map((path) => path.slice(folder.length));
+  const markers: DataLoss[] = [];
+  const alarms: Alarm[] = [];
+  for (const name of names) {
+    const [, kind, clusterId = "", timeline = "", owner] = lossPattern.exec(name) ?? [];
+    if (kind === "cluster" && owner === undefined) markers.push({ clusterId, timeline });
+    if (kind === "regained" && owner !== undefined) alarms.push({ clusterId, timeline, owner });
   }
-  return { losses, regained };
+  return { markers, alarms, facts: names.flatMap((name) => parseFact(name) ?? []) };
 }
 
-export const readDataLosses = async (archive: Archive): Promise<DataLoss[]> =>
-  (await readRecords(archive)).losses;
+export const readDataLosses = async (archive: Archive): Promise<readonly DataLoss[]> =>
+  (await readLossRecords(archive)).markers;
 
-export async function recordDataLoss(archive: Archive, loss: DataLoss): Promise<void> {
-  await archive.write(nameOf(loss), []);
-}
-
-/** Removes a marker because a cluster has the lost writes. That cluster writes none of `otherTimelines`. */
-export async function regainDataLoss(
+/**
+ * The order makes an interruption harmless. A fact without its alarm would count as acknowledged, and
+ * a marker without both would apply to every cluster with that ID.
+ */
+export async function addLossRecords(
   archive: Archive,
-  loss: DataLoss,
-  otherTimelines: readonly string[],
+  { alarms = [], facts = [], markers = [] }: Partial<LossRecords>,
 ): Promise<void> {
-  for (const otherTimeline of otherTimelines)
-    await archive.write(regainedName({ ...loss, otherTimeline }), []);
-  await archive.remove(nameOf(loss));
+  for (const name of [...alarms.map(alarmName), ...facts.map(factName), ...markers.map(markerName)])
+    await archive.write(name, []);
+}
+
+/** Facts go before their alarms for the same reason. Markers go last, or an alarm's owner would put them back. */
+export async function removeLossRecords(
+  archive: Archive,
+  { facts = [], alarms = [], markers = [] }: Partial<LossRecords>,
+): Promise<void> {
+  for (const name of [...facts.map(factName), ...alarms.map(alarmName), ...markers.map(markerName)])
+    await archive.remove(name);
+}
+
+/** Accepts the loss of a timeline as far as it has been written. Returns false if no loss is recorded. */
+export async function acknowledgeDataLoss(archive: Archive, timeline: string): Promise<boolean> {
+  const records = await readLossRecords(archive);
+  const alarms = records.alarms.filter((alarm) => alarm.timeline === timeline);
+  const markers = records.markers.filter((marker) => marker.timeline === timeline);
+  if (alarms.length + markers.length === 0) return false;
+  const end = endOf(runEndsOf(await listHeads(archive, timeline)));
+  const facts = alarms.map(({ owner }): Fact => ({ kind: "waives", owner, timeline, end }));
+  await addLossRecords(archive, { facts });
+  await removeLossRecords(archive, { alarms, markers });
+  return true;
 }
 
 /**
- * Returns the losses of the cluster that writes `own.timeline`. It first puts back the markers that
- * another cluster's writer has removed.
+ * Removes the records about timelines that no longer exist. The acknowledgements that they own stay,
+ * because their cluster may have continued in another timeline.
  */
-export async function renewDataLosses(
-  archive: Archive,
-  own: { clusterId: string; timeline: string },
-): Promise<DataLoss[]> {
-  const records = await readRecords(archive);
-  const losses = records.losses.filter(({ clusterId }) => clusterId === own.clusterId);
-  for (const loss of records.regained) {
-    if (loss.clusterId !== own.clusterId || loss.otherTimeline !== own.timeline) continue;
-    // The other writer may be about to remove this marker.
-    if (losses.some(({ timeline }) => timeline === loss.timeline)) continue;
-    if ((await archive.store.call("folders")).includes(loss.timeline)) {
-      await recordDataLoss(archive, loss);
-      losses.push(loss);
-    }
-    await archive.remove(regainedName(loss));
-  }
-  return losses;
+export async function forgetTimelines(archive: Archive, ids: readonly string[]): Promise<void> {
+  if (ids.length === 0) return;
+  const records = await readLossRecords(archive);
+  const isAboutThem = ({ timeline }: DataLoss | Fact): boolean => ids.includes(timeline);
+  const alarms = records.alarms.filter((alarm) => isAboutThem(alarm) || ids.includes(alarm.owner));
+  const facts = records.facts.filter((fact) => isAboutThem(fact) || hasAlarm(alarms, fact));
+  await removeLossRecords(archive, { facts, alarms, markers: records.markers.filter(isAboutThem) });
 }
 
-/** Removes the markers for a timeline for good. Returns true if there were any. */
-export async function acknowledgeDataLoss(archive: Archive, timeline: string): Promise<boolean> {
-  const records = await readRecords(archive);
-  for (const loss of records.regained)
-    if (loss.timeline === timeline) await archive.remove(regainedName(loss));
-  const losses = records.losses.filter((loss) => loss.timeline === timeline);
-  for (const loss of losses) await archive.remove(nameOf(loss));
-  return losses.length > 0;
-}
+export const hasAlarm = (
+  alarms: readonly Alarm[],
+  { owner, timeline }: Pick<Alarm, "owner" | "timeline">,
+): boolean => alarms.some((alarm) => alarm.owner === owner && alarm.timeline === timeline);

@@ -1,6 +1,7 @@
 // A manifest is a small object in which a writer identifies itself and its cluster.
 import type { Mark } from "./batch.ts";
-import { manifestName } from "./names.ts";
+import { DamagedObjectError, KeyError } from "./envelope.ts";
+import { folderOf, manifestName, type Run } from "./names.ts";
 import type { Timeline } from "./timeline.ts";
 import type { Archive } from "./archive.ts";
 
@@ -23,15 +24,11 @@ export interface Manifest {
   readonly memberIds?: MemberIds | undefined;
   /** The timelines of other clusters that a writer saw growing while it wrote this one. */
   readonly beside?: readonly string[] | undefined;
-  /**
-   * The timelines that copies of the cluster have written. They are remembered because retention removes the runs
-   * that show it, and because the cluster may move to a new timeline. Releases up to 0.6 did not record them.
-   */
+  /** True if the writer stores an alarm for each of its losses. Releases up to 0.7 stored only a marker. */
+  readonly recordsOwners?: boolean;
+  /** The timelines that began next to a run of this one, which retention may have removed. Use `knownCopiesIn`. */
   readonly knownCopies?: readonly string[] | undefined;
-  /**
-   * The timelines that existed when a run began, although they are dated later, because the writer's clock was behind.
-   * Their dates do not show that a copy wrote them.
-   */
+  /** The lost timelines. Only release 0.7 reads this, which might otherwise take them for copies by their dates. */
   readonly earlier?: readonly string[] | undefined;
   /** The revision at which the timeline began, which retention may have removed. Releases up to 0.6 did not record it. */
   readonly startRevision?: number | undefined;
@@ -61,4 +58,28 @@ export async function readManifest(
   const named = manifests.findLast(({ run }) => run.id === lastWrite.run.id) ?? manifests.at(-1);
   const content = named && (await archive.find(manifestName(named)));
   return content && (JSON.parse(content.toString()) as Manifest);
+}
+
+/** Returns undefined if the manifest cannot be read, for example because it has another key. */
+export async function readManifestOfRun(archive: Archive, run: Run): Promise<Manifest | undefined> {
+  const [name] = await archive.store.call("listAll", `${folderOf(run)}/manifest-`);
+  try {
+    const content = name === undefined ? undefined : await archive.find(name);
+    return content && (JSON.parse(content.toString()) as Manifest);
+  } catch (error) {
+    if (error instanceof DamagedObjectError || error instanceof KeyError) return undefined;
+    throw error;
+  }
+}
+
+/**
+ * A writer of release 0.7 that left a shared timeline listed it as a copy's, also if it was the copy itself.
+ * That claim holds only once the new timeline has a write, because until then both clusters match it.
+ */
+export function knownCopiesIn(
+  manifest: Manifest | undefined,
+  { newest }: Timeline,
+): readonly string[] {
+  const { knownCopies = [], beside = [], startRevision } = manifest ?? {};
+  return knownCopies.filter((id) => startRevision !== newest.revision || !beside.includes(id));
 }

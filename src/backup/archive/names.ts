@@ -5,8 +5,7 @@
 //   TIMELINE/RUN/changes-FIRST-LAST-REVISION-TIME
 //   TIMELINE/RUN/snapshot-SEQUENCE-REVISION-TIME-PERIOD-PARTS       written after its parts
 //   TIMELINE/RUN/snapshot-SEQUENCE-REVISION-TIME-PERIOD-PARTS.N     a part
-//   data-loss/cluster-ID-TIMELINE                                   the cluster has lost this history
-//   data-loss/regained-ID-TIMELINE.OTHER                            that still applies to the writer of OTHER
+//   data-loss/...                                                   see data-loss.ts and predecessor.ts
 import { hexOf } from "../../base/index.ts";
 import type { Random } from "../../io/host/index.ts";
 import type { Listed } from "../store/object-store.ts";

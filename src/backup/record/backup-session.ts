@@ -6,7 +6,7 @@ import type { Context, Policy } from "./context.ts";
 import type { Journal } from "./journal.ts";
 import { instantOf } from "./lag-tracker.ts";
 import { LeaseTracker } from "./lease-tracker.ts";
-import type { Beginning } from "./lineage.ts";
+import type { Beginning } from "./beginning.ts";
 import { ForkError, SnapshotKeeper } from "./snapshot-keeper.ts";
 import { Pruner } from "./pruner.ts";
 import { reportFailure } from "./status.ts";
@@ -94,7 +94,7 @@ export class BackupSession {
       ),
       this.#repeatDespiteFailures(
         () => baseCheckMs,
-        () => this.#snapshots.checkBase().then(() => this.#snapshots.countDataLosses()),
+        () => this.#snapshots.checkBase().then(() => this.#snapshots.losses.refreshIfDue()),
       ),
       this.#repeatDespiteFailures(
         () => baseCheckMs,
@@ -170,7 +170,6 @@ export class BackupSession {
     const journal = this.#journal;
     const asked = instantOf(host.clock);
     const position = await source.position();
-    this.#snapshots.presence.noteContact("cluster");
     journal.addProbe({ revision: position.revision, asked });
     const hasMoved = position.revision > journal.position.revision;
     const raftIndex = hasMoved ? await source.raftIndex() : journal.position.raftIndex!;

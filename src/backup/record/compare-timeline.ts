@@ -3,7 +3,7 @@ import type { Mark } from "../archive/batch.ts";
 import { DamagedObjectError, KeyError, UnknownKeyError } from "../archive/envelope.ts";
 import type { Timeline } from "../archive/timeline.ts";
 import { isBeingWritten } from "../inspect.ts";
-import { compare, readStored, type Verdict } from "./comparison.ts";
+import { compare, readStored, type Stored, type Verdict } from "./comparison.ts";
 import type { Context } from "./context.ts";
 import { reportFailure } from "./status.ts";
 
@@ -11,22 +11,27 @@ export async function compareTimeline(
   context: Context,
   timeline: Timeline,
   live: Mark,
-): Promise<Verdict> {
-  const { archive, host, log } = context;
+): Promise<{ verdict: Verdict; manifest: Stored["manifest"] }> {
   try {
-    return await compare(context, await readStored(context, timeline), live);
+    const stored = await readStored(context, timeline);
+    return { verdict: await compare(context, stored, live), manifest: stored.manifest };
   } catch (error) {
-    // A forgotten key file must not turn an encrypted backup into a plain one.
-    if (error instanceof KeyError && !archive.isEncrypted) return { is: "refused", error };
-    if (!(error instanceof DamagedObjectError || error instanceof KeyError)) throw error;
-    if (error instanceof UnknownKeyError) {
-      // Another writer is active and has a newer key file. A second timeline would hide that
-      // mistake.
-      const written = { lastWriteMs: timeline.lastWrite.timeMs, intervalMs: undefined };
-      if (isBeingWritten(written, host.clock.wallMs())) return { is: "refused", error };
-      reportFailure(context, error);
-    }
-    log.warn("backup cannot continue a timeline", { timeline: timeline.id, error });
-    return { is: error instanceof DamagedObjectError ? "damaged" : "locked" };
+    return { verdict: verdictOnUnreadable(context, timeline, error), manifest: undefined };
   }
+}
+
+function verdictOnUnreadable(context: Context, timeline: Timeline, error: unknown): Verdict {
+  const { archive, host, log } = context;
+  // A forgotten key file must not turn an encrypted backup into a plain one.
+  if (error instanceof KeyError && !archive.isEncrypted) return { is: "refused", error };
+  if (!(error instanceof DamagedObjectError || error instanceof KeyError)) throw error;
+  if (error instanceof UnknownKeyError) {
+    // Another writer is active and has a newer key file. A second timeline would hide that
+    // mistake.
+    const written = { lastWriteMs: timeline.lastWrite.timeMs, intervalMs: undefined };
+    if (isBeingWritten(written, host.clock.wallMs())) return { is: "refused", error };
+    reportFailure(context, error);
+  }
+  log.warn("backup cannot continue a timeline", { timeline: timeline.id, error });
+  return { is: error instanceof DamagedObjectError ? "damaged" : "locked" };
 }

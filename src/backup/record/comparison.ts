@@ -11,7 +11,7 @@ import { sleep } from "../waiting.ts";
 import type { Context } from "./context.ts";
 import type { Position } from "./source.ts";
 
-/** A cluster is compared with at most this many timelines that have its cluster ID. */
+/** A cluster's own timeline is looked for among this many that have its cluster ID. */
 export const comparedTimelinesMax = 8;
 
 export type ComparisonContext = Pick<Context, "archive" | "source" | "host" | "timeoutMs">;

@@ -8,7 +8,7 @@ import { changesName, type Point, type Run } from "../archive/names.ts";
 import type { Context } from "./context.ts";
 import { HeadKeeper } from "./head-keeper.ts";
 import { LagTracker, type Probe } from "./lag-tracker.ts";
-import type { Beginning } from "./lineage.ts";
+import type { Beginning } from "./beginning.ts";
 import { Merger } from "./merger.ts";
 import type { Position } from "./source.ts";
 

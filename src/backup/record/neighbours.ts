@@ -1,8 +1,7 @@
 // Detects other clusters that back up into the same folder. They are reported, and the backup
 // continues.
-import { DamagedObjectError, KeyError } from "../archive/envelope.ts";
-import type { Manifest } from "../archive/manifest.ts";
-import { folderOf, type Head, timelineStartMs } from "../archive/names.ts";
+import { readManifestOfRun } from "../archive/manifest.ts";
+import { type Head, timelineStartMs } from "../archive/names.ts";
 import type { Context } from "./context.ts";
 
 /**
@@ -19,8 +18,6 @@ const silenceMs = 660_000;
 export class Neighbours {
   readonly #context: Context;
   readonly #own: { readonly timeline: string; readonly clusterId: string };
-  /** All other timelines at the last check. Undefined before the first. */
-  listed: readonly string[] | undefined;
   #earlier: readonly string[] | undefined;
   /** The names of each timeline's heads at the last check. */
   #heads = new Map<string, Set<string>>();
@@ -45,7 +42,6 @@ export class Neighbours {
     const others = (ids: string[]): string[] =>
       ids.filter((id) => id !== this.#own.timeline && timelineStartMs(id) !== undefined);
     const newest = others(await archive.store.call("folders")).toSorted();
-    this.listed = newest;
     this.#earlier ??= others(await archive.store.call("listTimelines")).slice(0, watchedTimelines);
     const looked = new Map<string, Set<string>>();
     for (const id of new Set([...this.#earlier, ...newest.slice(-watchedTimelines)])) {
@@ -64,7 +60,7 @@ export class Neighbours {
   async #noteGrowth({ run }: Pick<Head, "run">): Promise<void> {
     const { archive, host, log } = this.#context;
     if (!this.#grewAtMs.has(run.timeline)) {
-      const manifest = await this.#manifestOf(run);
+      const manifest = await readManifestOfRun(archive, run);
       // A former leader, or `backup save`, may write another timeline of this cluster.
       if (manifest?.mark.clusterId === this.#own.clusterId) return;
       log.warn("another cluster backs up into the same folder", {
@@ -77,18 +73,5 @@ export class Neighbours {
       });
     }
     this.#grewAtMs.set(run.timeline, host.clock.nowMs());
-  }
-
-  /** Returns undefined if the manifest cannot be read, for example because it has another key. */
-  async #manifestOf(run: Head["run"]): Promise<Manifest | undefined> {
-    const { archive } = this.#context;
-    const [name] = await archive.store.call("listAll", `${folderOf(run)}/manifest-`);
-    try {
-      const content = name === undefined ? undefined : await archive.find(name);
-      return content && (JSON.parse(content.toString()) as Manifest);
-    } catch (error) {
-      if (error instanceof DamagedObjectError || error instanceof KeyError) return undefined;
-      throw error;
-    }
   }
 }

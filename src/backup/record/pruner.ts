@@ -2,6 +2,7 @@
 // a large archive.
 import { abortable } from "../../client/wire/index.ts";
 import type { Archive } from "../archive/archive.ts";
+import { forgetTimelines } from "../archive/data-loss.ts";
 import type { Snapshot } from "../archive/names.ts";
 import {
   activeMs,
@@ -93,5 +94,6 @@ export async function pruneTimelines(
     (id) => id !== current && !spared.has(id) && lastWrittenMs.get(id)! < limitMs,
   );
   for (const id of expired) await archive.store.call("removeTimeline", id);
+  await forgetTimelines(archive, expired);
   return expired;
 }

@@ -5,9 +5,8 @@ import { Scratch } from "../scratch.ts";
 import { backoffMs, sleep } from "../waiting.ts";
 import { type BackupOptions, defaultSizes, type Policy } from "./context.ts";
 import { Journal } from "./journal.ts";
-import { type Beginning, findBeginning } from "./lineage.ts";
+import { type Beginning, findBeginning } from "./beginning.ts";
 import { BackupSession } from "./backup-session.ts";
-import { ForkError } from "./snapshot-keeper.ts";
 import { Source } from "./source.ts";
 import { reportFailure } from "./status.ts";
 
@@ -20,11 +19,6 @@ export class Recorder {
   readonly #stopped = new AbortController();
   #sessionEnd = new AbortController();
   #session: BackupSession | undefined;
-  /**
-   * The timeline that the last session abandoned because a copy of the cluster was writing to it
-   * too. It is cleared once a new timeline has begun.
-   */
-  #sharedTimeline: string | undefined;
   readonly #running: Promise<void>;
 
   /** Starts the backup. Failures are logged, counted and retried indefinitely. */
@@ -54,7 +48,6 @@ export class Recorder {
     for (let failures = 0; !signal.aborted;) {
       const { safeUntilMs } = status;
       await this.#runSession().catch((error: unknown) => {
-        if (error instanceof ForkError) this.#sharedTimeline = error.sharedTimeline;
         if (!signal.aborted) reportFailure(this.#options, error);
       });
       failures = status.safeUntilMs === safeUntilMs ? failures + 1 : 0;
@@ -81,9 +74,7 @@ export class Recorder {
         archive: this.#archiveUntil(end.signal),
       };
       const { intervalMs } = this.#policy;
-      const sharedTimeline = this.#sharedTimeline;
-      const beginning = await findBeginning(context, { intervalMs, sharedTimeline });
-      this.#sharedTimeline = undefined;
+      const beginning = await findBeginning(context, { intervalMs });
       end.signal.throwIfAborted();
       this.#announce(beginning, source);
       // Changes that were received are still stored after the connection has ended.

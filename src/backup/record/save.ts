@@ -1,5 +1,6 @@
 // Saves a single snapshot on demand.
 import type { Archive } from "../archive/archive.ts";
+import { forgetTimelines } from "../archive/data-loss.ts";
 import { headName, onDemand, type Snapshot } from "../archive/names.ts";
 import {
   expiredOnDemand,
@@ -12,7 +13,7 @@ import { follows, inspectTimelines } from "../inspect.ts";
 import { Scratch } from "../scratch.ts";
 import { forEachConcurrently, parallelRequests } from "../waiting.ts";
 import { type BackupOptions, defaultSizes } from "./context.ts";
-import { findBeginning } from "./lineage.ts";
+import { findBeginning } from "./beginning.ts";
 import { pruneTimelines } from "./pruner.ts";
 import { finishUpload, prepareUpload, resumeUpload } from "./snapshots.ts";
 import { Source } from "./source.ts";
@@ -70,4 +71,9 @@ export async function pruneSaved(archive: Archive, current: string, rules: Rules
     expired.filter((object) => !impliesOtherObjects(object)),
   ])
     await forEachConcurrently(group, parallelRequests, ({ name }) => archive.remove(name));
+  const left = new Set(await archive.store.call("folders"));
+  await forgetTimelines(
+    archive,
+    [...history].filter((id) => !left.has(id)),
+  );
 }

@@ -5,14 +5,6 @@
 // have disappeared from the backup storage, and a second cluster that writes to the same timeline.
 import { findFork } from "../archive/forks.ts";
 import type { Manifest } from "../archive/manifest.ts";
-import {
-  copiesAmong,
-  isCopyOf,
-  type Original,
-  originalOf,
-  withOpenEnd,
-} from "../archive/copies.ts";
-import { renewDataLosses } from "../archive/data-loss.ts";
 import { DamagedObjectError } from "../archive/envelope.ts";
 import {
   byPoint,
@@ -24,9 +16,9 @@ import {
 import { nextSequence, type Timeline } from "../archive/timeline.ts";
 import type { Context, Policy } from "./context.ts";
 import type { Journal } from "./journal.ts";
-import { type Beginning, writeManifest } from "./lineage.ts";
+import { type Beginning, writeManifest } from "./beginning.ts";
 import { Neighbours } from "./neighbours.ts";
-import { Presence } from "./presence.ts";
+import { LossCounter } from "./loss-counter.ts";
 import { finishUpload, hasUnfinishedUpload, prepareUpload, resumeUpload } from "./snapshots.ts";
 import { reportGap } from "./status.ts";
 import { pauseMsPerObject } from "./pruner.ts";
@@ -44,17 +36,11 @@ const agreedPairsMax = 10_000;
 
 /** Another cluster writes to the timeline. The session ends, and the next one begins a new timeline. */
 export class ForkError extends Error {
-  /** Set to the timeline if the other writes come from a copy of the cluster, and are not lost data. */
-  readonly sharedTimeline: string | undefined;
-
-  constructor(timeline: string, { isOfCopy }: { isOfCopy: boolean }) {
-    const doubt =
-      ", or this cluster has lost those writes. Check whether its machines were reverted to a " +
-      "snapshot, and whether clients have written to a copy";
+  constructor(timeline: string) {
     super(
-      `another cluster with the same ID is writing to timeline ${timeline}${isOfCopy ? "" : doubt}`,
+      `another cluster with the same ID is writing to timeline ${timeline}, or this cluster has lost those writes. ` +
+        "Check whether its machines were reverted to a snapshot, and whether clients have written to a copy",
     );
-    this.sharedTimeline = isOfCopy ? timeline : undefined;
   }
 }
 
@@ -68,7 +54,7 @@ export interface SnapshotHooks {
 export class SnapshotKeeper {
   /** When the base snapshot was last seen in the backup storage, on the monotonic clock. */
   baseSeenAtMs = -Infinity;
-  readonly presence: Presence;
+  readonly losses: LossCounter;
   readonly #hooks: SnapshotHooks;
   readonly #context: Context;
   readonly #policy: Policy;
@@ -86,7 +72,6 @@ export class SnapshotKeeper {
   /** A new snapshot does not trigger a review before this time. */
   #pausedUntilMs = 0;
   #lookAtMs = 0;
-  #lossesReadAtMs = -Infinity;
   /** The journal's stored bytes when the last snapshot was taken. */
   #baseBytes = 0;
 
@@ -97,11 +82,12 @@ export class SnapshotKeeper {
   constructor(
     context: Context,
     policy: Policy,
-    { journal, beginning: { base, manifest } }: { journal: Journal; beginning: Beginning },
+    { journal, beginning }: { journal: Journal; beginning: Beginning },
     hooks: SnapshotHooks,
   ) {
+    const { base, manifest } = beginning;
     this.#hooks = hooks;
-    this.presence = new Presence(context.host.clock);
+    this.losses = new LossCounter(context, beginning);
     this.#clockOffsetMs = context.host.clock.wallMs() - context.host.clock.nowMs();
     this.#context = context;
     this.#policy = policy;
@@ -167,7 +153,6 @@ export class SnapshotKeeper {
       if (!(error instanceof DamagedObjectError)) throw error;
       this.#damaged.add(snapshotName(base));
     });
-    this.presence.noteContact("storage");
     if (base !== this.base) return;
     this.baseSeenAtMs = mark === undefined ? -Infinity : askedAtMs;
     if (mark === undefined) this.#reviewAtMs = 0;
@@ -178,28 +163,6 @@ export class SnapshotKeeper {
     if (this.base === undefined || this.#context.host.clock.nowMs() < this.#lookAtMs) return;
     this.#lookAtMs = this.#context.host.clock.nowMs() + reviewMs;
     await this.#neighbours.refresh();
-  }
-
-  /**
-   * Counts the losses that the backup storage records for this cluster. A copy of the cluster has the same ID,
-   * so its records are left out. They are not removed, because the cluster that wrote them may be the one that
-   * clients use.
-   */
-  async countDataLosses(): Promise<void> {
-    const { archive, host, status } = this.#context;
-    if (status.dataLosses === 0 && host.clock.nowMs() < this.#lossesReadAtMs + reviewMs) return;
-    const { position, run } = this.#journal;
-    const losses = await renewDataLosses(archive, { ...run, clusterId: position.clusterId });
-    const own = withOpenEnd(this.#originalIn(this.#reviewed));
-    status.dataLosses = losses.filter(
-      ({ timeline }) => !isCopyOf(timeline, own) && timeline !== run.timeline,
-    ).length;
-    this.#lossesReadAtMs = host.clock.nowMs();
-  }
-
-  #originalIn(timeline: Timeline | undefined): Original {
-    if (timeline !== undefined) return originalOf(timeline, this.#manifest);
-    return { ...this.#manifest, id: this.#journal.run.timeline };
   }
 
   #hasClockLeapt(): boolean {
@@ -283,9 +246,7 @@ export class SnapshotKeeper {
     const { revision } = await source.position();
     const isAhead = timeline.newest.revision > revision || (await this.#hasNewerUsers(timeline));
     if (!isAhead && (await findFork(archive, timeline, this.#agreedPairs)) === undefined) return;
-    const own = { runId: this.#journal.run.id, revision };
-    const isOfCopy = this.presence.isForkOfCopy(timeline, this.#reviewed, own);
-    throw new ForkError(timeline.id, { isOfCopy });
+    throw new ForkError(timeline.id);
   }
 
   /** Reports whether a recent run has stored a newer version of the users than this cluster has. */
@@ -312,13 +273,12 @@ export class SnapshotKeeper {
     const beside = [
       ...new Set([...(this.#manifest.beside ?? []), ...this.#neighbours.activeTimelines]),
     ];
-    const ids = this.#neighbours.listed ?? this.#manifest.knownCopies ?? [];
     const manifest = {
       ...this.#manifest,
       ...(await source.members()),
       memberIds: this.#context.local?.memberIds(),
       beside: beside.length === 0 ? undefined : beside.slice(-besideMax),
-      knownCopies: copiesAmong(ids, this.#originalIn(timeline)),
+      knownCopies: this.losses.knownCopies,
       lastGapMs: status.lastGapMs,
       holes,
     };

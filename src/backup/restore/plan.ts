@@ -14,7 +14,7 @@ import { heartbeatMs } from "../archive/batch.ts";
 import { DamagedObjectError } from "../archive/envelope.ts";
 import { byPoint, type Point, pointText, timeText } from "../archive/names.ts";
 import type { Span, Timeline } from "../archive/timeline.ts";
-import { candidatesOf, hasPeerUrl } from "../candidates.ts";
+import { candidatesOf, copyDoubtText, hasPeerUrl } from "../candidates.ts";
 import {
   follows,
   inspectTimeline,
@@ -321,15 +321,17 @@ async function refusingFork(archive: Archive, plan: Plan): Promise<Plan> {
   const fork = await findFork(archive, timeline);
   if (fork === undefined || (at.revision ?? Infinity) <= fork.revision) return plan;
   let text = "";
+  const branches: TimelineReport[] = [];
   for (const { id } of fork.runs) {
     const branch = timeline.branch(id)!;
     if (branch.snapshots.length === 0) continue;
     const report = await inspectTimeline(archive, branch);
+    branches.push(report);
     text += `\n  ${timeline.id}/${id}: up to revision ${branch.newest.revision}, ${timelineText(report)}`;
   }
   throw new Error(
     `two clusters wrote different changes to timeline ${timeline.id} after revision ${fork.revision}; ` +
-      `choose one with --timeline:${text}`,
+      `choose one with --timeline:${text}${copyDoubtText(branches)}`,
   );
 }
 
@@ -352,5 +354,5 @@ export async function choicesText(
     const loss = lossText(report);
     if (loss !== undefined) text += `\n    ${loss}`;
   }
-  return text;
+  return text + copyDoubtText(candidatesOf(reports));
 }

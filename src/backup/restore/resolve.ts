@@ -1,6 +1,6 @@
 // Turns an operator's request into a restore plan. If several clusters match, it fails and lists
 // them.
-import { beganMs, candidatesOf, candidateText } from "../candidates.ts";
+import { beganMs, candidatesOf, candidatesText } from "../candidates.ts";
 import type { Timeline } from "../archive/timeline.ts";
 import { inspectTimelines } from "../inspect.ts";
 import { type Moment, type Plan, type PlanContext, planRestore, usableAmong } from "./plan.ts";
@@ -32,8 +32,8 @@ export async function resolveMoment(
     );
     const candidates = candidatesOf(begun, peerUrls);
     if (candidates.length > 1) {
-      const lines = candidates.map((report) => `\n  ${candidateText(report, peerUrls)}`);
-      throw new Error(`several timelines match; choose one with --timeline:${lines.join("")}`);
+      const choices = candidatesText(candidates, peerUrls);
+      throw new Error(`several timelines match; choose one with --timeline:${choices}`);
     }
   }
   return await planRestore(context, usable, at);

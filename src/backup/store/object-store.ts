@@ -20,7 +20,8 @@ export interface ObjectStore {
   get(name: string): Promise<Uint8Array | undefined>;
   /**
    * Yields the objects whose names begin with `prefix`, in pages. The objects of one folder are
-   * listed together.
+   * listed together. A listing must show every `put` and `remove` that finished before it began.
+   * Otherwise two writers can miss each other, and a restore can end early without a warning.
    */
   list(prefix: string, options?: { withSizes?: boolean }): AsyncIterable<readonly Listed[]>;
   /** The names of the folders at the top. */

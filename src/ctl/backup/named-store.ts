@@ -31,7 +31,7 @@ export const inspectNamedStore = (
     if (clusterId === undefined) return reports;
     const { connect, timeoutMs } = await clusterAt(settings);
     await using wire = connect();
-    return await relateToCluster(reports, clusterId, async () => {
+    return await relateToCluster(archive, reports, clusterId, async () => {
       const source = await Source.open(wire, timeoutMs);
       return { archive, host, timeoutMs, source };
     });

@@ -14,7 +14,8 @@ export const lossAdvice =
   "stop all clients that write. Then restore the backup, " +
   "or run `quorate backup acknowledge TIMELINE` if the loss is " +
   'intended (see "The cluster has lost data" in docs/recovery.md). ' +
-  "If no machine has lost its disk or was reverted to a snapshot, first check whether a test copy made those writes";
+  "If no machine has lost its disk or was reverted to a snapshot, first check whether a test copy made those writes, " +
+  "and stop that copy before you acknowledge (see docs/copies.md)";
 
 /** The doctor cannot tell a staging cluster from the cluster with the real data, so it never advises a deletion. */
 export const sharedFolderAdvice =

@@ -109,7 +109,7 @@ test("a loss names the other timeline too, if either of them may be a copy's", a
     second: string[],
     endMs = minutesAgo(600),
   ): Promise<string> => {
-    const lost = timeline(9, nowMs, { id: "t2", lostBy: "c1", copies: second, hasSuccessor: true });
+    const lost = timeline(9, nowMs, { id: "t2", lostBy: "c1", copies: second });
     const findings = await describeStore(async () => [
       timeline(9, endMs, { id: "t1", copies: first }),
       lost,

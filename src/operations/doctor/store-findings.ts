@@ -3,6 +3,7 @@ import {
   wereWrittenConcurrently,
   candidatesOf,
   candidateText,
+  choicePage,
   hasPeerUrl,
   isLost,
   type TimelineReport,
@@ -76,7 +77,9 @@ const ownTimelines = (timelines: readonly TimelineReport[], clusterId: string): 
 
 /** Returns the timeline that the cluster writes. A copy may have written a lost one more recently. */
 const currentOf = (own: readonly TimelineReport[]): TimelineReport | undefined =>
-  own.findLast((one) => one.lostBy !== one.clusterId || one.uncompared !== undefined) ?? own.at(-1);
+  own.find(({ isOwn }) => isOwn === true) ??
+  own.findLast((one) => one.lostBy !== one.clusterId || one.uncompared !== undefined) ??
+  own.at(-1);
 
 export async function checkStore(
   etcd: Etcd,
@@ -152,7 +155,12 @@ export function judgeStore(facts: StoreFacts): Outcome {
   const written = own.filter(
     (one) => one.intervalMs !== undefined && latenessOf(one, one.lastWriteMs, nowMs) === undefined,
   );
-  const earlier = written.findLast((one) => one !== timeline);
+  // A timeline that had stopped when this cluster's writer started is not in use, however recent it is.
+  const hasStopped = ({ seenBy = [], copies = [], lastWriteMs }: TimelineReport): boolean =>
+    seenBy.includes(timeline.id) &&
+    !copies.includes(timeline.id) &&
+    lastWriteMs < (timeline.lastManifestMs ?? 0);
+  const earlier = written.findLast((one) => one !== timeline && !hasStopped(one));
   if (earlier !== undefined && earlier.lastWriteMs >= timeline.firstWriteMs) {
     const what = `${written.length} timelines with this cluster ID are in use; only ${timeline.id} was checked`;
     findings.push(unchecked(what, separateAdvice));
@@ -250,7 +258,7 @@ const neighbourFindings = (own: TimelineReport, { timelines, nowMs }: StoreFacts
     .filter((other) => wereWrittenConcurrently(own, other))
     .map((other) => ({
       severity: latenessOf(other, other.lastWriteMs, nowMs) === undefined ? "warning" : "note",
-      what: `another cluster has backed up into the same folder: timeline ${candidateText(other)}`,
+      what: `another cluster has backed up into the same folder: timeline ${candidateText(other, [own])}`,
       advice: sharedFolderAdvice,
     }));
 
@@ -262,23 +270,21 @@ const copyFindings = (own: TimelineReport, { timelines, nowMs }: StoreFacts): Fi
       what: `a copy of this cluster has written to the backup storage: timeline ${endText(copy)}`,
       advice:
         "if the copy is still running, stop it or give it its own backup folder. " +
-        `This cluster writes timeline ${own.id}, so a restore needs --timeline ${own.id}`,
+        `This cluster writes timeline ${own.id}, so a restore of its data needs --timeline ${own.id}. ` +
+        `If clients have used the other cluster, see ${choicePage}`,
     }));
-
-const isRelated = (one: TimelineReport, other: TimelineReport): boolean =>
-  one.copies?.includes(other.id) === true || wereWrittenConcurrently(one, other);
 
 /** The storage shows that one of two timelines is a copy's, but not which. So both are named. */
 function lossFinding(timeline: TimelineReport, timelines: readonly TimelineReport[]): Finding {
   const rivals = timelines
     .filter((other) => other !== timeline && other.clusterId === timeline.clusterId)
-    .filter((other) => isRelated(other, timeline) || isRelated(timeline, other))
+    .filter((other) => wereWrittenConcurrently(other, timeline))
     .slice(-namedRivalsMax)
     .map(({ id }) => id);
   const doubt =
     rivals.length === 0
       ? ""
-      : ". A copy of the cluster seems to have used the backup storage too, so this timeline may hold the copy's writes. " +
+      : ". Another timeline covers the same period, so this one may hold the writes of a copy. " +
         `Do not restore it before you have compared its keys with those of timeline ${rivals.join(", ")}`;
   return {
     severity: "critical",
@@ -311,9 +317,17 @@ export async function describeStore(readStore: ReadBackupStorage): Promise<Findi
       ? "the backup storage contains no backup"
       : candidates.length > 1
         ? "to restore, you must choose one of these timelines: " +
-          `${candidates.map((one) => candidateText(one)).join("; ")}`
+          `${candidates.map((one) => candidateText(one, candidates)).join("; ")}`
         : `the latest timeline in the backup storage (of ${timelines.length} in total) is ${endText(last)}`;
-  const note = unchecked(what, "run `quorate backup list` to see what can be restored", "note");
+  const choice =
+    candidates.length > 1
+      ? `. A copy of the cluster may have written one of them: see ${choicePage}`
+      : "";
+  const note = unchecked(
+    what,
+    `run \`quorate backup list\` to see what can be restored${choice}`,
+    "note",
+  );
   // The record of a loss remains after a restore, but the restored cluster has a new id. So report
   // only the losses of the latest cluster.
   const lost = timelines

@@ -3,8 +3,9 @@ import { existsSync } from "node:fs";
 import {
   acknowledgeDataLoss,
   candidatesOf,
-  candidateText,
+  candidatesText,
   forgetPredecessor,
+  forgetTimelines,
   giveUp,
   holesText,
   inspectTimelines,
@@ -86,14 +87,12 @@ export const list = (call: Call): Promise<void> =>
       );
       if (report.unreadable !== undefined && rows.length > 0)
         call.out(`it cannot be read: ${report.unreadable}\n`);
-      if (summary.dataLoss) call.out("the cluster has lost writes that this timeline contains\n");
-      else if (report.lostBy !== undefined) call.out(`${lossText(report)}\n`);
+      if (report.lostBy !== undefined) call.out(`${lossText(report)}\n`);
       for (const line of holesText(timeline)) call.out(`${line}\n`);
     }
     const candidates = candidatesOf(listed.map(({ report }) => report));
     if (candidates.length < 2) return;
-    call.out("to restore, choose one of these with --timeline:\n");
-    for (const report of candidates) call.out(`  ${candidateText(report)}\n`);
+    call.out(`to restore, choose one of these with --timeline:${candidatesText(candidates)}\n`);
   });
 
 export const remove = (call: Call): Promise<void> =>
@@ -109,7 +108,7 @@ export const remove = (call: Call): Promise<void> =>
     if (objection !== undefined)
       throw new Error(`${timeline.id} ${objection}; add --force to delete it`);
     await archive.store.call("removeTimeline", timeline.id);
-    await acknowledgeDataLoss(archive, timeline.id);
+    await forgetTimelines(archive, [timeline.id]);
     // Without the copy's timeline, the loss that the copy recorded would look like the original's.
     for (const report of reports) {
       if (isLost(report) || report.copies?.join() !== timeline.id) continue;

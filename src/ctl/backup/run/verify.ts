@@ -60,7 +60,7 @@ export const verify = (call: Call): Promise<void> =>
     const reports = isNewest ? await reportsOf(workspace, stored, compared) : [];
     if (isNewest) {
       const running = { ...position, nowMs: host.clock.wallMs() };
-      const candidates = withoutCopies(timelines, reports);
+      const candidates = preferOwn(timelines, reports);
       const { timeline, report } = await currentTimeline(archive, candidates, running);
       const mustCatchUp =
         position !== undefined && position.clusterId === report.clusterId && maxAgeMs === undefined;
@@ -115,7 +115,7 @@ async function reportsOf(
   const reports = await inspectTimelines(archive, timelines);
   if (cluster === undefined) return reports;
   const context = { ...cluster, archive, host };
-  return await relateToCluster(reports, cluster.clusterId, async () => context);
+  return await relateToCluster(archive, reports, cluster.clusterId, async () => context);
 }
 
 const lossesText = async (
@@ -133,14 +133,14 @@ const lossesText = async (
         `restore that timeline, or run ${suggestedCommand(call, ["quorate", "backup", "acknowledge", timeline])}`,
     );
 
-/** Leaves out the timelines of the cluster's copies, unless `--timeline` has selected only those. */
-function withoutCopies(
+/** Returns only the timeline that the running cluster writes, if that is known and `--timeline` allows it. */
+function preferOwn(
   timelines: readonly Timeline[],
   reports: readonly TimelineReport[],
 ): readonly Timeline[] {
-  const copies = reports.filter(({ isOfCopy }) => isOfCopy === true).map(({ id }) => id);
-  const others = timelines.filter(({ id }) => !copies.includes(id));
-  return others.length > 0 ? others : timelines;
+  const ownId = reports.find(({ isOwn }) => isOwn === true)?.id;
+  const own = timelines.filter(({ id }) => id === ownId);
+  return own.length > 0 ? own : timelines;
 }
 
 /** The timeline that was written last, of the given cluster if it has one. */

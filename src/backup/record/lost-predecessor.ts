@@ -1,0 +1,99 @@
+// Detects the loss of a timeline that has another cluster ID. A new bootstrap can change the ID, because
+// the autopilot picks a new one each time and because new addresses also give one.
+import type { Mark } from "../archive/batch.ts";
+import type { Timeline } from "../archive/timeline.ts";
+import { isBeingWritten } from "../inspect.ts";
+import {
+  compareChanges,
+  compareHash,
+  type Comparison,
+  liveMarkOf,
+  type Stored,
+  type Verdict,
+} from "./comparison.ts";
+import type { Context } from "./context.ts";
+import type { Members } from "./source.ts";
+
+/** The last written timelines that hold keys under another cluster ID. */
+export class Predecessors {
+  readonly #context: Context;
+  readonly #own: Members;
+  #last: Stored | undefined;
+  /** The last one that shares a member name with this cluster. */
+  #namesake: Stored | undefined;
+  /** The last one that also shares a peer URL, which a copy on other machines would not. */
+  #sameAddress: Stored | undefined;
+  /** The last one that shares a member name and is ahead of this cluster. */
+  #ahead: Timeline | undefined;
+
+  constructor(context: Context, own: Members) {
+    this.#context = context;
+    this.#own = own;
+  }
+
+  get isEmpty(): boolean {
+    return this.#last === undefined;
+  }
+
+  /** Call this for the last written timeline first. */
+  add(stored: Stored, live: Mark): void {
+    const { timeline, manifest } = stored;
+    const { members, peerUrls } = this.#own;
+    if ((timeline.newestRestorable()?.revision ?? 1) === 1) return;
+    this.#last ??= stored;
+    // One shared name is enough: members change, and the manifest is only updated at the next review.
+    if (manifest?.members.some((name) => members.includes(name)) !== true) return;
+    if (manifest.peerUrls?.some((url) => peerUrls.includes(url))) this.#sameAddress ??= stored;
+    this.#namesake ??= stored;
+    if (timeline.newest.revision > live.revision) this.#ahead ??= timeline;
+  }
+
+  /** `newest` is the timeline that the cluster matches, or else the last written one with its ID. */
+  async findLost(
+    newest: (Omit<Stored, "marks"> & { verdict: Verdict }) | undefined,
+  ): Promise<Timeline | undefined> {
+    if (newest === undefined) return await this.#lostByNewCluster();
+    // Restored members get another cluster ID, and return to the original ID when they start on empty disks.
+    const { timeline, manifest, verdict } = newest;
+    if (verdict.is === "different") return this.#ahead;
+    const isNeighbour = manifest?.beside?.some((id) => id === this.#ahead?.id) === true;
+    return timeline.newest.revision === 1 && !isNeighbour ? this.#ahead : undefined;
+  }
+
+  /** A cluster that was bootstrapped instead of restored has lost its predecessor's data. */
+  async #lostByNewCluster(): Promise<Timeline | undefined> {
+    const context = this.#context;
+    const stored = this.#sameAddress ?? this.#namesake ?? this.#last;
+    if (stored === undefined) return undefined;
+    const { timeline, manifest } = stored;
+    const written = { lastWriteMs: timeline.lastWrite.timeMs, intervalMs: manifest?.intervalMs };
+    // An unrelated cluster, with other member names, may be using the same backup storage.
+    if (this.#namesake === undefined && isBeingWritten(written, context.host.clock.wallMs()))
+      return undefined;
+    const live = await liveMarkOf(context);
+    // Every revision takes a Raft entry, so only a restored cluster has more revisions than entries.
+    if (live.revision > live.raftIndex!) return undefined;
+    const origin = await compareOrigin(context, stored, live);
+    const isBehind = timeline.newest.revision > live.revision;
+    return origin === "different" || (origin === "unknown" && isBehind) ? timeline : undefined;
+  }
+}
+
+/**
+ * Compares the cluster with the oldest stored data. A cluster shares that data with every timeline
+ * that it was restored from.
+ */
+async function compareOrigin(
+  context: Context,
+  { timeline, marks }: Stored,
+  live: Mark,
+): Promise<Comparison> {
+  if (live.revision === 1) return "different";
+  for (const { hash } of marks) {
+    if (hash === undefined || hash.revision === 1 || hash.revision > live.revision) continue;
+    if ((await compareHash(context, hash)) === "same") return "same";
+  }
+  const first = timeline.changes.find(({ revision, run }) => revision > run.revision);
+  if (first === undefined) return "unknown";
+  return await compareChanges(context, timeline, Math.min(first.revision, live.revision));
+}
