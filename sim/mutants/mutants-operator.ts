@@ -151,8 +151,8 @@ export const operatorMutants: readonly Mutant[] = [
       "operator-copy-raises-alarm",
       "the doctor reports the loss that an isolated copy has recorded",
       "backup/own-timeline.ts",
-      "if (doubtful.length === 0) return reports;",
-      "return reports;",
+      'if (is === "same") return withOwnTimeline(reports, records, report);',
+      "",
     ],
   ]),
 ];

@@ -55,7 +55,7 @@ const mayContinueRival = (
 ): boolean =>
   next.clusterId === earlier.clusterId &&
   reports
-    .filter((rival) => hasRunBeside(rival, earlier) || hasRunBeside(earlier, rival))
+    .filter((rival) => rival !== earlier && wereWrittenConcurrently(rival, earlier))
     .some((rival) => haveSameId(rival, earlier) && !wereWrittenConcurrently(rival, next));
 
 /**

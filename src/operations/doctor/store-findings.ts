@@ -152,19 +152,7 @@ export function judgeStore(facts: StoreFacts): Outcome {
       findings: [{ severity: "critical", what, advice }, ...findings],
     };
   }
-  const written = own.filter(
-    (one) => one.intervalMs !== undefined && latenessOf(one, one.lastWriteMs, nowMs) === undefined,
-  );
-  // A timeline that had stopped when this cluster's writer started is not in use, however recent it is.
-  const hasStopped = ({ seenBy = [], copies = [], lastWriteMs }: TimelineReport): boolean =>
-    seenBy.includes(timeline.id) &&
-    !copies.includes(timeline.id) &&
-    lastWriteMs < (timeline.lastManifestMs ?? 0);
-  const earlier = written.findLast((one) => one !== timeline && !hasStopped(one));
-  if (earlier !== undefined && earlier.lastWriteMs >= timeline.firstWriteMs) {
-    const what = `${written.length} timelines with this cluster ID are in use; only ${timeline.id} was checked`;
-    findings.push(unchecked(what, separateAdvice));
-  }
+  findings.push(...secondWriterFindings(timeline, own, nowMs));
   findings.push(...restoreFindings(own[0]!, facts), ...neighbourFindings(timeline, facts));
   findings.push(...copyFindings(timeline, facts));
   // Report the gap only if no hole is reported below, because both describe the same event.
@@ -191,6 +179,25 @@ export function judgeStore(facts: StoreFacts): Outcome {
     detail: `timeline ${timeline.id} can be restored up to revision ${restorable.revision}; its data was not read`,
     findings: [...freshnessFindings(timeline, facts), ...findings],
   };
+}
+
+function secondWriterFindings(
+  timeline: TimelineReport,
+  own: readonly TimelineReport[],
+  nowMs: number,
+): Finding[] {
+  const written = own.filter(
+    (one) => one.intervalMs !== undefined && latenessOf(one, one.lastWriteMs, nowMs) === undefined,
+  );
+  // A timeline that had stopped when this cluster's writer started is not in use, however recent it is.
+  const hasStopped = ({ seenBy = [], copies = [], lastWriteMs }: TimelineReport): boolean =>
+    seenBy.includes(timeline.id) &&
+    !copies.includes(timeline.id) &&
+    lastWriteMs < (timeline.lastManifestMs ?? 0);
+  const earlier = written.findLast((one) => one !== timeline && !hasStopped(one));
+  if (earlier === undefined || earlier.lastWriteMs < timeline.firstWriteMs) return [];
+  const what = `${written.length} timelines with this cluster ID are in use; only ${timeline.id} was checked`;
+  return [unchecked(what, separateAdvice)];
 }
 
 /**

@@ -201,7 +201,7 @@ export const twinWait = (member: RecordedMember, other: Report): Wait =>
     `two processes are running on copies of the data of ${member.name}; this cluster ` +
       `uses the one at ${member.peerUrls.join(",")}, and ignores the one at ${other.peerUrls.join(",")}`,
     "find out which machine was cloned from the other, and keep the original running. Stop the clone, " +
-      'and move its data directory aside ("Copies of a machine" in docs/autopilot.md)',
+      'and move its data directory aside ("Copies of a machine" in docs/copies.md)',
   );
 
 export function severalMovesWait(member: RecordedMember, processes: readonly Report[]): Wait {
