@@ -89,6 +89,9 @@ async function merge(context: StepContext): Promise<void> {
   await (await question).dismiss();
   await etcd.put("/billing/db.yaml", yaml(1, "new"));
   await press(button(page, "Save"));
+  assert.deepEqual(await theirAdditions(page), ["password: ••••••••"]);
+  await press(button(page, "Show secrets").first());
+  await sees(page.locator(".theirs"), "password: new");
   assert.deepEqual(await theirAdditions(page), ["password: new"]);
   await inspect("console-merge");
   await press(button(page, "Merge both changes"));
