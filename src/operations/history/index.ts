@@ -34,6 +34,13 @@ export {
   splitText,
 } from "./notes.ts";
 export { isClaimKey, isLeaseReason } from "./lease-rule.ts";
+export {
+  decisionsPrefix,
+  isOwnTarget,
+  isRecordKey,
+  ownRange,
+  requestsPrefix,
+} from "./record-keys.ts";
 export { type Remedy, remedyOf } from "./split-keys.ts";
 export { planNamespace } from "./plan-namespace.ts";
 export { planRevert } from "./plan-revert.ts";

@@ -7,6 +7,7 @@ import { allKeys, mayHideKeys, readableParts } from "./permissions.ts";
 import type { SplitKey } from "./plan.ts";
 import { historyOf } from "./range-sets.ts";
 import { type Revisions, searchHistory, type Transaction } from "./transactions.ts";
+import { isRecordKey } from "./record-keys.ts";
 
 export const nameOf = ({ keyBytes }: WatchEvent): string => latin1FromBytes(keyBytes);
 
@@ -44,7 +45,7 @@ export const furtherKeysOf = (
   isOwn: (name: string) => boolean,
 ): SplitKey[] =>
   events
-    .filter((event) => hasPut && !isOwn(nameOf(event)))
+    .filter((event) => hasPut && !isOwn(nameOf(event)) && !isRecordKey(event.keyBytes))
     .map(({ keyBytes }) => ({ key: Uint8Array.from(keyBytes), reason: "later" }));
 
 export const withoutRepeats = (keys: readonly SplitKey[]): SplitKey[] => [

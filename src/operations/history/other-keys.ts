@@ -6,6 +6,7 @@ import { noOtherKeys } from "./plan-builder.ts";
 import type { Change, OtherKeys } from "./plan.ts";
 import { contains, type KeyRange } from "./ranges.ts";
 import { searchHistory } from "./transactions.ts";
+import { isRecordKey } from "./record-keys.ts";
 
 const listedKeysMax = 1000;
 
@@ -51,7 +52,8 @@ async function readableOtherKeys(etcd: Etcd, search: Search): Promise<OtherKeys>
     { ...search, first, last },
     ({ revision, events }) => {
       for (const { keyBytes: key } of revisions.has(revision) ? events : [])
-        if (!contains(range, key)) found.set(latin1FromBytes(key), { key, revision });
+        if (!contains(range, key) && !isRecordKey(key))
+          found.set(latin1FromBytes(key), { key, revision });
     },
   );
   const keys = [...found.values()].slice(0, listedKeysMax);

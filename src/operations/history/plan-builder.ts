@@ -16,6 +16,7 @@ import type {
   WantedKey,
 } from "./plan.ts";
 import { contains, isOneKey, type KeyRange, rangeOf } from "./ranges.ts";
+import { isOwnTarget, isRecordKey } from "./record-keys.ts";
 
 const defaultLimit = { keys: 1_000_000, bytes: 1024 ** 3 };
 
@@ -44,6 +45,7 @@ export class PlanBuilder {
   readonly #options: PlanOptions;
   readonly #includesLeased: boolean | "live";
   readonly #isRange: boolean;
+  readonly #keepsRecords: boolean;
   readonly #excluded: readonly KeyRange[];
   readonly #liveLeases = new Map<bigint, boolean>();
   readonly #unchangedKeys: { readonly key: Uint8Array }[] = [];
@@ -54,6 +56,7 @@ export class PlanBuilder {
     this.#options = options;
     this.#isRange = target !== undefined && !isOneKey(rangeOf(target));
     this.#includesLeased = options.includeLeased ?? (target !== undefined && !this.#isRange);
+    this.#keepsRecords = target !== undefined && !isOwnTarget(target);
     this.#excluded = (options.exclude ?? []).map(rangeOf);
   }
 
@@ -64,6 +67,7 @@ export class PlanBuilder {
     const lease = (value === undefined ? undefined : asked.lease) ?? current?.lease ?? 0n;
     if (this.#skipsEqual(key, current, value && { value, lease })) return;
     if (this.#isExcluded(key)) return this.leaveOut(key, "excluded");
+    if (this.#isKeptRecord(key)) return this.leaveOut(key, "record");
     const askedLease = value === undefined ? 0n : (asked.lease ?? 0n);
     const isLeaseGone = askedLease !== 0n && !(await this.#isLive(askedLease));
     if (
@@ -81,7 +85,8 @@ export class PlanBuilder {
   leaveOut(key: Uint8Array, reason: LeftOutReason, { exists } = { exists: false }): void {
     // Copy the key, because a view would keep the whole response in memory.
     const copy = Uint8Array.from(key);
-    this.leftOut.push({ key: copy, reason: this.#isExcluded(key) ? "excluded" : reason, exists });
+    const cause = this.#isKeptRecord(key) ? "record" : reason;
+    this.leftOut.push({ key: copy, reason: this.#isExcluded(key) ? "excluded" : cause, exists });
     this.#count(key.length);
   }
 
@@ -124,6 +129,10 @@ export class PlanBuilder {
     const reason = leaseReasonOf(change, this.#includesLeased);
     if (reason !== undefined) this.leaveOut(key, reason, { exists });
     return reason !== undefined;
+  }
+
+  #isKeptRecord(key: Uint8Array): boolean {
+    return this.#keepsRecords && isRecordKey(key);
   }
 
   #isExcluded(key: Uint8Array): boolean {

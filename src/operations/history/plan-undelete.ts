@@ -11,6 +11,7 @@ import { currentRevision, isOneKey, rangeOf, withPairs } from "./ranges.ts";
 import { splits } from "./split-keys.ts";
 import { beforeTermination, storedEvents } from "./stored-history.ts";
 import { eventsMax, type Revisions, searchHistory, transactionsOf } from "./transactions.ts";
+import { isRecordKey } from "./record-keys.ts";
 
 export interface UndeleteOptions extends PlanOptions {
   /** The first revision whose deletions count. Default: the last bulk deletion, or else the oldest. */
@@ -271,7 +272,9 @@ async function readDeletions(
       recreations.set(revision, recreated);
     const deleted = events.filter(({ type }) => type === "delete");
     if (deleted.length > 1) keysOf.set(revision, new Set(deleted.map(nameOf)));
-    const permanent = events.filter(({ previous }) => (previous?.lease ?? 0n) === 0n);
+    const permanent = events.filter(
+      ({ keyBytes, previous }) => (previous?.lease ?? 0n) === 0n && !isRecordKey(keyBytes),
+    );
     if (!hasPut) plain.push({ revision, isBulk: counts && permanent.length > 1 });
     else if (deleted.length > 0) moves.add(revision);
   }

@@ -37,6 +37,7 @@ import type { Plan, PlanOptions, SplitKey } from "./plan.ts";
 import { currentRevision, rangeOf, withPairs } from "./ranges.ts";
 import { beforeTermination } from "./stored-history.ts";
 import type { Revisions } from "./transactions.ts";
+import { isRecordKey } from "./record-keys.ts";
 
 interface UndoOptions extends PlanOptions {
   /** Undo only these keys of the revision. The plan names the others. Default: all keys. */
@@ -82,6 +83,9 @@ interface LaterTransaction {
 
 const isPut = ({ type }: WatchEvent): boolean => type === "put";
 
+const withoutRecords = (events: readonly WatchEvent[]): WatchEvent[] =>
+  events.filter(({ keyBytes }) => !isRecordKey(keyBytes));
+
 /**
  * Plans to make the keys that one revision changed what they were just before it. A deleted
  * Kubernetes object comes back as with `planUndelete`.
@@ -105,7 +109,7 @@ export async function planUndo(
   const events = await eventsOf(etcd, ranges, revision, signal);
   const keys = await readTouchedKeys(etcd, events, later);
   const warnings = await addLaterUses(etcd, target, keys, later);
-  const isDeletion = !events.some(isPut);
+  const isDeletion = !withoutRecords(events).some(isPut);
 
   const builder = new PlanBuilder(etcd, target, options);
   for (const key of keys.values()) await planKey(etcd, builder, key, { isDeletion, signal });
@@ -116,7 +120,7 @@ export async function planUndo(
   const isForced =
     options.force === true &&
     options.partial !== true &&
-    events.every(isPut) &&
+    withoutRecords(events).every(isPut) &&
     dependents.every(({ onlyPuts }) => onlyPuts);
   const laterKeys = withoutRepeats(dependents.flatMap(({ furtherKeys }) => furtherKeys));
   if (isForced && changes.length > 0 && laterKeys.length > 0)
@@ -185,7 +189,7 @@ async function addLaterUses(
   return await searchLater(etcd, target, later, (found) => {
     const furtherKeys = furtherKeysOf(found, (name) => keys.has(name));
     if (furtherKeys.length === 0) return;
-    const transaction = { furtherKeys, onlyPuts: found.events.every(isPut) };
+    const transaction = { furtherKeys, onlyPuts: withoutRecords(found.events).every(isPut) };
     for (const event of found.events) {
       const key = keys.get(nameOf(event));
       const kind = event.type === "delete" ? "delete" : event.version === 1 ? "create" : "update";

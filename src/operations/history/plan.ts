@@ -38,6 +38,8 @@ export type LeftOutReason =
   | "claim"
   /** The key matches `exclude`. */
   | "excluded"
+  /** It is a change request or a decision, and the target is not within `_quorate/`. */
+  | "record"
   /** It exists, and only absent keys are written: by `planUndelete`, or with `ifAbsent`. */
   | "exists"
   /** The transaction that deleted it also put a key, and the plan undoes only deletions. */

@@ -19,7 +19,7 @@ export function splits(
 ): boolean {
   if (reason === "claim") return type === "put";
   if (isLeaseReason(reason)) return hasPut;
-  return reason !== "excluded" && reason !== "exists";
+  return reason !== "excluded" && reason !== "exists" && reason !== "record";
 }
 
 /** What a refusal may recommend: an option of the plan, or a revert instead of an undo. */

@@ -8,11 +8,13 @@ import {
 } from "../../client/index.ts";
 import { type Permissions, readableParts } from "./permissions.ts";
 import { historyOf } from "./range-sets.ts";
+import { isRecordKey } from "./record-keys.ts";
 
 /** The events of one revision. */
 export interface Transaction {
   readonly revision: number;
   readonly events: readonly WatchEvent[];
+  /** A decision does not count, because a deletion that has a reason is still not a move. */
   readonly hasPut: boolean;
 }
 
@@ -29,7 +31,7 @@ export async function* transactionsOf(
       open = { revision: event.modRevision, events: [], hasPut: false };
     }
     open.events.push(event);
-    open.hasPut ||= event.type === "put";
+    open.hasPut ||= event.type === "put" && !isRecordKey(event.keyBytes);
   }
   if (open !== undefined) yield open;
 }

@@ -1,0 +1,17 @@
+// The keys of change requests and their decisions. They share a transaction with the change that they
+// describe, but are not part of it: undoing them would reopen a request, or erase the reason for a change.
+import type { Target } from "../../client/index.ts";
+import { covers } from "./range-sets.ts";
+import { contains, rangeOf } from "./ranges.ts";
+
+export const requestsPrefix = "_quorate/requests/";
+export const decisionsPrefix = "_quorate/decisions/";
+
+const recordRanges = [requestsPrefix, decisionsPrefix].map((prefix) => rangeOf({ prefix }));
+export const ownRange = rangeOf({ prefix: "_quorate/" });
+
+export const isRecordKey = (key: Uint8Array): boolean =>
+  recordRanges.some((range) => contains(range, key));
+
+/** Returns true if the target lies within `_quorate/`. Whoever names such a target means the records in it. */
+export const isOwnTarget = (target: Target): boolean => covers([ownRange], rangeOf(target));
