@@ -37,6 +37,7 @@ const history: CommandSpec = {
   short: "Show every version of a key since the last compaction",
   flags: [
     bool("prefix", "all keys with this prefix"),
+    bool("reasons", "also show who requested and approved each change, and why"),
     string("since", "begin at this revision or time"),
     bool("no-authors", "do not show who made each change"),
     full,
@@ -69,6 +70,11 @@ const promote: CommandSpec = {
   flags: [
     bool("all", "promote every source key that differs; nothing is deleted"),
     bool("delete", "delete the named keys that exist only in the target"),
+    string("reason", "record why the change is made or requested"),
+    bool(
+      "request",
+      "ask for approval in the console instead of changing the target; needs --reason",
+    ),
     string(
       "at",
       "take the source as it was at this revision or time, and refuse if the target has changed since",

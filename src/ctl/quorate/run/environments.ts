@@ -15,6 +15,7 @@ import {
   keyList,
   keysDifferentSince,
 } from "../../../operations/history/index.ts";
+import { commit } from "../../../operations/requests/index.ts";
 import { escapeBytes } from "../../../operations/values/index.ts";
 import { isJson, jsonLine, suggestedCommand } from "../../printing/index.ts";
 import { differenceLines, valueFormatter } from "../arguments.ts";
@@ -23,6 +24,7 @@ import { bytesJson, versionJson } from "../json.ts";
 import { revisionOf } from "../moments.ts";
 import { linesOf } from "../run-plan.ts";
 import { explainDenied } from "../../../operations/connection/index.ts";
+import { checkReasonFlags, planRecord } from "./reasons.ts";
 
 function environmentsOf({ arguments: [source = "", target = ""], err }: Call): Environments {
   if (source.endsWith("/") !== target.endsWith("/"))
@@ -135,7 +137,8 @@ async function checkEqualKeys(
 }
 
 export const promote = (call: Call): Promise<number | void> =>
-  withEtcd(call, async (etcd) => {
+  withEtcd(call, async (etcd, settings) => {
+    checkReasonFlags(call);
     const names = call.arguments.slice(2).map((name) => Buffer.from(name));
     if (call.flags.bool("all") === names.length > 0)
       throw new ExitError(128, "specify the keys to promote, without their prefix, or pass --all");
@@ -152,15 +155,28 @@ export const promote = (call: Call): Promise<number | void> =>
     await checkSource(call, etcd, environments, at, changes);
     const tooLarge = whyTooLarge(changes);
     if (tooLarge !== undefined) throw new ExitError(1, `nothing was promoted: ${tooLarge}`);
+    const record = await planRecord(call, etcd, settings, changes);
     const writes = changes.length > 0 && !call.flags.bool("dry-run");
     if (writes) await checkEqualKeys(etcd, environments, names, at);
-    const revision = writes ? await applyPromotion(etcd, changes) : undefined;
+    const write = (): Promise<number> =>
+      record ? commit(etcd, record.transaction) : applyPromotion(etcd, changes);
+    const written = writes ? await write() : undefined;
+    const request = writes ? record?.request : undefined;
+    // Scripts take a revision to mean that the target has changed.
+    const revision = request === undefined ? written : undefined;
     const listed = changes.map(({ key, wanted }) => ({
       type: wanted ? "put" : "delete",
       ...bytesJson("key", key),
     }));
-    call.out(isJson(call) ? jsonLine({ at, revision, changes: listed }) : linesOf(call, changes));
+    call.out(
+      isJson(call) ? jsonLine({ at, revision, request, changes: listed }) : linesOf(call, changes),
+    );
     if (changes.length === 0) call.err("nothing to do\n");
+    else if (request !== undefined)
+      call.err(
+        `${keyCount(changes.length)} requested, and nothing was promoted. Everybody who may read the request can see its values\n` +
+          `to review it, add this to the console's address: #requests?id=${encodeURIComponent(request)}\n`,
+      );
     else if (revision === undefined) call.err(`to promote exactly these changes, use --at ${at}\n`);
     else
       call.err(

@@ -12,6 +12,7 @@ import {
   timeText,
   UnknownRevisionError,
 } from "../../../operations/history/index.ts";
+import type { ReasonLine } from "../../../operations/requests/index.ts";
 import { escapeBytes } from "../../../operations/values/index.ts";
 import type { Call } from "../../../io/command-line/index.ts";
 import { differenceLines, suggestPrefix, targetOf, valueFormatter } from "../arguments.ts";
@@ -19,6 +20,7 @@ import { withEtcd } from "../cluster.ts";
 import { bytesJson, versionJson } from "../json.ts";
 import { sinceOf, timeWords } from "../moments.ts";
 import { isJson, jsonLine } from "../../printing/index.ts";
+import { reasonReader, reasonText } from "./reasons.ts";
 
 /** Versions are printed in batches, each with one request for their authors and one write. */
 const batchLengthMax = 1000;
@@ -40,7 +42,7 @@ async function firstRevision(call: Call, etcd: Etcd): Promise<number> {
 }
 
 export const history = (call: Call): Promise<number | void> =>
-  withEtcd(call, async (etcd) => {
+  withEtcd(call, async (etcd, settings) => {
     const since = await firstRevision(call, etcd);
     const reader = call.flags.bool("no-authors") ? undefined : new AuthorReader(etcd);
     const [timeOf, probe] = await Promise.all([timesFrom(etcd, since), reader?.read([])]);
@@ -49,9 +51,13 @@ export const history = (call: Call): Promise<number | void> =>
       call.err(`history before revision ${oldest} is compacted\n`);
     const asJson = isJson(call);
     const wordsOf = wordsFor(call);
-    const textOf = (version: Version, author: Author | undefined): string => {
+    const textOf = (
+      version: Version,
+      author: Author | undefined,
+      reasons?: ReasonLine[],
+    ): string => {
       const time = timeOf?.(version.modRevision);
-      if (asJson) return jsonLine(jsonOf(version, time, author));
+      if (asJson) return jsonLine({ ...jsonOf(version, time, author), reasons });
       const timeColumn = timeOf === undefined ? [] : [timeWords(time)];
       const words = [
         version.modRevision,
@@ -60,14 +66,18 @@ export const history = (call: Call): Promise<number | void> =>
         ...authorWords(author),
       ];
       const difference = differenceLines(call, previousOf(version)?.bytes, pairOf(version)?.bytes);
-      return `${words.join("  ")}\n${difference}`;
+      return `${words.join("  ")}\n${difference}${reasons?.map(reasonText).join("") ?? ""}`;
     };
+    const readReasons = await reasonReader(call, etcd, settings);
     let count = 0;
     const versions = storedVersions(etcd, targetOf(call), { since, onCompacted });
     for await (const batch of inBatches(versions)) {
       const changes = batch.map((one) => ({ key: one.keyBytes, revision: one.modRevision }));
       const found = probe?.unavailable === undefined ? await reader?.read(changes) : undefined;
-      call.out(batch.map((version, at) => textOf(version, found?.authors[at])).join(""));
+      const reasons = await readReasons(changes);
+      call.out(
+        batch.map((version, at) => textOf(version, found?.authors[at], reasons[at])).join(""),
+      );
       count += batch.length;
     }
     if (count > 0) return 0;
