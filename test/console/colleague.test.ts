@@ -1,23 +1,13 @@
 // Every action of the console, with a colleague who acts between any two of its steps.
+// requests.test.ts does the same for change requests.
 import assert from "node:assert/strict";
-import { mock, test } from "node:test";
+import { test } from "node:test";
 import type { Etcd } from "../../src/client/index.ts";
-import { Txn } from "../../src/client/txn.ts";
 import type { ActionName } from "../../src/console/server/index.ts";
 import { bothKinds, freePorts } from "../e2e/server-process.ts";
-import { type Office, startOffice } from "./office.ts";
+import { beforeEachTransaction, type Office, startOffice } from "./office.ts";
 
 type Person = Awaited<ReturnType<Office["signIn"]>>;
-
-/** Runs `colleague` before each transaction that the console sends, whether it reads or writes. */
-function beforeEachTransaction(colleague: () => Promise<unknown>): Disposable {
-  const commit = Reflect.get(Txn.prototype, "commit") as Txn["commit"];
-  const mocked = mock.method(Txn.prototype, "commit", async function (this: Txn, options?: object) {
-    await colleague();
-    return commit.call(this, options);
-  });
-  return { [Symbol.dispose]: () => mocked.mock.restore() };
-}
 
 const selection = { prefix: "prod/" };
 const prefixes = { source: "staging/", target: "prod/" };
@@ -217,7 +207,10 @@ async function recover({ root, write, signIn }: Office): Promise<void> {
  * delivery-records.test.ts tests `dismiss`.
  */
 const namedActions: Record<
-  Exclude<ActionName, keyof typeof keyActions | "revokeLease" | "recover" | "dismiss">,
+  Exclude<
+    ActionName,
+    keyof typeof keyActions | "revokeLease" | "recover" | "dismiss" | `${string}Request`
+  >,
   RegExp | null
 > = {
   addUser: /already exists/,

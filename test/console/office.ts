@@ -1,6 +1,8 @@
 // A shared console whose users review and confirm actions as the page does, and root as their colleague.
 import { Agent } from "node:https";
+import { mock } from "node:test";
 import { op } from "../../src/client/index.ts";
+import { Txn } from "../../src/client/txn.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { addTeam, makeCertificates, startSharedConsole, Visitor } from "./team.ts";
 import { allOf } from "./test-console.ts";
@@ -32,16 +34,23 @@ async function review(visitor: Visitor, action: string, args: object) {
   };
 }
 
-export async function startOffice(kind: "quorate" | "etcd", team: Parameters<typeof addTeam>[1]) {
+export async function startOffice(
+  kind: "quorate" | "etcd",
+  team: Parameters<typeof addTeam>[1],
+  moreFlags: readonly string[] = [],
+) {
   await using stack = new AsyncDisposableStack();
-  const flags = ["--unsafe-no-fsync", "--bcrypt-cost=4"];
-  const { endpoint } = stack.use(await ServerProcess.start({ kind, flags }));
+  const flags = ["--unsafe-no-fsync", "--bcrypt-cost=4", ...moreFlags];
+  const server = stack.use(await ServerProcess.start({ kind, flags }));
+  const { endpoint } = server;
   const certificates = stack.use(await makeCertificates());
   const root = stack.use(await addTeam({ endpoints: endpoint }, team));
   const { url } = stack.use(await startSharedConsole(endpoint, certificates));
   const agent = new Agent({ keepAlive: true });
   const resources = stack.move();
   return {
+    server,
+    url,
     endpoint,
     root,
     signIn: async (user: string) => {
@@ -70,3 +79,13 @@ export async function startOffice(kind: "quorate" | "etcd", team: Parameters<typ
 }
 
 export type Office = Awaited<ReturnType<typeof startOffice>>;
+
+/** Runs `colleague` before each transaction that the console sends, whether it reads or writes. */
+export function beforeEachTransaction(colleague: () => Promise<unknown>): Disposable {
+  const commit = Reflect.get(Txn.prototype, "commit") as Txn["commit"];
+  const mocked = mock.method(Txn.prototype, "commit", async function (this: Txn, options?: object) {
+    await colleague();
+    return commit.call(this, options);
+  });
+  return { [Symbol.dispose]: () => mocked.mock.restore() };
+}

@@ -67,7 +67,7 @@ test("a conflict shows only the other person's change, and the merge keeps it", 
     `${["a", "b", "c", "d", "e"].map((name) => `${name}: ${number}\n`).join("")}password: ${password}\n`;
   const args = await edited("app.yaml", yaml(1, "old"), yaml(2, "old"));
   await etcd.compact((await etcd.put("app.yaml", yaml(1, "new"))).revision);
-  const { theirs, merge } = (await preview("put", args)).conflict!;
+  const { theirs, merge } = (await preview("put", { ...args, showsSecrets: true })).conflict!;
   assert.deepEqual(
     [linesOf(theirs, "removed"), linesOf(theirs, "added")],
     [["password: old"], ["password: new"]],
@@ -98,7 +98,7 @@ test("a binary or deleted value is not merged", async () => {
   await etcd.put("other", Uint8Array.of(255));
   assert.match((await preview("put", args)).conflict!.message, /cannot be merged/);
   await etcd.delete("other");
-  const { theirs, merge } = (await preview("put", args)).conflict!;
+  const { theirs, merge } = (await preview("put", { ...args, showsSecrets: true })).conflict!;
   assert.deepEqual([theirs.kind, merge], ["deleted", undefined]);
 });
 

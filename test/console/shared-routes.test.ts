@@ -19,6 +19,7 @@ import { allOf } from "./test-console.ts";
 /** It is in a key, values, a user's name and a role's name that `dev` may not see. No request contains it. */
 const secret = "hush";
 const closedKey = "prod/db";
+const closedRequest = { id: "prod/1", digest: "", reason: "mine" };
 
 interface Store {
   readonly revision: number;
@@ -62,7 +63,11 @@ function actionArguments({ revision, lease, member }: Store): Record<ActionName,
     ],
     rename: withSelections({ target: "dev/moved/" }),
     importFile: [{ file, prefix: "prod/", format: "automatic" }],
-    promoteKeys: promotions,
+    promoteKeys: [...promotions, { ...promotions[1], isRequest: true, reason: "mine" }],
+    approveRequest: [closedRequest],
+    rejectRequest: [closedRequest],
+    renewRequest: [closedRequest],
+    withdrawRequest: [closedRequest],
     undo: history,
     undelete: history,
     revert: withSelections({ to: revision - 1 }),
@@ -101,6 +106,7 @@ function callArguments(store: Store): Record<keyof Calls, object[]> {
     accounts: [{}],
     authors: [{ revisions: [revision] }],
     changeAuthors: [{ changes: [{ key: closedKey, revision }] }],
+    changeRequest: [closedRequest],
     changes: [...withSelections({}), ...withSelections({ onlyDeletions: true })],
     checkSyntax: [{ name: closedKey, text: "{}" }],
     cluster: [{}],
@@ -126,6 +132,7 @@ function callArguments(store: Store): Record<keyof Calls, object[]> {
       separator: "/",
       showsSecrets: true,
     })),
+    requests: [{ list: "open" }, { list: "decided" }],
     reveal: [{ after: { key: closedKey, revision } }],
     rowDraft: [{ key: closedKey }],
     search: ["key", "value", "prefix"].map((mode) => ({ text: "pr", mode })),
@@ -168,7 +175,7 @@ async function shownBy(
 
 /** For root, these show the secret. That proves that their arguments reach it. */
 const revealing =
-  "accounts changes compare delivery environments exportKeys folder leases oldestVersion preview previewMore renderedFile reveal rowDraft search services tree value valueAsFile watch whoMay".split(
+  "accounts changeRequest changes compare delivery environments exportKeys folder leases oldestVersion preview previewMore renderedFile requests reveal rowDraft search services tree value valueAsFile watch whoMay".split(
     " ",
   );
 
@@ -187,6 +194,14 @@ async function fill(root: Etcd) {
     .then(op.put(`prod/${secret}/1`, secret, { lease }))
     .then(op.delete(`prod/gone-${secret}`), op.delete("dev/gone"))
     .commit();
+  const request = {
+    version: 1,
+    by: secret,
+    time: "2027-01-01T00:00:00Z",
+    reason: secret,
+    changes: [],
+  };
+  await root.put(`_quorate/requests/${closedRequest.id}`, JSON.stringify(request));
   await root.put("dev/last", "open");
   const member = (await root.cluster.members())[0]!.id.toString(16);
   const table = callArguments({ revision, lease: lease.id.toString(16), member });

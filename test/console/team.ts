@@ -149,3 +149,27 @@ export class Visitor {
     return this;
   }
 }
+
+const requester = {
+  "staging/": "readwrite",
+  "prod/": "read",
+  "_quorate/requests/prod/": "readwrite",
+  "_quorate/decisions/prod/": "read",
+} as const;
+const approver = {
+  ...requester,
+  "prod/": "readwrite",
+  "billing/": "readwrite",
+  "_quorate/decisions/prod/": "readwrite",
+  "_quorate/delivery/": "read",
+} as const;
+
+/** The roles of the team guide, and two users who lack some of their grants. */
+export const requestingTeam = {
+  developer: requester,
+  colleague: requester,
+  releaser: approver,
+  deputy: approver,
+  plain: { "staging/": "read", "prod/": "readwrite" },
+  outsider: { "staging/": "read", "_quorate/requests/": "read" },
+} as const;

@@ -16,6 +16,7 @@ import { DeliveryView } from "./views/delivery.tsx";
 import { Environments } from "./views/environments.tsx";
 import { Keys } from "./views/keys.tsx";
 import { Leases } from "./views/leases.tsx";
+import { Requests } from "./views/requests.tsx";
 import { Services } from "./views/services.tsx";
 import { Traffic } from "./views/traffic.tsx";
 import { Preferences } from "./sidebar-foot.tsx";
@@ -27,6 +28,7 @@ const views = [
   { name: "deleted", title: "Deleted keys", View: Deleted, shortcut: "3" },
   { name: "compare", title: "Compare", View: Compare, shortcut: "4" },
   { name: "environments", title: "Environments", View: Environments, shortcut: "v" },
+  { name: "requests", title: "Requests", View: Requests, shortcut: "r" },
   { name: "services", title: "Services", View: Services, shortcut: "s" },
   { name: "leases", title: "Leases", View: Leases, shortcut: "5" },
   { name: "access", title: "Access", View: Access, shortcut: "6" },

@@ -30,9 +30,18 @@ export const mayWrite = (selection: Selection): boolean =>
 export const mayWriteSome = (selection: Selection): boolean =>
   mayWrite(selection) || writable().some((grant) => covers(selection, grant));
 
+/** A grant on `_quorate/requests/prod/` allows requests for the keys of `prod/`. */
+const requestsFor = (name: string): Selection => ({ prefix: `_quorate/requests/${name}` });
+
+export const mayWriteOrRequest = (key: string): boolean =>
+  mayWrite({ key }) || mayWrite(requestsFor(key));
+
+export const mayRequestSome = (prefix: string): boolean => mayWriteSome(requestsFor(prefix));
+
 /** `keys` are keys that the action is known to write. */
 export function isOffered(action: ActionName, args: object, keys: readonly string[] = []): boolean {
   if (isReadOnly.value) return false;
+  if ((action === "put" || action === "remove") && keys.some(mayWriteOrRequest)) return true;
   // If only some of the keys are writable, the dialog names the others.
   if (keys.length > 0 && !keys.some((key) => mayWrite({ key }))) return false;
   const selection = "selection" in args ? (args.selection as Selection) : { prefix: "" };
@@ -47,6 +56,10 @@ const keyActions: ReadonlySet<ActionName> = new Set([
   "rename",
   "importFile",
   "promoteKeys",
+  "approveRequest",
+  "rejectRequest",
+  "renewRequest",
+  "withdrawRequest",
   "undo",
   "undelete",
   "revert",

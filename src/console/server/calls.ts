@@ -14,6 +14,7 @@ import { tree } from "./reads/key-tree.ts";
 import { leases } from "./reads/leases.ts";
 import { metrics } from "./reads/metrics.ts";
 import { renderedFile } from "./reads/rendered-file.ts";
+import { changeRequest, requests } from "./reads/requests.ts";
 import { reveal } from "./reads/reveal.ts";
 import { services } from "./reads/services.ts";
 import { moment } from "./reads/times.ts";
@@ -26,6 +27,7 @@ const calls = {
   accounts,
   authors,
   changeAuthors,
+  changeRequest,
   changes,
   cluster,
   compare,
@@ -43,6 +45,7 @@ const calls = {
   preview,
   previewMore,
   renderedFile,
+  requests,
   reveal,
   rowDraft,
   run,

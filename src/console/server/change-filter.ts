@@ -1,6 +1,7 @@
 // Which changes a list shows.
 import type { WatchEvent } from "../../client/index.ts";
 import { isReportKey, reportsPrefix } from "../../operations/delivery/index.ts";
+import { isOwnTarget, isRecordKey } from "../../operations/history/index.ts";
 import { render, escapeBytes } from "../../operations/values/index.ts";
 import type { Selection } from "./context.ts";
 
@@ -40,6 +41,8 @@ export function passes(
   // Each change of a setting is followed by a report from every machine, which would push it off the page.
   const selected = "key" in selection ? selection.key : selection.prefix;
   if (isReportKey(event.keyBytes) && !selected.startsWith(reportsPrefix)) return false;
+  // A decision is shown as the reason of its change, and requests have their own page.
+  if (isRecordKey(event.keyBytes) && !isOwnTarget({ prefix: selected })) return false;
   if (hidden.some((name) => covers(name, escapeBytes(event.keyBytes)))) return false;
   if (onlyDeletions === true && after !== undefined) return false;
   if (hidesLeased === true && ((after ?? event.previous)?.lease ?? 0n) !== 0n) return false;

@@ -43,7 +43,7 @@ function maskLines(lines: readonly string[]): string[] {
     // YAML need not indent the items of a list.
     const isInside = indent > secretIndent || (indent === secretIndent && line[indent] === "-");
     const opensSecretSection =
-      /^\s*(?:\[.*\]|<.*>|[\w ."-]+\{)(?:\\r)?$/.test(line) &&
+      /^(?:\[.*\]|<.*>|[\w ."-]+\{)(?:\\r)?$/.test(line.trim()) &&
       isSecretName(line.replace(/\\r$/, ""));
     if (opensSecretSection || (isSecret && isOpenEnded(line, lines[at + 1]))) secretIndent = -1;
     else if (!isInside && line[indent] !== "#") secretIndent = isSecret ? indent : Infinity;

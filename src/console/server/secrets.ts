@@ -1,6 +1,8 @@
 // Guesses which values are secrets, so that no page shows them to everyone near the screen.
 // This is not access control: whoever may read a key can ask for its value.
 import { latin1FromBytes } from "../../base/index.ts";
+import { isRecordKey, requestsPrefix } from "../../operations/history/index.ts";
+import { parseRequest } from "../../operations/requests/index.ts";
 
 /** These count anywhere in a name, as in `PGPASSWORD` or `clientsecret`. */
 const secretPart =
@@ -76,12 +78,22 @@ const limitValue = /^(?:\d{1,12}(?:ms|[smhd])?|true|false)$/;
 const isLimit = (key: string, text: string): boolean =>
   limitValue.test(text) && limitWord.test(wordsOf(key).at(-1) ?? "");
 
+/** A change request contains other keys with their values. One that cannot be read may contain anything. */
+function requestsSecret(bytes: Uint8Array): boolean {
+  const request = parseRequest(bytes);
+  return (
+    "problem" in request ||
+    request.changes.some(({ key, value }) => isRecordKey(key) || (value && looksSecret(key, value)))
+  );
+}
+
 /** Says whether the value is a secret as a whole, contains one in some part, or has none. */
 export function secrecyOf(keyBytes: Uint8Array, value: Uint8Array): "whole" | "part" | "none" {
   const key = latin1FromBytes(keyBytes);
   const text = latin1FromBytes(value);
   // An empty map must stay as it is in a rendered file, where a later prefix may fill it.
   if (text === "" || text === "{}" || isLimit(key, text)) return "none";
+  if (key.startsWith(requestsPrefix) && requestsSecret(value)) return "whole";
   if (isSecretKey(key) || (/webhook/i.test(key) && /^https?:\/\//.test(text))) return "whole";
   return containsSecret(text) ? "part" : "none";
 }

@@ -20,6 +20,8 @@ const extents = {
   terminal: { linesMax: 20, context: 0, partCharactersMax: 1000 },
   full: { linesMax: 2000, context: 3, partCharactersMax: 2000 },
   whole: { linesMax: Infinity, context: 3, partCharactersMax: Infinity },
+  /** Like `whole`, but Kubernetes objects are not decoded, because that folds and drops some of their content. */
+  exact: { linesMax: Infinity, context: 3, partCharactersMax: Infinity },
 } satisfies Record<string, Extent>;
 
 export type DiffSize = keyof typeof extents;
@@ -48,7 +50,7 @@ export function difference(
   display = (lines: string[]): string[] => lines,
 ): DiffLine[] {
   const extent = extents[size];
-  const [realOlder, realNewer, format] = comparableLines(before, after);
+  const [realOlder, realNewer, format] = comparableLines(before, after, size);
   const older = display(realOlder);
   const newer = display(realNewer);
   const namesParents = size === "brief" && format === "Text";
@@ -105,11 +107,12 @@ function parentLine(lines: readonly string[], position: number, extent: Extent):
 }
 
 /** Uses the best format that applies to both sides and in which they differ. */
-function comparableLines(before: Side, after: Side): [string[], string[], Format?] {
+function comparableLines(before: Side, after: Side, size: DiffSize): [string[], string[], Format?] {
   const isShownAsStored = indentingHidesSpace([before, after].filter((side) => side !== undefined));
+  const allowed: readonly Format[] = size === "exact" ? ["JSON", "Text", "Hex"] : formats;
   const candidates: readonly Format[] = isShownAsStored
     ? ["Text", "Hex"]
-    : formats.filter((each) => each !== "YAML");
+    : allowed.filter((each) => each !== "YAML");
   for (const format of candidates) {
     const [older, newer] = [before, after].map((side) =>
       side === undefined ? null : render(side, format),

@@ -8,10 +8,12 @@ import { type Answer, download, stream } from "../api.ts";
 import { hasDraft, mayDiscardDraft } from "../draft.ts";
 import { type Loaded, refresh, useCall, useSettled } from "../loading.ts";
 import { isOffered, mayWrite } from "../rights.ts";
+import { linkTo } from "../route.ts";
 import { counted, Dialog, Pending } from "./basics.tsx";
 import { type Field, Fields, type Values } from "./fields.tsx";
 import { announce, announceError } from "./toast.tsx";
 import { PlanView, type Respell } from "./action-preview.tsx";
+import { mustRequest, RequestChoice, withReasonField } from "./reason-field.tsx";
 
 interface ActionRequest {
   readonly action: ActionName;
@@ -27,6 +29,7 @@ interface ActionRequest {
   readonly respell?: Respell;
   /** Called when the user changes the arguments in the dialog. */
   readonly onChange?: (values: Values) => void;
+  readonly onCancel?: () => void;
   readonly onDone?: (values: Values, last: Answer<"run">) => void;
 }
 
@@ -90,8 +93,9 @@ function useRun({ action, title, onDone }: ActionRequest) {
       setStage(last.report === undefined ? "done" : "ready");
       if (last.report === undefined) {
         if (reported.length === 0) close();
-        announce(`Done: ${title}`);
+        announce(`${last.request === undefined ? "Done" : "Requested"}: ${title}`);
         onDone?.(args, last);
+        if (last.request !== undefined) location.hash = linkTo("requests", { id: last.request });
       }
     } catch (error) {
       if (last.doneCount === undefined) setFailure(errorText(error));
@@ -130,6 +134,7 @@ const Failure = ({ text }: { text: string }) => (
 );
 
 function whyForbidden(plan: Answer<"preview"> | undefined): string | undefined {
+  if (plan?.isRequest === true) return plan.forbidden;
   const key = plan?.edits?.find((edit) => !mayWrite({ key: edit.key }))?.key;
   return plan?.forbidden ?? (key && `Your roles do not let you write ${key}.`);
 }
@@ -157,7 +162,8 @@ function Problems(props: {
   const { preview, failure, isFromComparison } = props;
   const plan = preview.data;
   const outdated = isFromComparison ? (plan?.outdated ?? preview.error) : undefined;
-  const reason = outdated ?? preview.error ?? whyForbidden(plan);
+  const isBecomingRequest = mustRequest(plan?.offers) && plan?.isRequest !== true;
+  const reason = outdated ?? preview.error ?? (isBecomingRequest ? undefined : whyForbidden(plan));
   return (
     <>
       {failure && failure !== reason && plan?.conflict === undefined && <Failure text={failure} />}
@@ -213,14 +219,27 @@ const StepResults = ({ results }: { results: readonly string[] }) => (
 function usePreview({ action, args }: ActionRequest) {
   const [values, setValues] = useState(args as Values);
   const settled = useSettled(values);
-  const preview = useCall("preview", { action, args: { ...settled, password: undefined } });
+  // A reason does not affect the changes, so typing it neither reloads the preview nor disables the button.
+  const previewed = { ...settled, password: undefined, reason: undefined };
+  const preview = useCall("preview", { action, args: previewed });
   const isCurrent =
-    !preview.isLoading && Object.keys(values).every((name) => values[name] === settled[name]);
+    !preview.isLoading &&
+    Object.keys(values).every((name) => name === "reason" || values[name] === settled[name]);
   return { values, setValues, settled, preview, isCurrent };
 }
 
+function labelOf(
+  { title, verb = title.split(" ")[0]!, respell }: ActionRequest,
+  values: Values,
+  plan: Answer<"preview"> | undefined,
+): string {
+  const label = values["isRequest"] === true ? "Request" : verb;
+  // On a small screen, the button may be in view while the warning is not.
+  return respell && losesType(plan) ? `${label} anyway` : label;
+}
+
 function OpenDialog(props: ActionRequest) {
-  const { action, title, verb = title.split(" ")[0], fields = [], isDangerous = false } = props;
+  const { action, title, fields = [], isDangerous = false } = props;
   const { values, setValues, settled, preview, isCurrent } = usePreview(props);
   const { stage, results, failure, report, doneCount, run, forgetFailure } = useRun(props);
   const plan = preview.data;
@@ -237,15 +256,19 @@ function OpenDialog(props: ActionRequest) {
   const canRun = stage === "ready" && isSeen && plan?.count !== 0 && !isBlocked(plan);
   const submit = (): void =>
     isCurrent || props.respell === undefined ? start() : setWaiting(true);
-  // On a small screen, the button may be in view while the warning is not.
-  const label = props.respell && losesType(plan) ? `${verb} anyway` : verb;
   useDraft(values["text"] !== (props.args as Values)["text"]);
   const cancel = (): void => {
-    if (stage !== "running" && mayDiscardDraft()) close();
+    if (stage === "running" || !mayDiscardDraft()) return;
+    close();
+    props.onCancel?.();
   };
   return (
     <Dialog title={title} onCancel={cancel} onSubmit={submit}>
-      <Fields fields={fields} values={values} onChange={change} />
+      <Fields
+        fields={withReasonField(fields, plan?.offers, values)}
+        values={values}
+        onChange={change}
+      />
       {report && <ReportView {...report} />}
       {stage === "ready" && (
         <Problems
@@ -267,6 +290,7 @@ function OpenDialog(props: ActionRequest) {
       )}
       {results.length > 0 && <StepResults results={results} />}
       <div class="buttons">
+        <RequestChoice offers={plan?.offers} values={values} onChange={change} />
         {stage === "running" && doneCount !== undefined && (
           <progress aria-label="Keys changed" value={doneCount} max={plan?.count ?? doneCount} />
         )}
@@ -275,7 +299,7 @@ function OpenDialog(props: ActionRequest) {
         </button>
         {stage !== "done" && (
           <button class={isDangerous ? "primary danger" : "primary"} disabled={!canRun}>
-            {stage === "running" || isWaiting ? "Working…" : label}
+            {stage === "running" || isWaiting ? "Working…" : labelOf(props, values, plan)}
           </button>
         )}
       </div>

@@ -170,11 +170,14 @@ export function PlanView(props: PlanProps) {
   const { plan, request, values, onChange } = props;
   const { prompt, warnings = [], options = [], count, edits, leftOut, steps, commands } = plan;
   const { deletedCount = 0, minorWarnings = [] } = plan;
+  const effect = plan.isRequest === true ? "An approval will" : "This will";
   const deletions = deletedCount > 0 ? `, including ${counted(deletedCount, "deletion")}` : "";
   return (
     <>
       {deletedCount > 0 && (
-        <p class="notice bad">This will delete {counted(deletedCount, "key")}.</p>
+        <p class="notice bad">
+          {effect} delete {counted(deletedCount, "key")}.
+        </p>
       )}
       {prompt && <p class="muted">{prompt}</p>}
       <ConflictView {...props} />
@@ -206,7 +209,7 @@ export function PlanView(props: PlanProps) {
         <p>
           {count === 0
             ? "There is nothing to change."
-            : `This will change ${counted(count, "key")} in total${deletions}:`}
+            : `${effect} change ${counted(count, "key")} in total${deletions}:`}
         </p>
       )}
       {edits && (
@@ -227,7 +230,7 @@ export function PlanView(props: PlanProps) {
           ))}
         </ol>
       )}
-      <CopyCommand commands={commands} />
+      {!values["reason"] && <CopyCommand commands={commands} />}
     </>
   );
 }

@@ -9,6 +9,7 @@ import { ChangeAuthor, useAuditedAuthors, useAuthors } from "./authors.tsx";
 import { Icon, More, Pending } from "./basics.tsx";
 import { DeliveryLink } from "./delivery.tsx";
 import { Edits } from "./edits.tsx";
+import { Reasons } from "./reasons.tsx";
 import { ChangeTime, DateAndTime } from "./time.tsx";
 
 type Page = Answer<"changes">;
@@ -147,6 +148,7 @@ function ChangeCards({
               />
             </div>
             <Edits {...items[at]!}>
+              <Reasons lines={items[at]!.reasons} />
               {summary && (
                 <p class="summary">
                   {summary.text}

@@ -6,7 +6,7 @@ import { Action } from "../components/action-dialog.tsx";
 import { counted, Heading, More, Pending } from "../components/basics.tsx";
 import { Released } from "../components/released.tsx";
 import { SideBySide } from "../components/edits.tsx";
-import { mayWrite, mayWriteSome } from "../rights.ts";
+import { mayRequestSome, mayWrite, mayWriteOrRequest, mayWriteSome } from "../rights.ts";
 import { bound, changeSettings, linkTo, setting } from "../route.ts";
 import { Revealable } from "../components/secrets.tsx";
 
@@ -80,15 +80,25 @@ const LeftOutSecrets = ({ items, onAdd }: { items: readonly Item[]; onAdd: () =>
   </p>
 );
 
+function MissingPermission({ target }: { target: string }) {
+  if (mayWriteSome({ prefix: target }) || mayRequestSome(target)) return null;
+  return (
+    <span class="muted">
+      You do not have permission to change {target}. To request a change, you need readwrite on the
+      prefix _quorate/requests/{target}
+    </span>
+  );
+}
+
 function Comparison({ page }: { page: Page }) {
   const { source, target, items, at } = page;
   const [chosen, choose] = useChoice(page);
   const names = chosen.map(({ key }) => key);
   const [revision, setRevision] = useState<number>();
-  const selection = { prefix: target };
+  const mayPromote = names.every((name) => mayWrite({ key: target + name }));
   // A key that only the target has is deleted only if somebody ticks that very key.
   const copied = items.filter(
-    ({ kind, key }) => kind !== "deleted" && mayWrite({ key: target + key }),
+    ({ kind, key }) => kind !== "deleted" && mayWriteOrRequest(target + key),
   );
   // Secrets usually differ on purpose, so selecting everything leaves them out.
   const [hasSelectedAll, setSelectedAll] = useState(false);
@@ -126,12 +136,10 @@ function Comparison({ page }: { page: Page }) {
               setRevision(last.revision);
             }}
           >
-            Promote {counted(names.length, "key")}
+            {mayPromote ? "Promote" : "Request"} {counted(names.length, "key")}
           </Action>
         )}
-        {!mayWriteSome(selection) && (
-          <span class="muted">You do not have permission to change {target}</span>
-        )}
+        <MissingPermission target={target} />
       </div>
       {hasSelectedAll && leftOut.length > 0 && (
         <LeftOutSecrets items={leftOut} onAdd={() => choose([...chosen, ...leftOut])} />
@@ -169,7 +177,7 @@ function Difference({ edit, page, chosen, onChoice }: ListProps & { edit: Item }
     <article class="card edits" aria-label={key}>
       <div class="row">
         <label class="option">
-          {mayWrite({ key: page.target + key }) && (
+          {mayWriteOrRequest(page.target + key) && (
             <input type="checkbox" data-stop checked={isChosen} onChange={toggle} />
           )}
           <span class="key">{key || "(the prefix itself)"}</span>

@@ -14,7 +14,7 @@ import { announceError } from "../components/toast.tsx";
 import { mayDiscardDraft } from "../draft.ts";
 import { encodingHints } from "../editor/value-editor.tsx";
 import { useCall } from "../loading.ts";
-import { mayWrite } from "../rights.ts";
+import { mayWrite, mayWriteOrRequest } from "../rights.ts";
 import { linkWith } from "../route.ts";
 import { closeAllRows, closeRow, editedRows, isEdited, openRows, setRow } from "../row-edits.ts";
 import { ShowButton } from "../components/secrets.tsx";
@@ -207,7 +207,7 @@ function ValueCell(props: { row: Row; onToggle: () => void; onEdit: () => void }
       {isSecret && (
         <ShowButton name={key} isShown={value !== undefined} onToggle={props.onToggle} />
       )}
-      {mayWrite({ key }) && (
+      {mayWriteOrRequest(key) && (
         <button
           class="quiet"
           aria-label={`Change ${key}`}
@@ -295,7 +295,7 @@ export function UnsavedRows() {
         onChange={(values) => (openRows.value = editsOf(values))}
         onDone={closeAllRows}
       >
-        Review and save
+        {edits.every(({ key }) => mayWrite({ key })) ? "Review and save" : "Review and request"}
       </Action>
     </div>
   );

@@ -17,6 +17,7 @@ import { isRoot, readsEverything } from "../rights.ts";
 import { linkTo } from "../route.ts";
 import { ExportButtons, MoveButtons } from "./transfer.tsx";
 import { Revealable } from "../components/secrets.tsx";
+import { Reasons } from "../components/reasons.tsx";
 
 export const valueField: Field = { name: "text", label: "Value", input: "editor" };
 export const leaseField: Field = {
@@ -106,6 +107,7 @@ function OldestVersion({ name, compactedAt }: { name: string; compactedAt: numbe
         {whyNone && <small title={whyNone}>no author</small>}
       </div>
       <div class="edits">
+        <Reasons lines={loaded.data.reasons} />
         <p class="muted">Oldest available version</p>
         <Revealable edit={changes[0]!} sides={{ after: { key: name, revision: compactedAt } }}>
           {(lines) => <DiffLines lines={lines} />}
@@ -150,7 +152,13 @@ const ValueButtons = ({ name: key, value }: ValueProps) => (
       Edit
     </Action>
     <MoveButtons selection={{ key }} />
-    <Action action="remove" args={{ selection: { key } }} title={`Delete ${key}`} isDangerous>
+    <Action
+      action="remove"
+      writes={[key]}
+      args={{ selection: { key } }}
+      title={`Delete ${key}`}
+      isDangerous
+    >
       Delete
     </Action>
   </div>

@@ -28,10 +28,12 @@ async function promoteKeys(context: Context, args: Promotion): Promise<Plan> {
   );
   const sourceOf = (key: Uint8Array): Uint8Array =>
     concatBytes([prefixes.source, key.subarray(prefixes.target.length)]);
+  const permissions = await permissionsOf(context);
   const tooLarge = whyTooLarge(changes);
   return {
     at: options.revision,
-    ...describeChanges(changes, await permissionsOf(context), sourceOf),
+    ...describeChanges(changes, permissions, sourceOf),
+    recordable: { changes, permissions },
     changedKeys: () => keysWrittenSince(etcd, bothSides, options.revision),
     isRefused: tooLarge !== undefined,
     warnings: tooLarge === undefined ? [] : [`${tooLarge}.`],

@@ -2,6 +2,7 @@
 import { latin1FromBytes } from "../../../base/index.ts";
 import {
   allKeys,
+  isRecordKey,
   type KeyRange,
   type Permissions,
   type Plan as KeyPlan,
@@ -51,7 +52,9 @@ async function onlyListedKeys(
   for await (const event of eventsBetween(context, ranges, revision, revision))
     if (passes(event, { ...args, hidesLeased: false })) listed.add(latin1FromBytes(event.keyBytes));
   const isListed = ({ key }: { key: Uint8Array }): boolean => listed.has(latin1FromBytes(key));
-  const others = [...plan.changes, ...plan.leftOut].filter((each) => !isListed(each));
+  const others = [...plan.changes, ...plan.leftOut].filter(
+    (each) => !isListed(each) && !isRecordKey(each.key),
+  );
   const { keys, count } = plan.otherKeys;
   return {
     ...plan,
@@ -76,7 +79,7 @@ async function whyUndoIsForbidden(
   const keys: { key: Uint8Array }[] = [];
   const ranges = readableParts(allKeys, permissions);
   for await (const { keyBytes } of eventsBetween(context, ranges, revision, revision))
-    keys.push({ key: keyBytes });
+    if (!isRecordKey(keyBytes)) keys.push({ key: keyBytes });
   const text = forbiddenText(unwritable(keys, permissions));
   return (
     text &&

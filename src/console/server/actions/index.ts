@@ -10,7 +10,9 @@ import { environmentActions } from "./environments.ts";
 import { historyActions } from "./history.ts";
 import { keyActions } from "./keys.ts";
 import { leaseActions } from "./leases.ts";
-import type { Plan, Progress } from "./plan.ts";
+import type { EditPage, Plan, Progress } from "./plan.ts";
+import { withReason } from "./reason.ts";
+import { requestActions } from "./requests.ts";
 import { changedKeysError, checkFingerprint } from "./review.ts";
 import { rowActions } from "./save-rows.ts";
 import { transferActions } from "./transfer.ts";
@@ -21,6 +23,7 @@ const actions = {
   ...historyActions,
   ...transferActions,
   ...environmentActions,
+  ...requestActions,
   ...leaseActions,
   ...accessActions,
   ...clusterActions,
@@ -49,7 +52,8 @@ async function planOf(context: Context, { action, args }: Request): Promise<Plan
   if (!Object.hasOwn(actions, action))
     throw new Error(`Unknown action "${action}". Reload the page.`);
   try {
-    return await actions[action](context, args as never);
+    const plan = await actions[action](context, args as never);
+    return Object.hasOwn(requestActions, action) ? plan : withReason(context, plan, args);
   } catch (cause) {
     if (args.at === undefined || !isCompacted(cause)) throw cause;
     throw new Error(
@@ -74,7 +78,10 @@ export async function preview(context: Context, request: Request) {
   const changed = await changedSinceReview({ changedKeys }, request);
   const size = (plan.count ?? 1) === 1 ? "full" : "brief";
   const showsSecrets = request.args["showsSecrets"] === true;
-  const listed = await edits?.({ start: 0, end: firstPageKeys, size, showsSecrets });
+  const page: EditPage = plan.isShownWhole
+    ? { start: 0, end: Infinity, size: "exact" }
+    : { start: 0, end: firstPageKeys, size };
+  const listed = await edits?.({ ...page, showsSecrets });
   // A command contains the values that it writes.
   const hidesRecipe =
     recipe !== undefined &&

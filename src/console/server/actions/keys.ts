@@ -3,9 +3,11 @@ import { id64FromHex, parseDuration } from "../../../base/index.ts";
 import type { Etcd } from "../../../client/index.ts";
 import { bytesOfDraft, type Draft, isJson, unescaped } from "../../../operations/values/index.ts";
 import type { Context } from "../context.ts";
+import { permissionsOf } from "../permissions.ts";
 import { editOfVersions } from "../reads/edit.ts";
 import { writesRecipe } from "../recipes.ts";
 import { conflictOf, type OpenedVersion } from "./edit-conflict.ts";
+import { currentOf } from "./key-changes.ts";
 import { hasConflictMarkers } from "./merge.ts";
 import type { Plan } from "./plan.ts";
 import { remove } from "./remove.ts";
@@ -59,7 +61,8 @@ async function withNewLease(
 const unresolvedText =
   "You both changed the same lines. Keep the correct lines between <<<<<<< and >>>>>>>, and delete the three marker lines.";
 
-async function put({ etcd }: Context, args: Put): Promise<Plan> {
+async function put(context: Context, args: Put): Promise<Plan> {
+  const { etcd } = context;
   const { modRevision } = args;
   const [key, value] = [unescaped(args.key), bytesOfDraft(args)];
   if (!/^[\da-f]{0,16}$/i.test(args.lease.trim()))
@@ -88,7 +91,10 @@ async function put({ etcd }: Context, args: Put): Promise<Plan> {
       ? []
       : jsonWarnings(now.bytes, value, " Press Compact to keep it on one line.");
   const typeWarning = typeWarningOf(key, { current: now?.bytes, wanted: value });
+  const changes = [{ key, current: currentOf(now), wanted: { value, lease } }];
   return {
+    recordable:
+      ttlSeconds === undefined ? { changes, permissions: await permissionsOf(context) } : undefined,
     warnings: isUnresolved ? [unresolvedText] : warnings,
     typeWarnings: typeWarning && [typeWarning],
     isRefused: isUnresolved,

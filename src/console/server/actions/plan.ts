@@ -1,3 +1,4 @@
+import type { Change, Permissions } from "../../../operations/history/index.ts";
 import type { Recipe } from "../../../operations/values/index.ts";
 import type { Edit, EditOptions } from "../reads/edit.ts";
 import type { TypeWarning } from "./type-warnings.ts";
@@ -41,6 +42,20 @@ export interface Plan {
   readonly prompt?: string;
   readonly recipe?: Recipe | undefined;
   readonly conflict?: Conflict | undefined;
+  /** The preview lists every key and every differing line at once. */
+  readonly isShownWhole?: boolean;
+  /** Set if the action is one guarded transaction, which can be requested or be given a reason. */
+  readonly recordable?:
+    | { readonly changes: readonly Change[]; readonly permissions: Permissions | undefined }
+    | undefined;
+  /** What this user may do with a recordable action. */
+  readonly offers?: {
+    readonly reason: boolean;
+    readonly request: boolean;
+    readonly write: boolean;
+  };
+  /** The listed changes are only requested, so the user need not be able to write their keys. */
+  readonly isRequest?: boolean;
   readonly run: () => Promise<unknown> | AsyncIterable<Progress>;
 }
 
@@ -73,6 +88,8 @@ export interface Progress {
   readonly stepResult?: string;
   /** The revision that the action made, if it made exactly one. */
   readonly revision?: number;
+  /** The ID of the change request that the action made. */
+  readonly request?: string;
   /** A link for the page to download. */
   readonly link?: string;
 }

@@ -11,6 +11,7 @@ import { type Context, currentRevision, rangeOf, type Selection } from "../conte
 import { hiddenKeyWarnings, labelOf, permissionsOf } from "../permissions.ts";
 import { type Edit, editOfVersions } from "../reads/edit.ts";
 import { deleteRecipe } from "../recipes.ts";
+import { currentOf } from "./key-changes.ts";
 import type { Plan } from "./plan.ts";
 import { changedKeysError, fingerprintOf } from "./review.ts";
 
@@ -48,7 +49,13 @@ export async function remove(
   const at = args.at ?? (await currentRevision(context, ranges[0]!));
   const count = await countKeys(context, ranges, at);
   const readOnly = permissions && ranges.find((range) => !covers(permissions.writable, range));
+  const single =
+    "key" in args.selection ? await etcd.get(ranges[0]!.from, { revision: at }) : undefined;
   return {
+    recordable: single && {
+      changes: [{ key: single.keyBytes, current: currentOf(single), wanted: undefined }],
+      permissions,
+    },
     at,
     count,
     deletedCount: count,

@@ -14,7 +14,7 @@ import { bytesOfDraft, type Draft, unescaped } from "../../../operations/values/
 import type { Context } from "../context.ts";
 import { permissionsOf } from "../permissions.ts";
 import { conflictOf, type OpenedVersion } from "./edit-conflict.ts";
-import { describeChanges, recipeOf, typeWarningsOf } from "./key-changes.ts";
+import { currentOf, describeChanges, recipeOf, typeWarningsOf } from "./key-changes.ts";
 import { jsonWarnings } from "./keys.ts";
 import type { Conflict, Plan } from "./plan.ts";
 import { changedKeysError } from "./review.ts";
@@ -56,7 +56,7 @@ async function readRows({ etcd, signal }: Context, edits: readonly RowEdit[]): P
 
 const changeOf = ({ key, value, now }: Row): Change => ({
   key,
-  current: now && { value: now.bytes, lease: now.lease, modRevision: now.modRevision },
+  current: currentOf(now),
   wanted: { value, lease: now?.lease ?? 0n },
 });
 
@@ -121,13 +121,15 @@ async function saveRows(context: Context, args: Rows): Promise<Plan> {
   const rows = (await readRows(context, edits)).filter((row) => !isUnchanged(row));
   const stale = rows.filter(({ edit, now }) => edit.modRevision !== (now?.modRevision ?? 0));
   const changes = rows.map(changeOf);
+  const permissions = await permissionsOf(context);
   const tooLarge = whyTooLarge(changes);
   const refusal = tooLarge && `The console ${tooLarge}.`;
   const warnings = rows.flatMap(({ edit, value, now }) =>
     now === undefined ? [] : jsonWarnings(now.bytes, value).map((text) => `${edit.key}: ${text}`),
   );
   return {
-    ...describeChanges(changes, await permissionsOf(context)),
+    ...describeChanges(changes, permissions),
+    recordable: { changes, permissions },
     // Each row is guarded by its own revision, which gives a better message than a fingerprint.
     fingerprint: "",
     conflict: stale[0] && conflictOfRow(stale[0], args),

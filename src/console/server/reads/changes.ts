@@ -9,6 +9,7 @@ import { readableRanges } from "../permissions.ts";
 import { commandsFor, watchRecipe } from "../recipes.ts";
 import { type Edit, editOfVersions } from "./edit.ts";
 import { lastVersions } from "./key-versions.ts";
+import { reasonsOf, type RequestSummary } from "./requests.ts";
 import { compactedLine } from "./reveal.ts";
 import { type RevisionTime, withTimes } from "./times.ts";
 import { versionDigest } from "./version-digest.ts";
@@ -27,6 +28,7 @@ export interface ChangeSet {
   readonly time?: RevisionTime | undefined;
   /** Set if all that happened is that a key entered or left the queue of this lock. */
   readonly lock?: string | undefined;
+  readonly reasons?: RequestSummary["lines"] | undefined;
 }
 
 interface ReadableFilter extends ChangeFilter {
@@ -100,19 +102,27 @@ function lockOf(event: WatchEvent): string | undefined {
   return escapeBytes(event.keyBytes).replace(/\/[^/]*$/, "");
 }
 
-const changeSets = (context: Context, found: readonly RevisionEvents[]): Promise<ChangeSet[]> =>
-  withTimes(
+async function changeSets(
+  context: Context,
+  found: readonly RevisionEvents[],
+): Promise<ChangeSet[]> {
+  const reasons = await reasonsOf(
     context,
-    found.map((each) => {
+    found.map(({ revision, events }) => ({ key: events[0]!.keyBytes, revision })),
+  );
+  return withTimes(
+    context,
+    found.map((each, at) => {
       const { revision, count, events } = each;
       const first = events[0]!;
       const lock = count === 1 ? lockOf(first) : undefined;
       const digest = versionDigest(first.type === "put" ? first : undefined);
-      if (count <= editsMax)
-        return { revision, count, digest, lock, edits: events.map(editOfEvent) };
-      return { revision, count, digest, summary: summaryOf(each), edits: [editOfEvent(first)] };
+      const common = { revision, count, digest, reasons: reasons[at] };
+      if (count <= editsMax) return { ...common, lock, edits: events.map(editOfEvent) };
+      return { ...common, summary: summaryOf(each), edits: [editOfEvent(first)] };
     }),
   );
+}
 
 /** The newest changes from revision `first` to `last`. History may begin later than `first`. */
 async function readWindow(
@@ -283,7 +293,8 @@ export async function oldestVersion(
       isSecret: edit.isSecret === true,
     },
   ]);
-  return version!;
+  const [reasons] = await reasonsOf(context, [{ key: pair.keyBytes, revision: pair.modRevision }]);
+  return { ...version!, reasons };
 }
 
 /**
@@ -315,7 +326,8 @@ export async function* watch(
           ? collected.splice(0)
           : (await readWindow(context, { ...filter, ranges }, first, reported)).found;
       if (found.length === 0) return undefined;
-      return { isFull: found.length === revisionsMax, items: await changeSets(context, found) };
+      const items = await changeSets({ ...context, isPoll: true }, found);
+      return { isFull: found.length === revisionsMax, items };
     },
   });
 }

@@ -1,7 +1,7 @@
 // What differs between two revisions.
-import { changesBetween } from "../../../operations/history/index.ts";
+import { changesBetween, isOwnTarget, isRecordKey } from "../../../operations/history/index.ts";
 import { escapeBytes } from "../../../operations/values/index.ts";
-import { type Context, currentRevision, type Selection } from "../context.ts";
+import { type Context, currentRevision, rangeOf, type Selection } from "../context.ts";
 import { fromCursor, readableRanges } from "../permissions.ts";
 import { commandsFor, listRecipe } from "../recipes.ts";
 import { type Edit, editOfVersions } from "./edit.ts";
@@ -38,6 +38,8 @@ export async function compare(
     next: undefined,
     commands: ranges.length === 1 ? commandsFor(context, listRecipe(range, from)) : undefined,
   };
+  // The comparison shows what a revert would change.
+  const showsRecords = isOwnTarget(rangeOf(context, asked.selection));
   for (const rest of fromCursor(ranges, asked.cursor)) {
     for await (const [before, after] of changesBetween(
       context.etcd,
@@ -47,6 +49,7 @@ export async function compare(
       context.signal,
     )) {
       const { keyBytes } = (before ?? after)!;
+      if (!showsRecords && isRecordKey(keyBytes)) continue;
       if (page.items.length === comparedKeysMax) return { ...page, next: escapeBytes(keyBytes) };
       page.items.push(editOfVersions(keyBytes, [before, after], { size: "full" }));
     }

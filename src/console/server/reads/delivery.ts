@@ -16,6 +16,7 @@ import {
 } from "../../../operations/delivery/index.ts";
 import {
   covers,
+  isRecordKey,
   listRanges,
   rangeOf,
   type RangeSet,
@@ -74,13 +75,15 @@ async function readChange(context: Context, request: Request): Promise<Change | 
   };
   try {
     for await (const event of eventsBetween(context, ranges, revision, revision)) {
+      if (isRecordKey(event.keyBytes)) continue;
       keys.push(Uint8Array.from(event.keyBytes));
       hash.update(event.keyBytes).update(event.type === "put" ? event.bytes : event.type);
     }
   } catch (error) {
     if (!isCompacted(error)) throw error;
     const filter = { modifiedFrom: revision, modifiedTo: revision, keysOnly: true, signal };
-    for await (const { keyBytes } of listRanges(etcd, ranges, filter)) keys.push(keyBytes);
+    for await (const { keyBytes } of listRanges(etcd, ranges, filter))
+      if (!isRecordKey(keyBytes)) keys.push(keyBytes);
     if (keys.length > 0) return changeOf(undefined, now);
     return `Revision ${revision} has been compacted, so its keys are no longer known.`;
   }

@@ -1,6 +1,12 @@
 // The keys of a folder with their values, as the rows of a table.
-import { id64Hex } from "../../../base/index.ts";
+import { id64Hex, openEnd } from "../../../base/index.ts";
 import type { Pair } from "../../../client/index.ts";
+import {
+  intersect,
+  isOwnTarget,
+  ownRange,
+  type RangeSet,
+} from "../../../operations/history/index.ts";
 import {
   draftOf,
   escapeBytes,
@@ -41,6 +47,15 @@ function rowOf(pair: Pair, { prefix, revealed = [] }: FolderPage) {
   };
 }
 
+/** Quorate's own keys come last, because reports and decisions would fill the first pages of all keys. */
+function remainingRanges(ranges: RangeSet, cursor: string | undefined): RangeSet {
+  const own = intersect(ranges, ownRange);
+  if (cursor !== undefined && isOwnTarget(unescaped(cursor))) return fromCursor(own, cursor);
+  const before = intersect(ranges, { from: openEnd, to: ownRange.from });
+  const after = intersect(ranges, { from: ownRange.to, to: openEnd });
+  return [...fromCursor([...before, ...after], cursor), ...own];
+}
+
 /** Returns one page of the readable keys under the prefix, including those of its subfolders. */
 export async function folder(context: Context, asked: FolderPage) {
   const { etcd, signal } = context;
@@ -49,7 +64,7 @@ export async function folder(context: Context, asked: FolderPage) {
   const pairs: Pair[] = [];
   let restCount = 0;
   let revision: number | undefined;
-  for (const range of fromCursor(ranges, asked.cursor)) {
+  for (const range of remainingRanges(ranges, asked.cursor)) {
     // A full page still needs the count of each further range.
     const limit = Math.max(1, rowsMax + 1 - pairs.length);
     const page = await etcd.list(range, { limit, revision, signal }).first();

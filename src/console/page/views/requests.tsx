@@ -1,0 +1,225 @@
+// The open change requests and the decisions, or one of them.
+import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
+import type { RequestSummary } from "../../server/index.ts";
+import type { Answer, Arguments } from "../api.ts";
+import { Action } from "../components/action-dialog.tsx";
+import { Heading, More, Pending } from "../components/basics.tsx";
+import { EditTitle, SideBySide } from "../components/edits.tsx";
+import { optionalReasonField, reasonField } from "../components/reason-field.tsx";
+import { Reasons } from "../components/reasons.tsx";
+import { Released } from "../components/released.tsx";
+import { announce, announceError } from "../components/toast.tsx";
+import { refresh, useCall } from "../loading.ts";
+import { linkTo, setting } from "../route.ts";
+
+type Open = NonNullable<NonNullable<Answer<"changeRequest">>["open"]>;
+
+export function Requests() {
+  const id = setting("id");
+  return (
+    <>
+      <Heading
+        title="Requests"
+        hint="Request a change when you edit or promote keys. It is written when somebody approves it."
+      >
+        {id !== "" && <a href="#requests">All requests</a>}
+        <button onClick={refresh}>Refresh</button>
+      </Heading>
+      {id !== "" && <OneRequest key={id} id={id} />}
+      {id === "" &&
+        (["open", "decided"] as const).map((list) => (
+          <section class="stack" aria-label={lists[list].title}>
+            <h2>{lists[list].title}</h2>
+            <ListPage list={list} />
+          </section>
+        ))}
+    </>
+  );
+}
+
+const lists = {
+  open: {
+    title: "Open requests",
+    empty: "There are no open requests that you may see.",
+    grants:
+      "Your roles do not include requests. For an environment such as prod/, you need read on the prefix _quorate/requests/prod/ to see them, and readwrite to make or decide them.",
+  },
+  decided: {
+    title: "Decisions",
+    empty: "There are no decisions that you may see.",
+    grants:
+      "Your roles do not include decisions. For an environment such as prod/, you need read on the prefix _quorate/decisions/prod/ to see them, and readwrite to decide or to give a reason.",
+  },
+};
+
+function ListPage({ list, cursor }: Arguments<"requests">) {
+  const loaded = useCall(
+    "requests",
+    { list, cursor },
+    { everyMs: 10_000, pollsWhile: ({ next }) => (cursor ?? next) === undefined },
+  );
+  if (loaded.data === undefined) return <Pending {...loaded} />;
+  const { items, next, isGranted } = loaded.data;
+  if (!isGranted) return <p class="notice accent">{lists[list].grants}</p>;
+  return (
+    <>
+      {items.length === 0 && <p class="card empty">{lists[list].empty}</p>}
+      {items.map((summary) => (
+        <SummaryCard key={summary.id} summary={summary}>
+          <a href={linkTo("requests", { id: summary.id })} data-stop>
+            {list === "open" ? "Review" : "Details"}
+          </a>
+        </SummaryCard>
+      ))}
+      {next && (
+        <More key={next.key} label="Show older ones">
+          <ListPage list={list} cursor={next} />
+        </More>
+      )}
+    </>
+  );
+}
+
+const tones = { open: "accent", applied: "good", rejected: "bad", invalid: "bad" };
+
+function SummaryCard({
+  summary,
+  children,
+}: {
+  summary: RequestSummary;
+  children?: ComponentChildren;
+}) {
+  const { id, state, keys, lines, problem } = summary;
+  const copyLink = (): Promise<void> =>
+    navigator.clipboard
+      .writeText(new URL(linkTo("requests", { id }), location.href).href)
+      .then(() => announce("The link was copied."), announceError);
+  return (
+    <article class="card edits" aria-label={id}>
+      <div class="row">
+        <span class={`badge ${tones[state]}`}>{state}</span>
+        <b class="key grow">{keys || id}</b>
+        <button class="quiet" onClick={copyLink}>
+          Copy link
+        </button>
+        {children}
+      </div>
+      <Reasons lines={lines} showsTimes />
+      {problem && <p class="notice warn">{problem}</p>}
+    </article>
+  );
+}
+
+/** It does not poll, so the request cannot change while somebody reads it. */
+function OneRequest({ id }: { id: string }) {
+  const [showsSecrets, setShowsSecrets] = useState(false);
+  const [isUndone, setUndone] = useState(false);
+  const loaded = useCall("changeRequest", { id, showsSecrets });
+  if (loaded.data === undefined) return <Pending {...loaded} />;
+  if (loaded.data === null)
+    return <p class="card empty">This request was withdrawn, or its record no longer exists.</p>;
+  const { summary, open, revision } = loaded.data;
+  return (
+    <div class="stack" aria-busy={loaded.isLoading}>
+      <SummaryCard summary={summary} />
+      {revision !== undefined && !isUndone && (
+        <Released
+          verb="Applied"
+          prefix={summary.target}
+          revision={revision}
+          onUndone={() => setUndone(true)}
+        />
+      )}
+      {isUndone && <p class="notice accent">You have undone this change. Its decision is kept.</p>}
+      {open?.forbidden.approve && summary.problem === undefined && (
+        <p class={open.isRefused ? "notice bad" : "muted"}>{open.forbidden.approve}</p>
+      )}
+      {open && (
+        <div class="row">
+          <Buttons id={id} open={open} showsSecrets={showsSecrets} />
+          {open.edits.some(({ isSecret }) => isSecret) && (
+            <button class="quiet" onClick={() => setShowsSecrets(!showsSecrets)}>
+              {showsSecrets ? "Hide secrets" : "Show secrets"}
+            </button>
+          )}
+        </div>
+      )}
+      {open && open.edits.length > 0 && <Differences edits={open.edits} />}
+    </div>
+  );
+}
+
+function Buttons({ id, open, showsSecrets }: { id: string; open: Open; showsSecrets: boolean }) {
+  const { digest, forbidden, reason, isOutdated } = open;
+  const args = { id, digest, showsSecrets, reason: "" };
+  return (
+    <>
+      {!forbidden.approve && (
+        <Action
+          action="approveRequest"
+          args={args}
+          title="Approve the request"
+          fields={[optionalReasonField]}
+          needsPreview
+          class="primary"
+          onCancel={refresh}
+        >
+          Approve
+        </Action>
+      )}
+      {isOutdated && !forbidden.withdraw && (
+        <Action
+          action="renewRequest"
+          args={{ ...args, reason }}
+          title="Request again"
+          fields={[reasonField]}
+          needsPreview
+          onCancel={refresh}
+        />
+      )}
+      {!forbidden.reject && (
+        <Action
+          action="rejectRequest"
+          args={args}
+          title="Reject the request"
+          fields={[reasonField]}
+          needsPreview
+          isDangerous
+          onCancel={refresh}
+        >
+          Reject
+        </Action>
+      )}
+      {!forbidden.withdraw && (
+        <Action
+          action="withdrawRequest"
+          args={args}
+          title="Withdraw the request"
+          onCancel={refresh}
+        >
+          Withdraw
+        </Action>
+      )}
+    </>
+  );
+}
+
+const sides = ["Stored now", "Requested"] as const;
+
+const Differences = ({ edits }: Pick<Open, "edits">) => (
+  <>
+    <div class="halves sides wide-only">
+      {sides.map((side) => (
+        <h2>{side}</h2>
+      ))}
+    </div>
+    {edits.map((edit) => (
+      <article key={edit.key} class="card edits" aria-label={edit.key}>
+        <EditTitle edit={edit} isPlanned />
+        <SideBySide lines={edit.lines} labels={sides} />
+        {edit.isCut && <small>This difference is shortened. The approval shows all of it.</small>}
+      </article>
+    ))}
+  </>
+);

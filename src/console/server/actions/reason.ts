@@ -1,0 +1,88 @@
+// Gives an edit or a promotion a reason, or turns it into a change request.
+import { randomUUID } from "node:crypto";
+import { unwritable } from "../../../operations/history/index.ts";
+import {
+  commit,
+  commonTarget,
+  missingGrants,
+  newId,
+  planReasonedChange,
+  planRequest,
+  requestKeyOf,
+  type Statement,
+  whyUnrecordable,
+} from "../../../operations/requests/index.ts";
+import { escapeBytes } from "../../../operations/values/index.ts";
+import type { Context } from "../context.ts";
+import { userOf } from "../permissions.ts";
+import type { Plan, Progress } from "./plan.ts";
+
+export const statementOf = async (context: Context, reason = ""): Promise<Statement> => ({
+  by: await userOf(context),
+  time: new Date(context.clock.wallMs()).toISOString(),
+  reason: reason.trim(),
+});
+
+export const requestPrompt = (target: Uint8Array): string =>
+  "Nothing changes until somebody approves the request. It shows the new values, including secrets, to the " +
+  `readers of ${escapeBytes(target) || "all keys"} and to anybody else who may read ${escapeBytes(requestKeyOf(target))}. ` +
+  "They stay in the history and in backups, even if it is rejected.";
+
+function whyNot(
+  step: "request" | "reason",
+  { changes, permissions }: NonNullable<Plan["recordable"]>,
+): string | undefined {
+  if (changes.length === 0) return undefined;
+  const missing = missingGrants(step, commonTarget(changes), permissions);
+  const cause = missing === undefined ? whyUnrecordable(changes) : `you need ${missing}`;
+  return (
+    cause &&
+    `This change cannot ${step === "request" ? "be requested" : "have a reason"}, because ${cause}.`
+  );
+}
+
+/**
+ * Only the argument `isRequest` makes a request. If the user's roles decided that, a grant after the preview
+ * would turn a request into a release.
+ */
+export function withReason(
+  context: Context,
+  { recordable, ...plan }: Plan,
+  args: Readonly<Record<string, unknown>>,
+): Plan {
+  const isRequest = args["isRequest"] === true;
+  const reason = typeof args["reason"] === "string" ? args["reason"].trim() : "";
+  const isRecorded = isRequest || reason !== "";
+  if (recordable === undefined) {
+    if (!isRecorded) return plan;
+    return {
+      ...plan,
+      forbidden: "A request or a reason needs an edit or a promotion of keys that do not expire.",
+    };
+  }
+  const { changes, permissions } = recordable;
+  const target = commonTarget(changes);
+  const offers = {
+    reason: missingGrants("reason", target, permissions) === undefined,
+    request: missingGrants("request", target, permissions) === undefined,
+    write: unwritable(changes, permissions).length === 0,
+  };
+  if (!isRecorded) {
+    const hint = offers.write ? undefined : whyNot("request", recordable);
+    return { ...plan, offers, ...(hint && { prompt: hint }) };
+  }
+  async function* run(): AsyncGenerator<Progress> {
+    // The changes are guarded by the current revisions, which the user has seen only if there is no conflict.
+    if (plan.conflict !== undefined)
+      throw new Error(`Nothing was written. ${plan.conflict.message}`);
+    if (plan.isRefused === true) throw new Error(plan.warnings?.join(" "));
+    const statement = await statementOf(context, reason);
+    const id = newId(changes, { time: statement.time, uuid: randomUUID() });
+    const planWrites = isRequest ? planRequest : planReasonedChange;
+    const revision = await commit(context.etcd, planWrites(id, changes, statement));
+    yield isRequest ? { request: escapeBytes(id) } : { revision };
+  }
+  const recorded = { ...plan, offers, isRequest, recipe: undefined, run };
+  if (!isRequest) return { ...recorded, forbidden: plan.forbidden ?? whyNot("reason", recordable) };
+  return { ...recorded, forbidden: whyNot("request", recordable), prompt: requestPrompt(target) };
+}

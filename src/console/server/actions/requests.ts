@@ -1,0 +1,98 @@
+// Approving, rejecting, withdrawing and renewing a change request.
+import {
+  commit,
+  planApproval,
+  planRejection,
+  planRenewal,
+  planWithdrawal,
+  targetOf,
+} from "../../../operations/requests/index.ts";
+import { unescaped } from "../../../operations/values/index.ts";
+import type { Context } from "../context.ts";
+import { permissionsOf } from "../permissions.ts";
+import { readReview } from "../reads/requests.ts";
+import { describeChanges, typeWarningsOf } from "./key-changes.ts";
+import type { Plan } from "./plan.ts";
+import { requestPrompt, statementOf } from "./reason.ts";
+
+export interface RequestArguments {
+  readonly id: string;
+  /** The `digest` of the review that the page shows. */
+  readonly digest: string;
+  readonly reason?: string;
+  readonly showsSecrets?: boolean;
+}
+
+/** A dialog never moves on to a version of the request or its keys that its page did not show. */
+async function reviewed(context: Context, { id, digest }: RequestArguments) {
+  const found = await readReview(context, unescaped(id), await permissionsOf(context));
+  if (found === undefined)
+    throw new Error(
+      "Nothing was written, because somebody has already decided or withdrawn this request.",
+    );
+  if (found.digest === digest) return found;
+  const cause = found.review.refusal ?? "the request changed after you opened it";
+  throw new Error(
+    `Nothing was written, because ${cause}. Close this dialog, and review the request again.`,
+  );
+}
+
+async function approveRequest(context: Context, args: RequestArguments): Promise<Plan> {
+  const { review, forbidden } = await reviewed(context, args);
+  const described = describeChanges(review.changes, undefined);
+  const isHidden = args.showsSecrets !== true && described.hasSecrets?.() === true;
+  const mustShow =
+    "Show the secrets before you approve, so that you see every value that you write.";
+  return {
+    ...described,
+    isShownWhole: true,
+    forbidden: forbidden.approve,
+    isRefused: isHidden,
+    warnings: isHidden ? [mustShow] : [],
+    typeWarnings: typeWarningsOf(review.changes),
+    prompt: "The values and your decision are written in one transaction, under your login.",
+    async *run() {
+      if (isHidden) throw new Error(mustShow);
+      const approval = planApproval(review, await statementOf(context, args.reason));
+      yield { revision: await commit(context.etcd, approval) };
+    },
+  };
+}
+
+const valuesRemain = "The requested values stay in the history and in backups.";
+
+async function rejectRequest(context: Context, args: RequestArguments): Promise<Plan> {
+  const { review, forbidden } = await reviewed(context, args);
+  return {
+    forbidden: forbidden.reject,
+    prompt: `This closes the request, and records your reason. ${valuesRemain}`,
+    run: async () =>
+      commit(context.etcd, planRejection(review, await statementOf(context, args.reason))),
+  };
+}
+
+async function withdrawRequest(context: Context, args: RequestArguments): Promise<Plan> {
+  const { review, forbidden } = await reviewed(context, args);
+  return {
+    forbidden: forbidden.withdraw,
+    prompt: `This deletes the request without recording a decision. ${valuesRemain}`,
+    run: () => commit(context.etcd, planWithdrawal(review)),
+  };
+}
+
+async function renewRequest(context: Context, args: RequestArguments): Promise<Plan> {
+  const { review, forbidden } = await reviewed(context, args);
+  return {
+    ...describeChanges(review.changes, undefined),
+    isRequest: true,
+    forbidden: forbidden.withdraw,
+    prompt: requestPrompt(targetOf(review.id)),
+    warnings: [
+      "You become the requester. Check that the values do not take back a newer change that should stay.",
+    ],
+    run: async () =>
+      commit(context.etcd, planRenewal(review, await statementOf(context, args.reason))),
+  };
+}
+
+export const requestActions = { approveRequest, rejectRequest, renewRequest, withdrawRequest };

@@ -1,0 +1,245 @@
+// Change requests and their decisions.
+import { isPermissionDenied, type Pair } from "../../../client/index.ts";
+import {
+  decisionsPrefix,
+  intersect,
+  keyList,
+  mayHideKeys,
+  type Permissions,
+  rangeOf,
+  type RangeSet,
+  requestsPrefix,
+  unwritable,
+} from "../../../operations/history/index.ts";
+import {
+  checkDecisions,
+  type CheckedDecision,
+  decisionKeyOf,
+  decisionLines,
+  decisionsOfChanges,
+  type ListPosition,
+  missingGrants,
+  newestRecords,
+  parseRequest,
+  readRequest,
+  type ReasonLine,
+  requestKeyOf,
+  requestLine,
+  type Review,
+  reviewOf,
+  targetOf,
+  writersOf,
+} from "../../../operations/requests/index.ts";
+import { escapeBytes, unescaped } from "../../../operations/values/index.ts";
+import { forbiddenText } from "../actions/key-changes.ts";
+import { fingerprintOf } from "../actions/review.ts";
+import type { Context } from "../context.ts";
+import { permissionsOf } from "../permissions.ts";
+import { editOf } from "./edit.ts";
+
+export interface RequestSummary {
+  readonly id: string;
+  readonly target: string;
+  readonly state: "open" | "applied" | "rejected" | "invalid";
+  readonly keys: string;
+  readonly lines: readonly ReasonLine[];
+  readonly problem?: string | undefined;
+}
+
+const namesOf = (id: Uint8Array) => ({ id: escapeBytes(id), target: escapeBytes(targetOf(id)) });
+
+const invalid = (id: Uint8Array, problem: string): RequestSummary => ({
+  ...namesOf(id),
+  state: "invalid",
+  keys: "",
+  lines: [],
+  problem: `This record cannot be read, because ${problem}.`,
+});
+
+function requestSummary({
+  id,
+  request,
+  author,
+}: Pick<Review, "id" | "request" | "author">): RequestSummary {
+  if ("problem" in request) return invalid(id, request.problem);
+  return {
+    ...namesOf(id),
+    state: "open",
+    keys: keyList(request.changes),
+    lines: [requestLine(request, author)],
+  };
+}
+
+function decisionSummary(checked: CheckedDecision): RequestSummary {
+  const { id, decision, evidence } = checked;
+  if ("problem" in decision) return invalid(id, decision.problem);
+  const problem =
+    evidence === "contradicted"
+      ? "This record does not match what happened in its revision. It may have been edited or imported."
+      : undefined;
+  return {
+    ...namesOf(id),
+    state: decision.outcome,
+    keys: keyList(decision.changes),
+    lines: decisionLines(checked),
+    problem,
+  };
+}
+
+/** Empty if the user has no grant there. */
+function grantedRanges(prefix: string, permissions: Permissions | undefined): RangeSet {
+  const range = rangeOf({ prefix });
+  return permissions === undefined ? [range] : intersect(permissions.readable, range);
+}
+
+async function openSummaries(
+  { etcd, signal }: Context,
+  pairs: readonly Pair[],
+): Promise<RequestSummary[]> {
+  const versions = pairs.map((pair) => ({ key: pair.keyBytes, revision: pair.modRevision }));
+  const authors = await writersOf(etcd, versions, { signal });
+  return pairs.map(({ keyBytes, bytes }, at) =>
+    requestSummary({
+      id: keyBytes.subarray(requestsPrefix.length),
+      request: parseRequest(bytes),
+      author: authors[at],
+    }),
+  );
+}
+
+/** One page of the open requests or of the decisions, for the targets that the user may read. */
+export async function requests(
+  context: Context,
+  {
+    list,
+    cursor,
+  }: { list: "open" | "decided"; cursor?: { key: string; revision: number } | undefined },
+) {
+  const { etcd, signal } = context;
+  const prefix = list === "open" ? requestsPrefix : decisionsPrefix;
+  const permissions = await permissionsOf(context);
+  const ranges = grantedRanges(prefix, permissions);
+  const { pairs, next } = await newestRecords(etcd, ranges, {
+    after: cursor && { key: unescaped(cursor.key), revision: cursor.revision },
+    isListed: (key) => !mayHideKeys({ prefix: targetOf(key.subarray(prefix.length)) }, permissions),
+    signal,
+  });
+  return {
+    items:
+      list === "open"
+        ? await openSummaries(context, pairs)
+        : (await checkDecisions(etcd, pairs, { signal })).map(decisionSummary),
+    next: next && { key: escapeBytes(next.key), revision: next.revision },
+    isGranted: ranges.length > 0,
+  };
+}
+
+/** It covers the values as well as the revisions, because a restore can give a revision to another value. */
+const digestOf = ({ revision, request, changes }: Review): string =>
+  fingerprintOf([
+    JSON.stringify({ ...request, revision, changes: undefined }),
+    ...changes.flatMap(({ key, current, wanted }) => [
+      key,
+      `${current?.modRevision} ${wanted === undefined}`,
+      current?.value ?? "",
+      wanted?.value ?? "",
+    ]),
+  ]);
+
+function checkReadable(
+  prefixes: readonly Uint8Array[],
+  permissions: Permissions | undefined,
+): void {
+  const closed = prefixes.filter((prefix) => mayHideKeys({ prefix }, permissions));
+  const grants = closed.map((prefix) => `read on the prefix ${escapeBytes(prefix) || '""'}`);
+  if (grants.length > 0) throw new Error(`To see this, you need ${grants.join(" and ")}.`);
+}
+
+/** Returns undefined if the request is not open. `forbidden` says why this user cannot take each step. */
+export async function readReview(
+  { etcd, signal }: Context,
+  id: Uint8Array,
+  permissions: Permissions | undefined,
+) {
+  const target = targetOf(id);
+  checkReadable([target, requestKeyOf(target)], permissions);
+  const facts = await readRequest(etcd, id, { signal });
+  if (facts === undefined) return undefined;
+  const review = reviewOf(facts);
+  const toDecide = missingGrants("decide", target, permissions);
+  const toRequest = missingGrants("request", target, permissions);
+  const reject = toDecide && `To approve or reject this request, you need ${toDecide}.`;
+  const refusal = review.refusal && `This request cannot be approved, because ${review.refusal}.`;
+  const unauthorized = [reject, forbiddenText(unwritable(review.changes, permissions))]
+    .join(" ")
+    .trim();
+  const forbidden = {
+    approve: refusal ?? (unauthorized || undefined),
+    reject,
+    withdraw: toRequest && `To withdraw or renew this request, you need ${toRequest}.`,
+  };
+  return { review, digest: digestOf(review), forbidden };
+}
+
+async function decidedRequest(
+  { etcd, signal }: Context,
+  id: Uint8Array,
+  permissions: Permissions | undefined,
+) {
+  checkReadable([targetOf(id), decisionKeyOf(targetOf(id))], permissions);
+  const pair = await etcd.get(decisionKeyOf(id), { signal });
+  if (pair === undefined) return null;
+  const checked = (await checkDecisions(etcd, [pair], { signal }))[0]!;
+  const summary = decisionSummary(checked);
+  // Undo must not be offered for a revision that only imported or edited the record.
+  const isUndoable = summary.state === "applied" && checked.evidence === "confirmed";
+  return { summary, open: undefined, revision: isUndoable ? checked.revision : undefined };
+}
+
+/** An open request with its differences from the current values, or else its decision. Null if there is neither. */
+export async function changeRequest(
+  context: Context,
+  asked: { id: string; showsSecrets?: boolean },
+) {
+  const id = unescaped(asked.id);
+  const permissions = await permissionsOf(context);
+  const seesOnlyDecisions =
+    mayHideKeys(requestKeyOf(id), permissions) && !mayHideKeys(decisionKeyOf(id), permissions);
+  const decided = seesOnlyDecisions ? await decidedRequest(context, id, permissions) : null;
+  if (decided !== null) return decided;
+  const found = await readReview(context, id, permissions);
+  if (found === undefined) return decidedRequest(context, id, permissions);
+  const { review, digest, forbidden } = found;
+  const options = { size: "full", showsSecrets: asked.showsSecrets } as const;
+  const edits = review.changes.map(({ key, current, wanted }) =>
+    editOf(key, [current?.value, wanted?.value], options),
+  );
+  const reason = "reason" in review.request ? review.request.reason : "";
+  const open = {
+    digest,
+    forbidden,
+    edits,
+    reason,
+    isOutdated: review.isOutdated,
+    isRefused: review.refusal !== undefined,
+  };
+  return { summary: requestSummary(review), open, revision: undefined };
+}
+
+/** Who asked for each change, who approved it and why, as far as the user may read the decisions. */
+export async function reasonsOf(
+  context: Context,
+  changes: readonly ListPosition[],
+): Promise<(ReasonLine[] | undefined)[]> {
+  const { etcd, signal } = context;
+  if (changes.length === 0) return [];
+  const ranges = grantedRanges(decisionsPrefix, await permissionsOf(context));
+  try {
+    const decisions = await decisionsOfChanges(etcd, ranges, changes, { signal });
+    return decisions.map((decision) => decision && decisionLines(decision));
+  } catch (error) {
+    // The roles behind a token are not known in advance.
+    if (!isPermissionDenied(error)) throw error;
+    return [];
+  }
+}

@@ -1,0 +1,154 @@
+// A developer and a releaser work through change requests in Chromium.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Page } from "playwright-core";
+import { assertAccessible, launchBrowser, openPage, screenshot } from "../browser.ts";
+import { type Office, startOffice } from "./office.ts";
+import { passwordOf, requestingTeam } from "./team.ts";
+import { button, confirm, dialog, field, link, press, retype, sees } from "./test-console.ts";
+
+interface Scene extends Office {
+  readonly developer: Page;
+  readonly releaser: Page;
+  readonly isQuorate: boolean;
+}
+
+const reason = "The sale on Monday needs more connections";
+const markup = "<img src=x onerror=alert(1)>";
+
+async function inspect(page: Page): Promise<void> {
+  await page.locator("[aria-busy=true]").first().waitFor({ state: "detached" });
+  await assertAccessible(page);
+  assert.ok(await page.evaluate("document.documentElement.scrollWidth <= innerWidth"));
+}
+
+async function promotes({ developer, releaser, url, state, isQuorate }: Scene): Promise<void> {
+  await developer.goto(`${url}#environments?source=staging/&target=prod/`);
+  await press(button(developer, "Select new and changed"));
+  await press(button(developer, "Add 1 secret"));
+  await press(button(developer, "Request 2 keys"));
+  await sees(dialog(developer), "including secrets, to the readers of prod/db/");
+  await confirm(developer, "Request", { Reason: reason });
+  await button(developer, "Withdraw").waitFor();
+  assert.equal(await button(developer, "Approve").count(), 0);
+  await press(link(releaser, "Requests"));
+  await press(link(releaser, "Review"));
+  await button(releaser, "Approve").waitFor();
+  assert.equal(releaser.url(), developer.url());
+  await sees(releaser, isQuorate ? /^verified$/ : /^unverified$/);
+  await inspect(releaser);
+  if (isQuorate) await screenshot(releaser, "team-request");
+  await press(button(releaser, "Approve"));
+  await sees(dialog(releaser), "Show the secrets before you approve");
+  assert.ok(await button(dialog(releaser), "Approve").isDisabled());
+  assert.doesNotMatch(await releaser.content(), /hush/);
+  await press(button(dialog(releaser), "Show secrets"));
+  await sees(dialog(releaser).locator(".added"), "hush-new");
+  await confirm(releaser, "Approve");
+  await sees(releaser, "Applied in revision");
+  assert.equal((await state())["prod/db/pool"], "20");
+  await press(link(developer, "Changes"));
+  await sees(developer.getByRole("article").first(), "Approved by releaser");
+  await sees(developer, reason);
+  await press(button(releaser, "Undo"));
+  await confirm(releaser, "Undo");
+  assert.equal((await state())["prod/db/pool"], "10");
+}
+
+async function renews({ developer, releaser, url, write, state }: Scene): Promise<void> {
+  await developer.goto(`${url}#keys?prefix=prod/`);
+  await press(button(developer, "Change prod/db/pool"));
+  await field(developer, "Value of prod/db/pool").fill("30");
+  await press(button(developer, "Review and request"));
+  await confirm(developer, "Request", { Reason: markup });
+  await button(developer, "Withdraw").waitFor();
+  await releaser.goto(developer.url());
+  await press(button(releaser, "Approve"));
+  await sees(dialog(releaser).locator(".added"), "30");
+  await write({ "prod/db/pool": "15" });
+  await press(button(dialog(releaser), "Approve"));
+  await sees(dialog(releaser), "Nothing was written, because prod/db/pool changed");
+  await press(button(dialog(releaser), "Cancel"));
+  await press(button(developer, "Refresh"));
+  await press(button(developer, "Request again"));
+  await sees(dialog(developer).locator(".removed"), "15");
+  await confirm(developer, "Request");
+  await press(button(releaser, "Refresh"));
+  await button(releaser, "Approve").waitFor();
+  await press(button(releaser, "Reject"));
+  await confirm(releaser, "Reject", { Reason: "Too many" });
+  await press(link(developer, "Requests"));
+  for (const text of ["Rejected by releaser", "Too many", markup]) await sees(developer, text);
+  await inspect(developer);
+  assert.equal((await state())["prod/db/pool"], "15");
+}
+
+async function edits({ developer, releaser, url, state }: Scene): Promise<void> {
+  const edit = async (page: Page, text: string): Promise<void> => {
+    await page.goto(`${url}#keys?key=prod/db/pool`);
+    await press(button(page, "Edit"));
+    await retype(page, text);
+  };
+  await edit(developer, "40");
+  await confirm(developer, "Request", { Reason: "A mistake" });
+  await press(button(developer, "Withdraw"));
+  await confirm(developer, "Withdraw");
+  await sees(developer, "This request was withdrawn");
+  await edit(releaser, "50");
+  await field(releaser, "Ask for approval first").press("Space");
+  await confirm(releaser, "Request", { Reason: "Please check" });
+  await press(button(releaser, "Approve"));
+  await confirm(releaser, "Approve");
+  await sees(releaser, "their own request");
+  await edit(releaser, "60");
+  await confirm(releaser, "Save", { Reason: "An outage" });
+  await sees(releaser.getByRole("article").first(), "An outage");
+  assert.equal((await state())["prod/db/pool"], "60");
+}
+
+const runs = [
+  { kind: "quorate", width: 1200 },
+  { kind: "etcd", width: 400 },
+] as const;
+
+for (const { kind, width } of runs)
+  test(`change requests in a browser, on ${kind}`, async (t) => {
+    await using office = await startOffice(kind, requestingTeam);
+    await office.write({
+      "staging/db/pool": "20",
+      "staging/db/password": "hush-new",
+      "prod/db/pool": "10",
+      "prod/db/password": "hush-old",
+    });
+    await using browser = await launchBrowser();
+    const problems: string[][] = [];
+    async function signIn(user: string): Promise<Page> {
+      const tab = await openPage(browser, office.url, {
+        ignoreHTTPSErrors: true,
+        viewport: { width, height: 760 },
+      });
+      problems.push(tab.problems);
+      await confirm(tab.page, "Sign in", { User: user, Password: passwordOf(user) });
+      await sees(tab.page, `Signed in as ${user}`);
+      return tab.page;
+    }
+    const scene = {
+      ...office,
+      developer: await signIn("developer"),
+      releaser: await signIn("releaser"),
+      isQuorate: kind === "quorate",
+    };
+    await t.test("a promotion is requested, approved with its secrets shown, and undone", () =>
+      promotes(scene),
+    );
+    // The other steps do not depend on the server.
+    if (scene.isQuorate) {
+      await t.test("an outdated request is refused, requested again, and rejected", () =>
+        renews(scene),
+      );
+      await t.test("an edit is withdrawn, approved by its requester, or saved with a reason", () =>
+        edits(scene),
+      );
+    }
+    assert.deepEqual(problems.flat(), []);
+  });
