@@ -152,14 +152,7 @@ export class World implements Stage {
   start(member: SimMember): void {
     if (member.process !== undefined || !this.members.includes(member)) return;
     this.trace.line(this.loop.nowUs, member.name, "starts");
-    switch (member.start()) {
-      case "running":
-        return this.#observe(member);
-      case "dead":
-        return this.#afterDeath(member);
-      case "failed":
-        return this.crash(member, { power: this.faults.nextIsPower(), restartMs: 500 });
-    }
+    member.start();
   }
 
   /** Ends all faults and starts every member that is down. */
@@ -303,7 +296,8 @@ export class World implements Stage {
       this.trace.line(this.loop.nowUs, member.name, "finds damage", error.message);
       return this.crash(member, { power: false, restartMs: 10 });
     }
-    const isDisk = error instanceof DiskError || isWalError(error, "failed");
+    // A start wraps some disk errors in its own.
+    const isDisk = !member.isUp || error instanceof DiskError || isWalError(error, "failed");
     if (!member.hasFailedDisk || !isDisk) throw failed(member.name, error);
     this.trace.line(this.loop.nowUs, member.name, "stops", error.message);
     // Crash it in a later event, because its code is still on the stack.

@@ -18,7 +18,7 @@ const timerFiles: Readonly<Record<string, string>> = {
   "src/server/debugging/pprof/profiler.ts": "300 s at most",
   "src/io/http/mux.ts": "a constant",
   "src/server/embed/discovery/discovery.ts": "256 s at most",
-  "src/server/embed/start/open-backend.ts": "a constant",
+  "src/server/embed/start/start-deps.ts": "a constant",
   "src/server/embed/start/repair.ts": "a constant",
   "src/server/embed/start/resolve-host.ts": "a constant",
   "src/server/embed/start/start.ts": "a constant",

@@ -1,21 +1,21 @@
 // A real member that is a cluster by itself, on a simulated disk whose files can be copied and put back.
-import { createHash } from "node:crypto";
-import { type RandomSource, seededRandom } from "../../src/base/index.ts";
-import { existsOn, repeatableRandom, silentLog } from "../../src/io/host/index.ts";
+import { type Job, type RandomSource, seededRandom } from "../../src/base/index.ts";
+import { existsOn, repeatableRandom } from "../../src/io/host/index.ts";
 import type { SparseBytes } from "../../src/io/memory-disk/index.ts";
-import { Snapshotter } from "../../src/io/snap/index.ts";
-import { bootstrap, EtcdMember } from "../../src/server/member/index.ts";
+import type { EtcdMember } from "../../src/server/member/index.ts";
+import { Healer } from "../../src/server/healing/index.ts";
+import { openingFiles, type StartDeps, starting } from "../../src/server/startup/index.ts";
 import { SimDisk, type SimDiskOptions } from "../disk/disk.ts";
 import { hold } from "../judge/violation.ts";
 import { drainSoon, Loop, Process, runEvent } from "../loop.ts";
 import { SimClock } from "../member/clock.ts";
-import { SimDatabase } from "../member/database.ts";
+import { simAsker } from "../member/peer-questions.ts";
+import { runStart, simPorts, simStartDeps } from "../member/startup.ts";
 import {
   authorsPath,
   clusterNames,
-  databasePath,
+  healingOptions,
   serverOptions,
-  smallAuthorSizes,
   snapDirectory,
   walDirectory,
 } from "../member/settings.ts";
@@ -26,7 +26,6 @@ export type Program = "recording" | "flag off" | "other";
 
 export type Files = ReadonlyMap<string, SparseBytes>;
 
-const sha1 = (bytes: Uint8Array): Uint8Array => createHash("sha1").update(bytes).digest();
 const waitUsMax = 60_000_000;
 
 export class LoneMember {
@@ -60,45 +59,29 @@ export class LoneMember {
       rate: 1,
       wallOffsetMs: 0,
     });
-    const host = { disk, clock, random, log: silentLog };
-    const fail = (error: Error): never => {
-      throw error;
-    };
-    const snapshotter = new Snapshotter({ ...host, directory: snapDirectory });
-    const wake = (): void => this.#server?.loop.wake();
-    const database = new SimDatabase({
-      disk,
-      path: databasePath,
-      snapshotter,
-      wake,
-      onFailure: fail,
-    });
-    if (program === "other") database.host.durable.authorsStamp = undefined;
-    const booted = bootstrap({
-      ...host,
-      ...clusterNames(1, 0),
-      sha1,
-      walDirectory,
-      unsafeNoFsync: false,
-      walSizes: { segmentBytes: this.#plan.cluster.segmentBytes, largeWriteBytes: 1024 },
-      recoverDatabase: (logBegins) => database.recover(logBegins),
-      forceNewCluster: isForced,
-    });
-    const server = new EtcdMember({
-      ...host,
+    const deps = simStartDeps({
+      config: {
+        ...clusterNames(1, 0),
+        forceNewCluster: isForced,
+        recordsAuthors: program === "recording",
+      },
       options: serverOptions(this.#plan, "m0"),
-      booted,
-      databaseFile: database,
-      verifies: true,
-      snapshotter,
-      authors:
-        program === "recording" ? { disk, path: authorsPath, sizes: smallAuthorSizes } : undefined,
-      send: () => {},
-      endTurn: () => {},
-      fail,
+      segmentBytes: this.#plan.cluster.segmentBytes,
+      host: { disk, clock, random },
+      fail: (error) => {
+        throw error;
+      },
     });
-    this.#server = server;
-    this.wait((done) => server.start(done));
+    this.wait((ready) => runStart(deps, this.#starting(deps, program, ready)));
+  }
+
+  *#starting(deps: StartDeps, program: Program, ready: () => void): Job {
+    const healer = new Healer(healingOptions(this.#plan.cluster, deps.host));
+    const files = yield* openingFiles(deps);
+    if (program === "other") files.backend.host.durable.authorsStamp = undefined;
+    const ask = simAsker(deps.host.clock, () => undefined);
+    const ports = simPorts({ ask, ready, starts: (server) => (this.#server = server) });
+    yield* starting({ ...deps, ...files, healer }, ports);
   }
 
   /** Runs the member until `done` is called. */

@@ -1,22 +1,26 @@
-// One machine: a name, an address, a list and a disk. It starts the real code as server/embed does.
-import { createHash } from "node:crypto";
-import { type RandomSource, seededRandom } from "../../src/base/index.ts";
+// One machine: a name, an address, a list and a disk. It runs the server's own startup.
+import { type Job, type RandomSource, seededRandom } from "../../src/base/index.ts";
 import type { Message } from "../../src/core/raft/index.ts";
-import { type Host, type Log, repeatableRandom, silentLog } from "../../src/io/host/index.ts";
-import { Snapshotter } from "../../src/io/snap/index.ts";
+import { calledBack, type Log, repeatableRandom, sleep } from "../../src/io/host/index.ts";
 import {
   type Admission,
   Autopilot,
   type AutopilotSettings,
-  bootstrapOptionsOf,
 } from "../../src/server/autopilot/index.ts";
-import { bootstrap, EtcdMember, type ServerOptions } from "../../src/server/member/index.ts";
+import type { EtcdMember, ServerOptions } from "../../src/server/member/index.ts";
+import { Healer } from "../../src/server/healing/index.ts";
+import {
+  openingAutopilot,
+  openingFiles,
+  type StartDeps,
+  starting,
+} from "../../src/server/startup/index.ts";
 import { SimDisk, type SimDiskOptions } from "../disk/disk.ts";
 import { PowerLoss, Violation } from "../judge/violation.ts";
 import { type Loop, Process } from "../loop.ts";
 import { SimClock } from "../member/clock.ts";
-import { SimDatabase } from "../member/database.ts";
-import { databasePath, directory, snapDirectory, walDirectory } from "../member/settings.ts";
+import { runStart, sha1, simPorts, simStartDeps } from "../member/startup.ts";
+import { healingOptions, directory, walDirectory } from "../member/settings.ts";
 import { AddressTransport, askerOf, type Life, type Wires } from "./transport.ts";
 
 export interface Site extends Wires {
@@ -25,8 +29,6 @@ export interface Site extends Wires {
   readonly settings: AutopilotSettings;
   logOf(machine: Machine): Log;
 }
-
-const sha1 = (bytes: Uint8Array): Uint8Array => createHash("sha1").update(bytes).digest();
 
 /** A short log, so that most newcomers get a snapshot. */
 const serverOptions: Omit<ServerOptions, "name" | "clientUrls"> = {
@@ -134,14 +136,14 @@ export class Machine {
       { ask: askerOf(this.#site, this, life), restart, fail: this.#failureOf(life) },
     );
     life.autopilot = autopilot;
-    loop.after(0, process, "start", () => {
-      host.disk.mkdir(snapDirectory);
-      for (const path of [directory, "/"]) host.disk.syncDirectoryNow(path);
-      if (!autopilot.open()) return restart();
-      autopilot.awaitAdmission((admission) => {
-        clock.after(random.below(300), () => this.#run(life, host, admission));
-      });
+    const deps = simStartDeps({
+      config: { initialCluster: this.list, initialClusterToken: "", autopilot: settings },
+      options: { ...serverOptions, name: this.name, clientUrls: [`http://${this.name}:2379`] },
+      segmentBytes: 16_384,
+      host,
+      fail: this.#failureOf(life),
     });
+    runStart(deps, this.#starting(life, deps, restart));
   }
 
   /** With `power`, the disk loses a random part of what was not synced. */
@@ -190,54 +192,30 @@ export class Machine {
     };
   }
 
-  #run(life: Life, host: Host, admission: Admission | undefined): void {
+  *#starting(life: Life, deps: StartDeps, restart: () => void): Job {
     const autopilot = life.autopilot!;
-    const fail = this.#failureOf(life);
-    const snapshotter = new Snapshotter({ ...host, log: silentLog, directory: snapDirectory });
-    const database = new SimDatabase({
-      disk: this.#disk,
-      path: databasePath,
-      snapshotter,
-      wake: () => life.server?.loop.wake(),
-      onFailure: fail,
+    const healer = new Healer(healingOptions(serverOptions, deps.host));
+    const lock = yield* openingAutopilot(deps, autopilot);
+    if (lock === undefined) return restart();
+    const admission = yield* calledBack<Admission | undefined>((done) =>
+      autopilot.awaitAdmission(done),
+    );
+    yield sleep(life.clock, this.#site.random.below(300));
+    lock.release();
+    const files = yield* openingFiles(deps);
+    const ports = simPorts({
+      ask: askerOf(this.#site, this, life),
+      connect: () => ({
+        connect: (port) => (life.transport = new AddressTransport(this.#site, this, port)),
+        removed: () => autopilot.removed(),
+      }),
+      starts: (server) => Object.assign(life, { server, snapshotter: files.snapshotter }),
+      ready: () => {
+        autopilot.ready();
+        this.isReady = !life.process.isDead;
+      },
     });
-    const booted = bootstrap({
-      ...host,
-      ...bootstrapOptionsOf(admission),
-      log: silentLog,
-      sha1,
-      walDirectory,
-      name: this.name,
-      initialCluster: this.list,
-      token: "",
-      unsafeNoFsync: false,
-      walSizes: { segmentBytes: 16_384, largeWriteBytes: 1024 },
-      forceNewCluster: autopilot.forces,
-      recoverDatabase: (logBegins) => database.recover(logBegins),
-    });
-    // A call that swallows errors may return normally after a power loss.
-    if (life.process.isDead) return;
-    const server = new EtcdMember({
-      ...host,
-      options: { ...serverOptions, name: this.name, clientUrls: [`http://${this.name}:2379`] },
-      booted,
-      databaseFile: database,
-      verifies: true,
-      snapshotter,
-      log: silentLog,
-      connect: (port) => (life.transport = new AddressTransport(this.#site, this, port)),
-      removed: () => autopilot.removed(),
-      send: () => {},
-      endTurn: () => {},
-      fail,
-    });
-    autopilot.run(server, booted);
-    Object.assign(life, { server, snapshotter });
-    const serve = (): void => {
-      autopilot.ready();
-      this.isReady = !life.process.isDead;
-    };
-    server.start(() => autopilot.awaitStanding(serve));
+    yield* starting({ ...deps, ...files, healer, autopilot, admission }, ports);
   }
 
   #diskOptions(): SimDiskOptions {

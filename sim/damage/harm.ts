@@ -4,7 +4,13 @@ import { existsOn, parentDirectory } from "../../src/io/host/index.ts";
 import { readSyncedMark } from "../../src/io/wal/synced-mark.ts";
 import type { SimDisk } from "../disk/disk.ts";
 import { sectorBytes } from "../../src/io/memory-disk/index.ts";
-import { databasePath, directory, snapDirectory, walDirectory } from "../member/settings.ts";
+import {
+  databasePath,
+  directory,
+  snapDirectory,
+  sumsPath,
+  walDirectory,
+} from "../member/settings.ts";
 import type { Damage } from "../plan.ts";
 
 /** Simulated databases are smaller than this. The rest of the file is only reserved space. */
@@ -44,7 +50,7 @@ function targetsOf(disk: SimDisk, file: Damage["file"]): Target[] {
   const snapshots = disk.readdir(snapDirectory).filter((name) => name.endsWith(".snap"));
   return [
     ...snapshots.slice(-1).map((name) => `${snapDirectory}/${name}`),
-    `${databasePath}.sum`,
+    sumsPath,
     `${directory}/roster`,
     `${walDirectory}/synced.mark.tmp`,
   ]

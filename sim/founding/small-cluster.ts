@@ -120,7 +120,6 @@ export class SmallCluster {
         checks: Object.assign(new RaftChecks(), { started() {}, cleared() {} }),
         carrier,
         reach,
-        checksFounding: true,
         beforeCut() {},
         stopped: (member, error) => this.#stopped(member, error),
       },
@@ -133,7 +132,7 @@ export class SmallCluster {
     member.healing.harmedInLife ??= member.lives;
     const isRepaired = member.healing.diagnose(error);
     member.kill({ power: false });
-    if (isRepaired) this.#loop.after(10_000, undefined, "restart", () => void member.start());
+    if (isRepaired) this.#loop.after(10_000, undefined, "restart", () => member.start());
     else this.endings.set(member, error);
   }
 }

@@ -1,40 +1,32 @@
 // One member of the simulated cluster. Its disk persists, and each start (a "life") runs the real
-// server on it. This file assembles the server's parts, as server/embed does in production.
-import { createHash } from "node:crypto";
-import { type Id64, type RandomSource, seededRandom } from "../../src/base/index.ts";
-import { encodeMetadata, makeMetadata } from "../../src/core/proto/index.ts";
-import { MemoryStorage, type Message, snapshotIndex } from "../../src/core/raft/index.ts";
-import { repeatableRandom, silentLog } from "../../src/io/host/index.ts";
-import type { RaftPort } from "../../src/io/rafthttp/index.ts";
-import { Snapshotter } from "../../src/io/snap/index.ts";
-import { createWal, walExists } from "../../src/io/wal/index.ts";
-import {
-  type Booted,
-  bootstrap,
-  type Credentials,
-  type PeerTransport,
+// server on it. This file gives the server its simulated ports, and connects it to the judges.
+import { type Id64, type Job, type RandomSource, seededRandom } from "../../src/base/index.ts";
+import { type MemoryStorage, type Message, snapshotIndex } from "../../src/core/raft/index.ts";
+import { calledBack, type Host, repeatableRandom } from "../../src/io/host/index.ts";
+import type { Snapshotter } from "../../src/io/snap/index.ts";
+import type {
+  Booted,
+  Credentials,
+  PeerTransport,
   EtcdMember,
 } from "../../src/server/member/index.ts";
 import { initialMembers } from "../../src/io/initial-cluster/index.ts";
+import type { Healer } from "../../src/server/healing/index.ts";
+import {
+  type FirstCluster,
+  openingFiles,
+  type StartDeps,
+  starting,
+} from "../../src/server/startup/index.ts";
 import { authorsAsker } from "./author-requests.ts";
 import { SimClock } from "./clock.ts";
 import { simCredentials } from "./credentials.ts";
-import { SimDatabase } from "./database.ts";
 import { type HealingLife, SimHealing } from "./healing.ts";
 import { simAsker } from "./peer-questions.ts";
-import {
-  authorsPath,
-  clusterNames,
-  databasePath,
-  directory,
-  healingOptions,
-  serverOptions,
-  smallAuthorSizes,
-  snapDirectory,
-  walDirectory,
-} from "./settings.ts";
+import { clusterNames, healingOptions, serverOptions, snapDirectory } from "./settings.ts";
+import { runStart, sha1, simPorts, simStartDeps } from "./startup.ts";
 import { type DiskFault, type DiskOperation, SimDisk, type SimDiskOptions } from "../disk/disk.ts";
-import { drainSoon, type Loop, Process } from "../loop.ts";
+import { type Loop, Process } from "../loop.ts";
 import type { Endpoint } from "../network/network.ts";
 import { type Plan, seedFor } from "../plan.ts";
 import type { AuthorChecks } from "../judge/author-checks.ts";
@@ -42,11 +34,9 @@ import type { RaftChecks, RaftWitness } from "../judge/raft-checks.ts";
 import type { TransportDeps } from "../network/rafthttp/transport.ts";
 import { type DatabaseCarrier, Reception, SimTransport } from "../network/transport.ts";
 import type { Trace } from "../judge/trace.ts";
-import { PowerLoss, Violation } from "../judge/violation.ts";
+import { PowerLoss } from "../judge/violation.ts";
 
-/** Low enough that some WAL writes are synchronous and others run in the background. */
-const largeWriteBytes = 1024;
-const sha1 = (bytes: Uint8Array): Uint8Array => createHash("sha1").update(bytes).digest();
+const openingMsMax = 20;
 
 export interface MemberScope {
   readonly plan: Plan;
@@ -62,8 +52,6 @@ export interface MemberScope {
   readonly beforeCut: (member: SimMember) => void;
   /** The member with this id, if it runs and `from` can reach it. */
   readonly reach?: (from: SimMember, id: Id64) => EtcdMember | undefined;
-  /** Members ask their peers whether those have founded the cluster anew. */
-  readonly checksFounding?: boolean;
   /** The process ended by itself; `error` says why. */
   readonly stopped: (member: SimMember, error: Error) => void;
 }
@@ -86,6 +74,8 @@ export class SimMember implements Endpoint {
   #disk: SimDisk;
   process: Process | undefined;
   server: EtcdMember | undefined;
+  /** The server from the moment at which peers can reach it, which is before its Raft starts. */
+  #built: EtcdMember | undefined;
   booted: Booted | undefined;
   clock: SimClock | undefined;
   /** The last index reported to the oracle since the member started. */
@@ -161,13 +151,13 @@ export class SimMember implements Endpoint {
   }
 
   receive(message: Message): void {
-    (this.server?.peers ?? this.healing.inquiry)?.process(message, () => {});
+    (this.#built?.peers ?? this.healing.inquiry)?.process(message, () => {});
   }
 
   // Start and stop ------------------------------------------------------------------------------
 
-  /** Starts the process. Returns "dead" after a power loss during startup, "failed" after a disk error. */
-  start(): "running" | "dead" | "failed" {
+  /** Starts the process. The member is up once it has opened its files and passed its checks. */
+  start(): void {
     const { plan, loop } = this.#scope;
     this.lives++;
     const process = new Process(this.name);
@@ -179,91 +169,102 @@ export class SimMember implements Endpoint {
     this.process = process;
     this.clock = clock;
     this.#disk = this.#disk.reopened(this.#diskOptions(process));
-    try {
-      if (plan.cluster.heals) this.#repairAndRun(process, clock);
-      else this.#run(process, clock);
-      return process.isDead ? "dead" : "running";
-    } catch (error) {
-      if (process.isDead) return "dead";
-      if (error instanceof Violation) throw error;
-      if (this.hasFailedDisk) return "failed";
-      throw new Violation("a member starts", `${this.name}: ${String(error)}`, error);
-    }
+    const random = repeatableRandom(seedFor(plan.seed, `raft ${this.name} ${this.lives}`));
+    const deps = simStartDeps({
+      config: {
+        ...clusterNames(plan.members, this.index),
+        // A member that joined never bootstraps a new cluster, however early it first crashed.
+        initialClusterState: this.#joining.kind === "learner" ? "existing" : "new",
+        recordsAuthors: plan.cluster.recordsAuthors === true,
+      },
+      options: serverOptions(plan, this.name),
+      segmentBytes: plan.cluster.segmentBytes,
+      host: { disk: this.#disk, clock, random },
+      fail: (error) => {
+        if (!process.isDead) this.#scope.stopped(this, error);
+      },
+    });
+    runStart(deps, this.#starting(deps, process, clock));
   }
 
-  #repairAndRun(process: Process, clock: SimClock): void {
-    const { plan, carrier, reach, stopped } = this.#scope;
-    const { healing, disk } = this;
+  *#starting(deps: StartDeps, process: Process, clock: SimClock): Job {
+    const healer = yield* this.#repairing(deps.host);
+    const files = yield* openingFiles(deps);
+    this.#snapshotter = files.snapshotter;
+    const reach = (url: string): EtcdMember | undefined => {
+      const peer = this.#built!.cluster.members().find(({ peerUrls }) => peerUrls.includes(url));
+      return peer && this.#scope.reach?.(this, peer.id);
+    };
+    const finished = (sender: EtcdMember): void =>
+      this.#scope.authorChecks?.transferred(this.name, this.#built!, sender);
+    const ports = simPorts({
+      ask: simAsker(clock, reach),
+      cluster: firstClusterOf(this.#joining),
+      connect: (booted) => ({
+        authors: { ask: authorsAsker({ ...deps.host, reach, finished }) },
+        credentials: this.#credentials(clock),
+        connect: (port) => this.#connect({ port, booted, clock, process }),
+      }),
+      built: (server) => {
+        if (!process.isDead) this.#built = server;
+      },
+      openingMs: this.lives === 1 ? 0 : this.#random.below(openingMsMax),
+      starts: (server, booted) => this.#observe(server, booted),
+      ready: () => {
+        if (!process.isDead) this.#ready();
+      },
+    });
+    yield* starting({ ...deps, ...files, healer }, ports);
+  }
+
+  /** Waits until a damaged member has set its files aside. */
+  *#repairing(host: Host): Job<Healer> {
+    const { plan, carrier, reach } = this.#scope;
+    const { healing } = this;
     if (healing.isRepairing && healing.interruption !== undefined) {
       this.crashAtOperation(healing.interruption.operations, healing.interruption.crash);
       healing.interruption = undefined;
     }
-    const random = repeatableRandom(seedFor(plan.seed, `repair ${this.name} ${this.lives}`));
     const life: HealingLife = {
-      options: healingOptions(plan, { disk, clock, random }),
+      options: healingOptions(plan.cluster, host),
       connect: (port) => new SimTransport(this, carrier!, port),
       reach: (id) => reach?.(this, id),
     };
-    healing.begin(life, (refusal) => {
-      try {
-        if (refusal !== undefined) throw refusal;
-        disk.mkdir(snapDirectory);
-        disk.syncDirectoryNow(directory);
-        this.#run(process, clock);
-      } catch (error) {
-        if (!process.isDead) stopped(this, error as Error);
-      }
-    });
+    const refusal = yield* calledBack<Error | undefined>((done) => healing.begin(life, done));
+    if (refusal !== undefined) throw refusal;
+    return healing.healer!;
   }
 
-  #run(process: Process, clock: SimClock): void {
-    const { healer } = this.healing;
-    const database = this.#openDatabase(process, clock);
-    // A call that swallows errors may return normally after a power loss.
-    if (process.isDead) return;
-    healer?.checkLogExists();
-    const found = this.#boot(clock, database);
-    if (process.isDead) return;
-    this.#restoredIndex = database.consistentIndex;
-    const booted = healer?.checkBooted(found, this.#restoredIndex) ?? found;
-    this.#reportBeforeCompaction(booted.storage);
-    const server = this.#makeServer(booted, database, clock, process);
-    if (process.isDead) return;
-    if (healer === undefined || this.#scope.checksFounding !== true)
-      return this.#serve(process, server, booted);
-    const { stopped } = this.#scope;
-    const ask = simAsker(clock, (url) => this.#peerAt(server, url));
-    healer.checkFounding(server, ask, (refusal) =>
-      refusal === undefined ? this.#serve(process, server, booted) : stopped(this, refusal),
-    );
-  }
-
-  #peerAt({ cluster }: EtcdMember, url: string): EtcdMember | undefined {
-    const peer = cluster.members().find(({ peerUrls }) => peerUrls.includes(url));
-    return peer && this.#scope.reach?.(this, peer.id);
-  }
-
-  #serve(process: Process, server: EtcdMember, booted: Booted): void {
-    const { checks, stopped } = this.#scope;
-    const { healer } = this.healing;
+  /** Connects the judges to a server whose Raft is about to start. */
+  #observe(server: EtcdMember, booted: Booted): void {
+    const { checks, authorChecks } = this.#scope;
     if (this.healing.takeCleared()) checks.cleared(this.witness);
+    this.#restoredIndex = server.database.records.consistentIndex();
     this.booted = booted;
     this.server = server;
-    checks.started(this.witness, server.raft, booted.storage);
     this.toldIndex = server.loop.appliedIndex;
-    const ready = (): void => {
-      if (process.isDead) return;
-      this.isReady = true;
-      if (!this.healing.ready()) return;
-      this.#crashAt = Infinity;
-      this.#scope.trace?.line(this.#scope.loop.nowUs, this.name, "is repaired");
+    this.#reportBeforeCompaction(booted.storage);
+    checks.started(this.witness, server.raft, booted.storage);
+    authorChecks?.follow(this.name, server);
+    const restoreFrom = server.restoreFrom.bind(server);
+    server.restoreFrom = (...received) => {
+      this.installs++;
+      restoreFrom(...received);
     };
-    const fail = (error: Error): void => {
-      if (!process.isDead) stopped(this, error);
+    const { ids } = server.loop;
+    const takeId = ids.nextSuffix.bind(ids);
+    ids.nextSuffix = () => {
+      const suffix = takeId();
+      this.asking?.(ids.whole(suffix));
+      return suffix;
     };
-    if (healer === undefined) server.start(ready);
-    else healer.start(server, booted, { ask: undefined, ready, fail });
-    drainSoon(process);
+  }
+
+  #ready(): void {
+    this.isReady = true;
+    if (!this.healing.ready()) return;
+    this.#crashAt = Infinity;
+    this.#scope.trace?.line(this.#scope.loop.nowUs, this.name, "is repaired");
   }
 
   /** Starts receiving a database snapshot. */
@@ -287,122 +288,10 @@ export class SimMember implements Endpoint {
     };
   }
 
-  #boot(clock: SimClock, database: SimDatabase): Booted {
-    const { plan } = this.#scope;
-    const { segmentBytes } = plan.cluster;
-    if (this.#joining.kind === "learner" && !walExists(this.#disk, walDirectory)) {
-      return this.#bootLearner(clock, this.#joining);
-    }
-    return bootstrap({
-      disk: this.#disk,
-      clock,
-      log: silentLog,
-      sha1,
-      walDirectory,
-      ...clusterNames(plan.members, this.index),
-      // A member that joined never bootstraps a new cluster, however early it first crashed.
-      initialClusterState: this.#joining.kind === "learner" ? "existing" : "new",
-      unsafeNoFsync: false,
-      walSizes: { segmentBytes, largeWriteBytes },
-      recoverDatabase: (logBegins) => database.recover(logBegins),
-    });
-  }
-
-  /** An empty log; everything else comes from the leader. */
-  #bootLearner(clock: SimClock, { id, clusterId }: { id: Id64; clusterId: Id64 }): Booted {
-    const { segmentBytes } = this.#scope.plan.cluster;
-    const metadata = encodeMetadata(makeMetadata({ nodeID: id, clusterID: clusterId }));
-    const wal = createWal(
-      {
-        disk: this.#disk,
-        clock,
-        directory: walDirectory,
-        syncing: "background",
-        segmentBytes,
-        largeWriteBytes,
-      },
-      metadata,
-    );
-    const storage = new MemoryStorage();
-    return { id, clusterId, wal, storage, peers: [], snapshotIndex: 0 };
-  }
-
-  /** Opens the database file on the simulated disk. */
-  #openDatabase(process: Process, clock: SimClock): SimDatabase {
-    const random = repeatableRandom(
-      seedFor(this.#scope.plan.seed, `snap ${this.name} ${this.lives}`),
-    );
-    const disk = this.#disk;
-    const directory = snapDirectory;
-    this.#snapshotter = new Snapshotter({ disk, clock, random, log: silentLog, directory });
-    return new SimDatabase({
-      disk,
-      path: databasePath,
-      snapshotter: this.#snapshotter,
-      wake: () => this.server?.loop.wake(),
-      onFailure: (error) => {
-        if (!process.isDead) this.#scope.stopped(this, error);
-      },
-    });
-  }
-
   #connect(deps: Omit<TransportDeps, "member" | "snapshotter">): PeerTransport {
     const { connect, carrier } = this.#scope;
     const whole = { ...deps, member: this, snapshotter: this.#snapshotter };
     return connect?.(whole) ?? new SimTransport(this, carrier!, deps.port);
-  }
-
-  #makeServer(
-    booted: Booted,
-    database: SimDatabase,
-    clock: SimClock,
-    process: Process,
-  ): EtcdMember {
-    const { plan } = this.#scope;
-    const random = repeatableRandom(seedFor(plan.seed, `raft ${this.name} ${this.lives}`));
-    const install = database.install.bind(database);
-    database.install = (index) => {
-      this.installs++;
-      return install(index);
-    };
-    const server: EtcdMember = new EtcdMember({
-      options: serverOptions(plan, this.name),
-      booted,
-      databaseFile: database,
-      verifies: true,
-      snapshotter: this.#snapshotter,
-      authors: plan.cluster.recordsAuthors && {
-        disk: this.#disk,
-        path: authorsPath,
-        sizes: smallAuthorSizes,
-        ask: authorsAsker({
-          clock,
-          random,
-          reach: (url) => this.#peerAt(server, url),
-          finished: (sender) => this.#scope.authorChecks?.transferred(this.name, server, sender),
-        }),
-      },
-      credentials: this.#credentials(clock),
-      clock,
-      random,
-      log: silentLog,
-      sha1,
-      connect: (port: RaftPort) => this.#connect({ port, booted, clock, process }),
-      send: () => {},
-      endTurn: () => {},
-      fail: (error) => {
-        if (!process.isDead) this.#scope.stopped(this, error);
-      },
-    });
-    this.#scope.authorChecks?.follow(this.name, server);
-    const { ids } = server.loop;
-    const takeId = ids.nextSuffix.bind(ids);
-    ids.nextSuffix = () => {
-      const suffix = takeId();
-      this.asking?.(ids.whole(suffix));
-      return suffix;
-    };
-    return server;
   }
 
   #credentials(clock: SimClock): Credentials {
@@ -439,6 +328,7 @@ export class SimMember implements Endpoint {
       : this.#disk.reopened(options);
     this.process = undefined;
     this.server = undefined;
+    this.#built = undefined;
     this.isReady = false;
     this.booted = undefined;
     this.clock = undefined;
@@ -497,6 +387,13 @@ export class SimMember implements Endpoint {
     if ("losesPages" in fault) this.#hasLostPages = true;
     return fault;
   }
+}
+
+/** A learner is told only its ids. Everything else comes from the leader. */
+function firstClusterOf(joining: Joining): FirstCluster {
+  if (joining.kind === "founder") return {};
+  const local = { id: joining.id, name: "", peerUrls: [], clientUrls: [], isLearner: true };
+  return { joined: { local, clusterId: joining.clusterId, members: [], remotes: [] } };
 }
 
 /** Returns the ids of an initial member and of its cluster. */

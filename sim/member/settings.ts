@@ -8,6 +8,7 @@ export const directory = "/member";
 export const walDirectory = `${directory}/wal`;
 export const snapDirectory = `${directory}/snap`;
 export const databasePath = `${snapDirectory}/db`;
+export const sumsPath = `${directory}/db.sum`;
 export const authorsPath = `${directory}/db.authors`;
 /** With these sizes, the record of authors reaches its bounds after some hundred revisions. */
 export const smallAuthorSizes = { partBytesMax: 4096, blockLength: 8 };
@@ -42,13 +43,16 @@ export function serverOptions(plan: Plan, name: string): ServerOptions {
   };
 }
 
-export const healingOptions = ({ cluster }: Plan, host: Host): HealingOptions => ({
+export const healingOptions = (
+  cluster: Pick<Plan["cluster"], "heartbeatMs" | "electionMs" | "heals">,
+  host: Host,
+): HealingOptions => ({
   ...cluster,
   ...host,
   log: silentLog,
   directory,
   walDirectory,
-  isEnabled: true,
+  isEnabled: cluster.heals === true,
   forceNewCluster: false,
 });
 

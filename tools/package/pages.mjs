@@ -34,9 +34,19 @@ const pages = [
     options: {
       // Browsers load no ES modules from a file: URL.
       format: "iife",
-      resolve: { alias: { "node:crypto": join(root, "src/playground/page/crypto.ts") } },
+      resolve: {
+        alias: {
+          "node:crypto": join(root, "src/playground/page/crypto.ts"),
+          "node:path": join(root, "src/playground/page/path.ts"),
+        },
+      },
+      // Only unused code of the offline tools imports this.
+      external: ["node:timers/promises"],
       treeshake: { moduleSideEffects: (id) => id.includes("preact") },
-      transform: { inject: { Buffer: ["buffer", "Buffer"] } },
+      transform: {
+        inject: { Buffer: ["buffer", "Buffer"] },
+        define: { "process.platform": '"browser"' },
+      },
     },
   },
 ];

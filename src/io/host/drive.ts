@@ -58,3 +58,23 @@ export const sleep =
   (clock: Pick<Clock, "after">, ms: number): Suspension =>
   (task) =>
     void clock.after(ms, () => task.resume());
+
+/** Calls `begin`, and suspends the job until that calls back. */
+export function* calledBack<Result>(begin: (done: (result: Result) => void) => void): Job<Result> {
+  const results: Result[] = [];
+  let waiting: { resume(): void } | undefined;
+  begin((result) => {
+    if (results.push(result) === 1) waiting?.resume();
+  });
+  if (results.length === 0) yield (task) => void (waiting = task);
+  return results[0]!;
+}
+
+/** Like `await`, in a job. */
+export function* awaited<Result>(promise: Promise<Result>): Job<Result> {
+  const [outcome] = yield* calledBack<[PromiseSettledResult<Result>]>(
+    (settle) => void Promise.allSettled([promise]).then(settle),
+  );
+  if (outcome.status === "rejected") throw outcome.reason;
+  return outcome.value;
+}

@@ -18,7 +18,7 @@ export {
   writeWholeFile,
 } from "./disk.ts";
 export { DiskError, isOutOfSpace, isDiskError } from "./disk-error.ts";
-export { drive, finished, sleep } from "./drive.ts";
+export { awaited, calledBack, drive, finished, sleep } from "./drive.ts";
 export { afterFailpoint, type Failpoint } from "./failpoint.ts";
 export { Fence } from "./fence.ts";
 export type { Host } from "./host.ts";

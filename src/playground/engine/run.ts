@@ -97,7 +97,7 @@ export class Run {
     this.until(() => {
       const running = this.views.filter(({ role }) => role !== "stopped");
       const lastIndex = Math.max(...running.map((view) => view.lastIndex));
-      const areReady = this.#members.every(({ isUp, isReady }) => isReady || !isUp);
+      const areReady = this.#members.every(({ process, isReady }) => isReady || !process);
       return areReady && running.every(({ appliedIndex }) => appliedIndex === lastIndex);
     });
   }

@@ -4,7 +4,7 @@
 import { type Cancel, every } from "../../../io/host/index.ts";
 import type { Config } from "../../config/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
-import { isInitialized } from "../start/cluster.ts";
+import { isInitialized } from "../../startup/index.ts";
 import type { ClientListeners } from "./listeners.ts";
 import type { MemberRun } from "../start/member-run.ts";
 

@@ -15,7 +15,8 @@ import {
   MetricsRegistry,
 } from "../../metrics/index.ts";
 import type { ListenContext } from "../listen/listen-context.ts";
-import { isInitialized, type LinkDeps } from "./cluster.ts";
+import { isInitialized } from "../../startup/index.ts";
+import type { LinkDeps } from "./cluster.ts";
 import type { MemberRun } from "./member-run.ts";
 import { linkOfRun, servingProbes } from "./repair.ts";
 

@@ -5,6 +5,7 @@
 // - With the autopilot, a member without data waits until it has been admitted to a cluster.
 import { join } from "node:path";
 import { id64Hex } from "../../../base/index.ts";
+import { finished } from "../../../io/host/index.ts";
 import {
   type Admission,
   Autopilot,
@@ -17,16 +18,15 @@ import type { MemberBackup } from "../../backup/index.ts";
 import { RemovedError } from "../../healing/index.ts";
 import { isProbeUrl } from "../../http/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
+import { openingAutopilot, walDirectoryOf } from "../../startup/index.ts";
 import type { ListenContext } from "../listen/listen-context.ts";
 import type { ClientDrain } from "../stop/client-drain.ts";
 import { awaitBootstrap, guardOf, waitingProbes } from "./await-bootstrap.ts";
-import { type LinkDeps, type PeerLink, sha1, walDirectoryOf } from "./cluster.ts";
-import { makeDirectories } from "./data-directory.ts";
+import { type LinkDeps, type PeerLink, sha1 } from "./cluster.ts";
 import { type Interceptor, listenForPeers, type PeerListeners } from "../listen/listeners.ts";
 import type { MemberRun } from "./member-run.ts";
-import { lockDataDirectory } from "./open-backend.ts";
 import { linkOfRun, prepareRepair, probesDuringRefill, servingProbes } from "./repair.ts";
-import { checkRestoredLog } from "./restored-log.ts";
+import { startDepsOf } from "./start-deps.ts";
 
 /** The result of `awaitCluster`. The optional fields are set only with the autopilot. */
 export interface Admitted {
@@ -71,14 +71,11 @@ export async function awaitCluster(
   }
   const link = linkOfRun(run, listening, dialer);
   const autopilot = makeAutopilot(run, listening, link, objection);
-  makeDirectories(config.dataDirectory, run.host.disk, log);
-  // The autopilot reads and may move the member's files, so it needs the lock. If this function
-  // throws, the lock is released with everything else that the run has opened through its host.
-  const lock = await lockDataDirectory(config.dataDirectory, run.host.disk, log);
-  checkRestoredLog(config, run.host.disk);
-  // False means that this member had left its cluster, and that its files have just been set aside.
-  // What this run has read from them is stale, so start again.
-  if (!autopilot.open()) {
+  // If this function throws, the lock is released with everything else that the run has opened
+  // through its host.
+  const opening = openingAutopilot(startDepsOf(run, config, log), autopilot);
+  const lock = await finished(run.host.clock, opening);
+  if (lock === undefined) {
     run.restart();
     throw new Error("the member is restarting with an empty data directory");
   }
@@ -95,7 +92,7 @@ export async function awaitCluster(
   const admission = await servingProbes<Admission | undefined>(run, listening, probes, (done) =>
     autopilot.awaitAdmission(done),
   );
-  // `openFiles` takes the lock again, and holds it for as long as the member runs.
+  // `openingFiles` takes the lock again, and holds it for as long as the member runs.
   lock.release();
   // Until the member is ready, /livez passes and the other probes fail. It may only be waiting for
   // a quorum, so being restarted by a liveness probe would not help it.

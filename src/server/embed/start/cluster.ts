@@ -1,8 +1,6 @@
-// Bootstraps a member into its cluster, and creates its peer transport.
+// Finds a new member's cluster over the network, and creates its peer transport.
 import { createHash } from "node:crypto";
-import { join } from "node:path";
-import { ClusterRecords } from "../../../core/apply/index.ts";
-import type { Clock, Disk, Failpoint, Host, Log } from "../../../io/host/index.ts";
+import type { Clock, Host, Log } from "../../../io/host/index.ts";
 import {
   type ClientTls,
   PeerClient,
@@ -17,36 +15,23 @@ import {
   type TransportOptions,
 } from "../../../io/rafthttp/index.ts";
 import type { NetworkMeters } from "../../metrics/index.ts";
-import { id64Hex, errorText } from "../../../base/index.ts";
-import type { Snapshotter, StoredMembership } from "../../../io/snap/index.ts";
-import { dropForeignMark, walExists, type WalMeter } from "../../../io/wal/index.ts";
+import { id64Hex } from "../../../base/index.ts";
+import type { Snapshotter } from "../../../io/snap/index.ts";
 import {
   type Booted,
-  bootstrap,
   checkAdvertised,
-  correctMembers,
-  DamageError,
   isAlreadyBootstrapped,
-  isLessMinor,
   joinCluster,
   type JoinedCluster,
   memberIdOf,
-  minorOf,
-  minorText,
   namedMembers,
   requestTimeoutMs,
 } from "../../member/index.ts";
-import {
-  type Admission,
-  type Autopilot,
-  bootstrapOptionsOf,
-  runHeader,
-} from "../../autopilot/index.ts";
+import { type Autopilot, runHeader } from "../../autopilot/index.ts";
 import { type Config, discovers } from "../../config/index.ts";
 import type { Healer } from "../../healing/index.ts";
+import { type FirstCluster, isInitialized, walDirectoryOf } from "../../startup/index.ts";
 import { localAddressOf } from "./local-address.ts";
-import { dropAppliedEntries, hasOldEntries } from "./old-log.ts";
-import type { OpenedBackend } from "./open-backend.ts";
 import { etcdVersion } from "../version.ts";
 import { hostResolver } from "./resolve-host.ts";
 
@@ -96,97 +81,23 @@ export function peerLink(
   return { dialer, ask: peerAsker(requests, clock) };
 }
 
-export const walDirectoryOf = (config: Config): string =>
-  config.walDirectory || join(config.dataDirectory, "member", "wal");
-
-/** Whether the member has a log from an earlier start, and so knows its cluster. */
-export const isInitialized = (config: Config, disk: Disk): boolean =>
-  walExists(disk, walDirectoryOf(config));
-
-export interface BootDeps {
-  readonly config: Config;
-  readonly host: Host;
-  readonly log: Log;
-  readonly backend: OpenedBackend;
-  readonly snapshotter: Snapshotter;
-  /**
-   * The true members, if the directory comes from etcd 3.5, whose database can list the wrong ones.
-   * `checkOldDirectory` finds them, and they replace the database's list.
-   */
-  readonly correction: StoredMembership | undefined;
-  readonly failpoint: Failpoint | undefined;
-  readonly walMeter: WalMeter;
-  readonly healer: Healer;
-  /** The cluster that the autopilot has found for a member without data. */
-  readonly admission: Admission | undefined;
-  /** --force-new-cluster, unless the autopilot ignores it. */
-  readonly forceNewCluster: boolean;
-}
-
-/**
- * Bootstraps a cluster, joins one, or restarts from the data directory. The healer's checks throw a
- * DamageError if files are missing or incomplete. The member then starts again, and is repaired.
- */
-export async function bootMember(deps: BootDeps, ask: AskPeer): Promise<Booted> {
-  try {
-    const { healer, backend } = deps;
-    healer.checkLogExists();
-    const booted = await begin(deps, ask);
-    const records = new ClusterRecords(backend.host.backend);
-    if (deps.correction !== undefined) correctMembers(records, deps.correction, deps.log);
-    const checked = healer.checkBooted(booted, records.consistentIndex());
-    const snapDirectory = `${deps.config.dataDirectory}/member/snap`;
-    // Entries that etcd 3.5 or 3.6 has applied must not be replayed by our rules (see old-log.ts).
-    // Those that the database already contains are dropped from the in-memory log.
-    if (!hasOldEntries(checked, records, { disk: deps.host.disk, snapDirectory })) return checked;
-    if (records.consistentIndex() === 0) healer.checkRebuildFromOldLog();
-    return dropAppliedEntries(checked, records);
-  } catch (error) {
-    deps.log.error("bootstrap failed", { error });
-    throw error;
-  }
-}
-
-async function begin(deps: BootDeps, ask: AskPeer): Promise<Booted> {
-  const { config, host, log, backend, failpoint, walMeter, healer, admission } = deps;
-  requireKnownStorage(backend, log);
-  const walDirectory = walDirectoryOf(config);
-  const isNew = !walExists(host.disk, walDirectory);
-  const startsByFlags = isNew && config.autopilot === undefined;
-  const withPeers = startsByFlags ? await withDiscoveredCluster(config, log) : config;
-  const joined = startsByFlags ? await joinIfExisting(withPeers, log, ask) : undefined;
-  if (joined !== undefined && (await hasLostItsData(joined, ask))) healer.checkNewcomer(joined);
+/** Finds the cluster that the flags name, by discovery or from the peers. See `StartPorts.findingCluster`. */
+export async function findCluster(
+  { config, host, log }: Pick<TransportDeps, "config" | "host" | "log">,
+  healer: Healer,
+  ask: AskPeer,
+): Promise<FirstCluster> {
+  const isNew = !isInitialized(config, host.disk);
   if (!isNew && discovers(config.discovery)) {
     const warning =
       "discovery token is ignored since cluster already initialized; valid logs are found";
-    log.warn(warning, { "wal-dir": walDirectory });
+    log.warn(warning, { "wal-dir": walDirectoryOf(config) });
   }
-  // The synced mark records how far the log was durable (io/wal/synced-mark.ts). If the database is
-  // older than the mark, the files were restored from a copy, and the mark must be dropped. An
-  // empty database was lost rather than restored, so the mark is kept to show whether the log is
-  // complete.
-  if (!isNew && new ClusterRecords(backend.host.backend).consistentIndex() > 0) {
-    dropForeignMark({ disk: host.disk, directory: walDirectory, log }, backend.stampedTxid);
-  }
-  return bootstrap({
-    disk: host.disk,
-    clock: host.clock,
-    log,
-    failpoint,
-    sha1,
-    walDirectory,
-    walMeter,
-    databaseTxid: () => backend.stampedTxid,
-    name: config.name,
-    initialCluster: withPeers.initialCluster,
-    initialClusterState: config.initialClusterState,
-    token: config.initialClusterToken,
-    unsafeNoFsync: config.unsafeNoFsync,
-    joined,
-    ...(config.autopilot && bootstrapOptionsOf(admission)),
-    forceNewCluster: deps.forceNewCluster,
-    recoverDatabase: (logBegins) => recoverDatabase(log, backend, logBegins),
-  });
+  if (!isNew || config.autopilot !== undefined) return {};
+  const withPeers = await withDiscoveredCluster(config, log);
+  const joined = await joinIfExisting(withPeers, log, ask);
+  if (joined !== undefined && (await hasLostItsData(joined, ask))) healer.checkNewcomer(joined);
+  return { initialCluster: withPeers.initialCluster, joined };
 }
 
 /**
@@ -252,50 +163,6 @@ async function joinIfExisting(
   const advice = "if its disk was lost, start it with --initial-cluster-state=existing";
   if (config.heals) log.warn("this member has run before, but it has no data", { advice });
   throw new Error(`member ${id64Hex(known)} has already been bootstrapped`);
-}
-
-/**
- * Finishes installing a snapshot after a crash. A received snapshot is recorded in the log before
- * its database replaces ours, so the log may begin at an index (`logBegins`) that our database has
- * not reached. Returns the database's consistent index afterwards.
- */
-function recoverDatabase(log: Log, backend: OpenedBackend, logBegins: number): number {
-  const readConsistentIndex = (): number =>
-    new ClusterRecords(backend.host.backend).consistentIndex();
-  const consistentIndex = readConsistentIndex();
-  const fields = { "consistent-index": consistentIndex, "snapshot-index": logBegins };
-  if (logBegins <= consistentIndex) {
-    log.info("Skipping snapshot backend", fields);
-    return consistentIndex;
-  }
-  log.info("Recovering from snapshot backend", fields);
-  try {
-    backend.install(logBegins);
-  } catch (error) {
-    const why = errorText(error);
-    throw new DamageError(
-      "database",
-      `failed to find database snapshot file (${why}): the log begins at ${logBegins}, ` +
-        `the database ends at ${consistentIndex}`,
-    );
-  }
-  requireKnownStorage(backend, log);
-  return readConsistentIndex();
-}
-
-/**
- * Refuses a database with a newer storage version, because we would lose the fields that we do not
- * know (storage/schema, Validate).
- */
-function requireKnownStorage(backend: OpenedBackend, log: Log): void {
-  const version = new ClusterRecords(backend.host.backend).storageVersion();
-  if (version === undefined || !isLessMinor(etcdVersion, version)) return;
-  const isMajor = minorOf(version)?.major !== minorOf(etcdVersion)?.major;
-  const error = isMajor
-    ? "changing major storage version is not supported"
-    : `version "${minorText(version)}" is not supported`;
-  log.error("Failed to validate schema", { error });
-  throw new Error(error);
 }
 
 export interface TransportDeps {

@@ -15,7 +15,8 @@ import { test, type TestContext } from "node:test";
 import { DiskError, type LogFields, silentLog } from "../../../io/host/index.ts";
 import { nodeDisk } from "../../../io/host/node/index.ts";
 import { configFrom, parseFlags } from "../../config/index.ts";
-import { logDirectory, makeDirectories, withFallbackDirectory } from "./data-directory.ts";
+import { makeDirectories } from "../../startup/index.ts";
+import { logDirectory, withFallbackDirectory } from "./data-directory.ts";
 
 function folderOf(t: TestContext): string {
   const folder = mkdtempSync(join(tmpdir(), "quorate-directory-"));

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { Fence, type Host, type Log } from "../../../io/host/index.ts";
 import type { Config } from "../../config/index.ts";
 import { Healer, type Repair } from "../../healing/index.ts";
-import { walDirectoryOf } from "./cluster.ts";
+import { walDirectoryOf } from "../../startup/index.ts";
 
 export interface RunDeps {
   readonly config: Config;

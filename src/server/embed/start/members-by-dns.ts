@@ -5,7 +5,7 @@ import type { Config } from "../../config/index.ts";
 /** Runs DNS discovery, if the member has no log yet (embed.StartEtcd). */
 export async function withMembersByDns(config: Config, log: Log): Promise<Config> {
   if (config.dns.domain === "") return config;
-  const { isInitialized } = await import("./cluster.ts");
+  const { isInitialized } = await import("../../startup/index.ts");
   if (isInitialized(config, nodeDisk)) return config;
   const { membersByDns } = await import("../discovery/index.ts");
   const initialCluster = await membersByDns(config, log);

@@ -1,6 +1,6 @@
 // Connects healing to the real network: a damaged member's transport and probes, and the calls it refuses.
 import { errors } from "../../../core/errors/index.ts";
-import { type Log, settled } from "../../../io/host/index.ts";
+import type { Log } from "../../../io/host/index.ts";
 import { clientTls, type RequestListener } from "../../../io/http/index.ts";
 import { Transport } from "../../../io/rafthttp/index.ts";
 import {
@@ -10,7 +10,6 @@ import {
   type Roster,
 } from "../../healing/index.ts";
 import { isProbeUrl, repairingHttp } from "../../http/index.ts";
-import type { EtcdMember } from "../../member/index.ts";
 import { addRepairMetrics, metricsListener, MetricsRegistry } from "../../metrics/index.ts";
 import type { ListenContext } from "../listen/listen-context.ts";
 import { type LinkDeps, type PeerLink, peerLink, transportOptions } from "./cluster.ts";
@@ -54,10 +53,6 @@ export const probesDuringRefill =
     repairProbes(healer, log)(request, response);
     return true;
   };
-
-/** Rejects if the peers have bootstrapped a new cluster. */
-export const checkFounding = (healer: Healer, member: EtcdMember, link: PeerLink): Promise<void> =>
-  settled((done) => healer.checkFounding(member, link.ask, done));
 
 /**
  * Waits for a healthy quorum and sets the damaged files aside, if there are any. Only probes are

@@ -12,7 +12,7 @@ import { type Disk, type Log, unlinkIfThere } from "../../../io/host/index.ts";
 import type { Config } from "../../config/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
 import { checkedPassword, enableAuth, readRootPassword } from "../features/root-password.ts";
-import { isInitialized } from "./cluster.ts";
+import { isInitialized } from "../../startup/index.ts";
 
 export interface RootLogin {
   /**

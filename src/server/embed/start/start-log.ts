@@ -5,7 +5,7 @@ import { type Disk, type Log, type LogFields, redactValue } from "../../../io/ho
 import { whyInternalsAreOff } from "../../../io/node-internals/index.ts";
 import { formatDuration, humanSize, id64Hex } from "../../../base/index.ts";
 import { parseInitialCluster, type EtcdMember } from "../../member/index.ts";
-import { isInitialized } from "./cluster.ts";
+import { isInitialized } from "../../startup/index.ts";
 import {
   type Config,
   type DiscoveryConfig,

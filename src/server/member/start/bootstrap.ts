@@ -43,7 +43,7 @@ export interface BootstrapOptions {
   readonly token: string;
   readonly unsafeNoFsync: boolean;
   /** Overrides etcd's sizes for the log's files. The simulator uses it to cut segments early. */
-  readonly walSizes?: Pick<WalOptions, "segmentBytes" | "largeWriteBytes">;
+  readonly walSizes?: Pick<WalOptions, "segmentBytes" | "largeWriteBytes"> | undefined;
   /** The cluster being joined. Without it, `initialClusterState` must be "new". */
   readonly joined?: JoinedCluster | undefined;
   /** The initial members, if their IDs are not derived from `initialCluster`. */

@@ -13,13 +13,12 @@
 // In general, a database need not list its member: one that joins replays the entries from before
 // its addition.
 import { join } from "node:path";
-import { emptyBytes, type Id64, id64Hex } from "../../../base/index.ts";
-import { ClusterRecords } from "../../../core/apply/index.ts";
-import { FileBackend } from "../../../io/backend/index.ts";
-import { type Disk, existsOn } from "../../../io/host/index.ts";
-import { readIdentity, readWal, validSnapshotEntries, walExists } from "../../../io/wal/index.ts";
-import type { Config } from "../../config/index.ts";
-import { walDirectoryOf } from "./cluster.ts";
+import { emptyBytes, type Id64, id64Hex } from "../../base/index.ts";
+import { ClusterRecords } from "../../core/apply/index.ts";
+import { FileBackend } from "../../io/backend/index.ts";
+import { type Disk, existsOn } from "../../io/host/index.ts";
+import { readIdentity, readWal, validSnapshotEntries, walExists } from "../../io/wal/index.ts";
+import { type StartConfig, walDirectoryOf } from "./start-deps.ts";
 
 interface MemberFiles {
   readonly disk: Disk;
@@ -39,7 +38,7 @@ interface Database {
  * Throws if the log is proved not to be the database's. The caller holds the lock of the data directory, because a
  * restore that is still running has not put its database there yet.
  */
-export function checkRestoredLog(config: Config, disk: Disk): void {
+export function checkRestoredLog(config: StartConfig, disk: Disk): void {
   const [{ dataDirectory }, walDirectory] = [config, walDirectoryOf(config)];
   const files = { disk, dataDirectory, walDirectory, hasAutopilot: config.autopilot !== undefined };
   let problem: string | undefined;

@@ -1,30 +1,12 @@
 // Opens member/snap/db, waiting for its lock.
 import { dirname, join } from "node:path";
-import { setTimeout as pause } from "node:timers/promises";
-import { formatDuration } from "../../../base/index.ts";
-import {
-  type BackendOptions,
-  committingAll,
-  FileBackend,
-  IndexFile,
-} from "../../../io/backend/index.ts";
-import {
-  type Clock,
-  type Disk,
-  DiskError,
-  type DiskLock,
-  finished,
-  type Host,
-  isDiskError,
-  type Log,
-} from "../../../io/host/index.ts";
-import type { BackendHost, DatabaseFile, ReceivedReader } from "../../member/index.ts";
-import type { Snapshotter } from "../../../io/snap/index.ts";
-import type { Config } from "../../config/index.ts";
-
-// etcd retries the lock every 50 ms, and logs the wait after ten seconds (etcdserver/storage OpenBackend).
-const lockRetryMs = 50;
-const lockWarningMs = 10_000;
+import { formatDuration, type Job } from "../../base/index.ts";
+import { committingAll, FileBackend, IndexFile } from "../../io/backend/index.ts";
+import type { Clock, Disk, Host } from "../../io/host/index.ts";
+import type { BackendHost, DatabaseFile, ReceivedReader } from "../member/index.ts";
+import type { Snapshotter } from "../../io/snap/index.ts";
+import { whenUnlocked } from "./locks.ts";
+import type { StartDeps } from "./start-deps.ts";
 
 /** Opens a database. One received with a snapshot gets its checksums when it is installed. */
 type Open = (origin: "own" | "received", path?: string) => FileBackend;
@@ -33,6 +15,8 @@ type ReceivedPaths = Pick<Snapshotter, "databasePath">;
 
 /** The member's database: the file at this path, or the one that replaced it. */
 export class OpenedBackend implements DatabaseFile {
+  /** Called when the database has work for the member's next turn. */
+  wake: () => void = () => {};
   readonly #snapshotter: ReceivedPaths;
   readonly #path: string;
   readonly #disk: Disk;
@@ -110,21 +94,13 @@ export class OpenedBackend implements DatabaseFile {
   }
 }
 
-export async function openBackend(
+export function* openingBackend(
   path: string,
-  {
-    config,
-    host,
-    log,
-    snapshotter,
-  }: {
-    readonly snapshotter: ReceivedPaths;
-    readonly config: Config;
-    readonly host: Host;
-    readonly log: Log;
-  },
-  hooks: Pick<BackendOptions, "meter" | "wake" | "onFailure" | "failpoint">,
-): Promise<OpenedBackend> {
+  deps: StartDeps,
+  snapshotter: ReceivedPaths,
+): Job<OpenedBackend> {
+  const { config, options, host, log, meter, failpoint } = deps;
+  let opened: OpenedBackend | undefined = undefined;
   const { clock, disk } = host;
   const startedMs = clock.nowMs();
   const sumsPath = join(dirname(dirname(path)), "db.sum");
@@ -139,15 +115,19 @@ export async function openBackend(
       batchLimit: config.backendBatchLimit,
       noSync: config.unsafeNoFsync,
       cacheBytesMax: config.pageCacheBytes,
-      quotaBytes: config.quotaBackendBytes,
+      quotaBytes: options.quotaBackendBytes,
       sumsPath: origin === "own" ? sumsPath : undefined,
-      ...hooks,
+      meter,
+      failpoint,
+      wake: () => opened?.wake(),
+      onFailure: deps.fail,
     });
-  const file = await whenUnlocked(() => open("own"), path, log);
+  const file = yield* whenUnlocked(() => open("own"), path, deps);
   // The empty buckets are committed first, so that no tool finds a database without them (etcd's mvcc.NewStore).
-  if (file.pendingOperations > 0) await finished(clock, committingAll(file, clock));
+  if (file.pendingOperations > 0) yield* committingAll(file, clock);
   log.info("opened backend db", { path, took: formatDuration(clock.nowMs() - startedMs) });
-  return new OpenedBackend(path, { ...host, snapshotter }, open, file);
+  opened = new OpenedBackend(path, { ...host, snapshotter }, open, file);
+  return opened;
 }
 
 /** Writes are refused below this free space. It is reserved for the member's own records. */
@@ -172,37 +152,4 @@ function diskFullCheck(
     }
     return isLow || file.fullError !== undefined;
   };
-}
-
-/**
- * Waits for the lock of the data directory. The database's own lock is not enough: its file does not
- * exist at the first start, and a snapshot from the leader replaces it.
- */
-export const lockDataDirectory = (directory: string, disk: Disk, log: Log): Promise<DiskLock> =>
-  whenUnlocked(() => takeLock(disk, directory), join(directory, "member/snap/db"), log);
-
-/** Waits for the lock of a database file, which is the one that Go's etcd holds. */
-export const lockDatabase = (path: string, disk: Disk, log: Log): Promise<DiskLock> =>
-  whenUnlocked(() => takeLock(disk, path), path, log);
-
-function takeLock(disk: Disk, path: string): DiskLock {
-  const taken = disk.tryLock(path);
-  if (taken === undefined) throw new DiskError("flock", path, "EWOULDBLOCK");
-  return taken;
-}
-
-async function whenUnlocked<Opened>(open: () => Opened, path: string, log: Log): Promise<Opened> {
-  for (let waitedMs = 0; ; waitedMs += lockRetryMs) {
-    try {
-      return open();
-    } catch (error) {
-      if (!isDiskError(error, "EWOULDBLOCK")) throw error;
-    }
-    if (waitedMs === 0)
-      log.warn("another process is using the data; waiting for the lock", { path });
-    if (waitedMs === lockWarningMs) {
-      log.info("db file is flocked by another process, or taking too long", { path });
-    }
-    await pause(lockRetryMs);
-  }
 }

@@ -1,44 +1,43 @@
 // Checks a data directory before anything is written to it. An older etcd may have left it in a
 // state that we cannot take over safely, and a refused directory must still work with that etcd.
 import { join } from "node:path";
-import { CorruptFileError, InvalidDatabaseError } from "../../../io/bbolt/index.ts";
-import type { Disk, Log } from "../../../io/host/index.ts";
-import type { StoredMembership } from "../../../io/snap/index.ts";
-import { readIdentity, WalError, type WalLocation } from "../../../io/wal/index.ts";
+import type { Job } from "../../base/index.ts";
+import { CorruptFileError, InvalidDatabaseError } from "../../io/bbolt/index.ts";
+import type { StoredMembership } from "../../io/snap/index.ts";
+import { readIdentity, WalError, type WalLocation } from "../../io/wal/index.ts";
 import {
   type DirectoryReport,
   findDisputedEntry,
   inspectDataDirectory,
   isOldClusterVersion,
   type Refusal,
-} from "../../../offline/inspect/index.ts";
-import { minClusterVersion } from "../../../release/index.ts";
-import { isLessMinor, oldestHeldVersion } from "../../member/index.ts";
-import type { Config } from "../../config/index.ts";
-import { walDirectoryOf } from "./cluster.ts";
-import { lockDatabase } from "./open-backend.ts";
+} from "../../offline/inspect/index.ts";
+import { minClusterVersion } from "../../release/index.ts";
+import { isLessMinor, oldestHeldVersion } from "../member/index.ts";
+import { lockingDatabase } from "./locks.ts";
+import { type StartDeps, walDirectoryOf } from "./start-deps.ts";
 
 /**
  * Throws if the directory must not be opened. If the database lists the wrong members, as one from
  * etcd 3.5 can, this returns the right ones.
  */
-export async function checkOldDirectory(
-  config: Config,
-  disk: Disk,
-  log: Log,
-): Promise<StoredMembership | undefined> {
+export function* checkingOldDirectory(deps: StartDeps): Job<StoredMembership | undefined> {
+  const { config, options, log } = deps;
+  const { disk } = deps.host;
   const { dataDirectory } = config;
   const walDirectory = walDirectoryOf(config);
   const path = join(dataDirectory, "member/snap/db");
   if ((disk.stat(path)?.size ?? 0) === 0) return undefined;
   // The old etcd may still be running.
-  const lock = await lockDatabase(path, disk, log);
+  const lock = yield* lockingDatabase(path, deps);
   try {
     const wal = { disk, directory: walDirectory, ignoresMark: true };
     if (readIdentity(wal) === undefined) return undefined;
     const report = inspectDataDirectory({ disk, dataDirectory, walDirectory });
-    const refusals = report.refusals.filter(({ flag }) => !(flag && config.discardsV2Data));
-    if (config.holdsClusterVersion) refusals.push(...holdRefusals(report));
+    const refusals = report.refusals.filter(
+      ({ flag }) => !(flag && options.discardsV2Data === true),
+    );
+    if (options.holdsClusterVersion === true) refusals.push(...holdRefusals(report));
     if (!report.isOurs && isOldClusterVersion(report.clusterVersion))
       refusals.push(...unappliedRefusals(wal, path));
     if (refusals.length > 0) {

@@ -1,8 +1,8 @@
 // --bootstrap-defrag-threshold-megabytes: a database with much free space is defragmented at start.
-import { humanSize } from "../../../base/index.ts";
-import { committingUntil } from "../../../io/backend/index.ts";
-import { type Clock, finished, type Log } from "../../../io/host/index.ts";
-import { logDefragmenting, sizeFields } from "../../member/index.ts";
+import { humanSize, type Job } from "../../base/index.ts";
+import { committingUntil } from "../../io/backend/index.ts";
+import type { Clock, Log } from "../../io/host/index.ts";
+import { logDefragmenting, sizeFields } from "../member/index.ts";
 import type { OpenedBackend } from "./open-backend.ts";
 
 const bytesPerMegabyte = 1024 * 1024;
@@ -11,16 +11,16 @@ const bytesPerMegabyte = 1024 * 1024;
  * Defragments if enough of the file is free (etcdserver/bootstrap.go maybeDefragBackend). It ends before
  * the member runs, because a write to a file that is still over the quota would raise NOSPACE.
  */
-export async function defragmentAtStart(
+export function* defragmentingAtStart(
   backend: Pick<OpenedBackend, "host" | "knowsInUseBytes">,
   thresholdMegabytes: number,
   { clock, log }: { readonly clock: Clock; readonly log: Log },
-): Promise<void> {
+): Job {
   if (thresholdMegabytes === 0) return;
   const { host } = backend;
-  const workUntil = (isDone: () => boolean): Promise<void> =>
-    finished(clock, committingUntil(isDone, host.durable, { clock, idleMs: 1 }));
-  await workUntil(() => backend.knowsInUseBytes);
+  const workUntil = (isDone: () => boolean): Job =>
+    committingUntil(isDone, host.durable, { clock, idleMs: 1 });
+  yield* workUntil(() => backend.knowsInUseBytes);
   const threshold = thresholdMegabytes * bytesPerMegabyte;
   if (host.sizeBytes() - host.inUseBytes() < threshold) {
     log.info("Skipping defragmentation", {
@@ -37,5 +37,5 @@ export async function defragmentAtStart(
     if (error === undefined) logFinished(shortfall);
     else log.error("failed to defragment", { error });
   });
-  await workUntil(() => isOver);
+  yield* workUntil(() => isOver);
 }

@@ -3,12 +3,12 @@
 // etcd 3.5 and 3.6 accept some requests that we refuse (release/apply-differences.ts), so a member that
 // replayed their log would get other data than its peers. A start therefore drops the applied entries from
 // memory and asks for a snapshot. A member that needs those entries then gets the database instead.
-import { emptyBytes } from "../../../base/index.ts";
-import type { ClusterRecords } from "../../../core/apply/index.ts";
-import { type Disk, DiskError } from "../../../io/host/index.ts";
-import { readSnapFile, readV2Store } from "../../../io/snap/index.ts";
-import { isEntryOfOldCluster, isOldClusterVersion } from "../../../offline/inspect/index.ts";
-import type { Booted } from "../../member/index.ts";
+import { emptyBytes } from "../../base/index.ts";
+import type { ClusterRecords } from "../../core/apply/index.ts";
+import { type Disk, DiskError } from "../../io/host/index.ts";
+import { readSnapFile, readV2Store } from "../../io/snap/index.ts";
+import { isEntryOfOldCluster, isOldClusterVersion } from "../../offline/inspect/index.ts";
+import type { Booted } from "../member/index.ts";
 
 /**
  * Whether the log may contain entries from a cluster of etcd 3.5 or 3.6. The database's version

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { diskHost } from "../../../../sim/disk/disk-host.ts";
-import { ManualClock } from "../../../../test/manual-clock.ts";
-import { FileBackend } from "../../../io/backend/index.ts";
-import { repeatableRandom, silentLog } from "../../../io/host/index.ts";
+import { diskHost } from "../../../sim/disk/disk-host.ts";
+import { ManualClock } from "../../../test/manual-clock.ts";
+import { FileBackend } from "../../io/backend/index.ts";
+import { repeatableRandom, silentLog } from "../../io/host/index.ts";
 import { OpenedBackend } from "./open-backend.ts";
-import { Store } from "../../../core/mvcc/index.ts";
-import { LongReads } from "../../member/index.ts";
+import { Store } from "../../core/mvcc/index.ts";
+import { LongReads } from "../member/index.ts";
 
 const path = "/member/snap/db";
 const received = "/member/snap/7.snap.db";
