@@ -1,8 +1,9 @@
 // The simulator's commands: run many seeds, trace one seed, or replay a plan from a file.
+import type { ThresholdName } from "../src/io/host/index.ts";
 import type { Plan } from "./plan.ts";
 import { type RunResult, runPlan } from "./run.ts";
 import { shrink } from "./shrink.ts";
-import { planFrom } from "./swarm.ts";
+import { neverCrossed, scaledPlanFrom } from "./thresholds.ts";
 import { lineText } from "./judge/trace.ts";
 
 interface Common {
@@ -35,12 +36,14 @@ export interface SeedsCommand extends Common {
 export function runSeeds(command: SeedsCommand): boolean {
   const { from, count, members, seconds, print } = command;
   const totals: Record<string, number> = {};
+  const crossed = new Set<ThresholdName>();
   let simulatedMs = 0;
   const started = process.cpuUsage();
   for (let seed = from; seed < from + count; seed++) {
     const { registers, transport, damage, distance } = command;
-    const plan = planFrom({ seed, members, seconds, registers, transport, damage, distance });
+    const plan = scaledPlanFrom({ seed, members, seconds, registers, transport, damage, distance });
     const result = runOne(command, plan);
+    for (const name of result.crossed) crossed.add(name);
     simulatedMs += result.simulatedMs;
     for (const [name, value] of Object.entries(result.counts)) {
       totals[name] = (totals[name] ?? 0) + value;
@@ -61,6 +64,7 @@ export function runSeeds(command: SeedsCommand): boolean {
       .map(([name, value]) => `${name} ${value}`)
       .join(", "),
   );
+  if (count > 1) print(`thresholds never crossed: ${neverCrossed(crossed).join("; ") || "none"}`);
   return false;
 }
 

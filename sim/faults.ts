@@ -8,10 +8,12 @@ import { damage } from "./damage/fault.ts";
 import type { SimMember } from "./member/member.ts";
 import { ByteNetwork } from "./network/rafthttp/network.ts";
 import { type Fault, seedFor } from "./plan.ts";
+import { disarm } from "./judge/liveness.ts";
 import { Violation } from "./judge/violation.ts";
 import type { Stage } from "./stage.ts";
 
 const pollUs = 200_000;
+const alarmPollUs = 1_000_000;
 const stopGraceUs = 2_000_000;
 const firstLearnerId = 0x1ea0_0000_0000_0000n;
 
@@ -38,6 +40,19 @@ export class Faults {
     const { loop, plan } = this.#world;
     for (const fault of plan.faults) {
       loop.at(fault.atMs * 1000, undefined, "fault", () => this.#begin(fault), fault);
+    }
+    if (plan.thresholds !== undefined) this.#attendAlarms();
+  }
+
+  /** An operator raises the quota by a little and disarms NOSPACE, so that the load continues. */
+  #attendAlarms(): void {
+    const world = this.#world;
+    if (world.isHealed) return;
+    world.loop.after(alarmPollUs, undefined, "poll", () => this.#attendAlarms());
+    if (this.#leader() === undefined || disarm(world) === undefined) return;
+    for (const { scaling, server } of world.members) {
+      if (server === undefined || scaling!.quotaBytes === 0) continue;
+      scaling!.quotaBytes = Math.max(scaling!.quotaBytes, 1.5 * server.backend.sizeBytes());
     }
   }
 
@@ -75,6 +90,7 @@ export class Faults {
         this.#world.connections.reset(fault.from, fault.to);
         return;
       case "slow disk":
+      case "full disk":
       case "disk error":
       case "clock rate":
       case "wall jump":
@@ -201,6 +217,7 @@ export class Faults {
   #machine(
     fault:
       | FaultOf<"slow disk">
+      | FaultOf<"full disk">
       | FaultOf<"disk error">
       | FaultOf<"clock rate">
       | FaultOf<"wall jump">,
@@ -214,6 +231,9 @@ export class Faults {
           member.slowSyncUs = 0;
         });
         return;
+      case "full disk":
+        member.fillDisk(fault.freeBytes);
+        return this.#later(fault.ms, () => member.freeDisk());
       case "disk error": {
         const { code, operation, losesPages } = fault;
         const isPartial = this.#random.below(2) === 0;

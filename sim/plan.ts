@@ -1,5 +1,6 @@
 // Everything a run depends on, as plain data: the same plan is the same run. A seed becomes a plan; a
 // plan can be kept, shortened and run again.
+import type { ThresholdSizes } from "../src/io/host/index.ts";
 
 /** Chances are out of a million. */
 export interface BytesPlan {
@@ -69,6 +70,17 @@ export const faultlessNetwork: NetworkPlan = {
   duplicatePpm: 0,
   reorderPpm: 0,
 };
+
+export interface ThresholdsPlan {
+  readonly sizes: ThresholdSizes;
+  /** The first quota, or 0 for none. An operator raises it after each alarm. */
+  readonly quotaBytes: number;
+  readonly batchLimit: number;
+  /** Whether small batches wait longer for their commit, as they do unless a flag sets the interval. */
+  readonly delaysSmallBatches: boolean;
+  /** The interval at which the system and the member drop their cached pages of the database. */
+  readonly coolingMs: number;
+}
 
 export interface DiskPlan {
   readonly syncUsMin: number;
@@ -279,6 +291,12 @@ export type Fault = { readonly atMs: number } &
         readonly ms: number;
       }
     | { readonly kind: "wall jump"; readonly member: number; readonly jumpMs: number }
+    | {
+        readonly kind: "full disk";
+        readonly member: number;
+        readonly freeBytes: number;
+        readonly ms: number;
+      }
     | Damage
     | { readonly kind: "transfer"; readonly to: number }
     | { readonly kind: "defragment"; readonly member: number }
@@ -297,6 +315,8 @@ export interface Plan {
   readonly cluster: ClusterPlan;
   readonly network: NetworkPlan;
   readonly disk: DiskPlan;
+  /** If absent, members have the sizes of production, and no quota. */
+  readonly thresholds?: ThresholdsPlan;
   /** If present, members use the real transport over byte streams. Otherwise they exchange messages. */
   readonly bytes?: BytesPlan;
   /** Clients use only single-key operations, and their history is recorded. */

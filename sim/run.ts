@@ -1,4 +1,5 @@
 // Runs one plan and returns its result.
+import type { ThresholdName } from "../src/io/host/index.ts";
 import type { HistoryOperation } from "./judge/history.ts";
 import type { Plan } from "./plan.ts";
 import type { TraceLine } from "./judge/trace.ts";
@@ -15,6 +16,7 @@ export interface RunResult {
   readonly counts: Readonly<Record<string, number>>;
   /** The kinds of faults that began, and of calls that succeeded. */
   readonly kinds: readonly string[];
+  readonly crossed: readonly ThresholdName[];
   /** Set only for plans with `isHistoryKept`. */
   readonly history: readonly HistoryOperation[] | undefined;
 }
@@ -40,6 +42,7 @@ export function runPlan(plan: Plan, options: RunOptions = {}): RunResult {
     simulatedMs: world.loop.nowUs / 1000,
     counts: countsOf(world),
     kinds: [...Object.keys(world.faults.counts), ...world.clients.answeredKinds],
+    crossed: [...new Set(world.members.flatMap(({ scaling }) => [...(scaling?.crossed ?? [])]))],
     history: world.history?.operations,
   };
 }

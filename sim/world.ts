@@ -296,8 +296,11 @@ export class World implements Stage {
       this.trace.line(this.loop.nowUs, member.name, "finds damage", error.message);
       return this.crash(member, { power: false, restartMs: 10 });
     }
+    const isFull = error.message.endsWith("the other members continue without this one");
+    if (isFull) member.scaling?.crossed.add("a member exits for a full disk");
     // A start wraps some disk errors in its own.
-    const isDisk = !member.isUp || error instanceof DiskError || isWalError(error, "failed");
+    const isDisk =
+      isFull || !member.isUp || error instanceof DiskError || isWalError(error, "failed");
     if (!member.hasFailedDisk || !isDisk) throw failed(member.name, error);
     this.trace.line(this.loop.nowUs, member.name, "stops", error.message);
     // Crash it in a later event, because its code is still on the stack.

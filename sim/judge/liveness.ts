@@ -52,7 +52,7 @@ function leaderless({ members }: Stage): string | undefined {
 }
 
 /** Disarms NOSPACE alarms, as an operator would after the disks have recovered. */
-function disarm({ members, loop }: Stage): string | undefined {
+export function disarm({ members, loop }: Stage): string | undefined {
   const leader = members.find(({ server }) => server?.raft.role === "leader")!;
   const raised = leader.server!.alarms.list(AlarmType.NOSPACE);
   if (raised.length === 0) return undefined;

@@ -22,6 +22,7 @@ import { authorsAsker } from "./author-requests.ts";
 import { SimClock } from "./clock.ts";
 import { simCredentials } from "./credentials.ts";
 import { type HealingLife, SimHealing } from "./healing.ts";
+import { Scaling } from "./scaling.ts";
 import { simAsker } from "./peer-questions.ts";
 import { clusterNames, healingOptions, serverOptions, snapDirectory } from "./settings.ts";
 import { runStart, sha1, simPorts, simStartDeps } from "./startup.ts";
@@ -37,6 +38,7 @@ import type { Trace } from "../judge/trace.ts";
 import { PowerLoss } from "../judge/violation.ts";
 
 const openingMsMax = 20;
+const unlimitedBytes = Number.MAX_SAFE_INTEGER;
 
 export interface MemberScope {
   readonly plan: Plan;
@@ -67,6 +69,7 @@ export class SimMember implements Endpoint {
   readonly name: string;
   readonly witness: RaftWitness;
   readonly healing = new SimHealing();
+  readonly scaling: Scaling | undefined;
   readonly #scope: MemberScope;
   readonly #joining: Joining;
   readonly #random: RandomSource;
@@ -95,6 +98,7 @@ export class SimMember implements Endpoint {
    */
   #hasLostPages = false;
   slowSyncUs = 0;
+  #capacityBytes = unlimitedBytes;
   /** Called with the id of each request proposed while it is set. */
   asking: ((requestId: Id64) => void) | undefined;
   #isCalm = false;
@@ -108,6 +112,7 @@ export class SimMember implements Endpoint {
     this.name = name;
     this.#scope = scope;
     this.#joining = joining;
+    this.scaling = scope.plan.thresholds && new Scaling(scope.plan.thresholds);
     this.witness = scope.checks.add(name, id);
     const { seed } = scope.plan;
     this.#random = seededRandom(seedFor(seed, `member ${name}`));
@@ -184,7 +189,7 @@ export class SimMember implements Endpoint {
         if (!process.isDead) this.#scope.stopped(this, error);
       },
     });
-    runStart(deps, this.#starting(deps, process, clock));
+    runStart(deps, this.#starting(this.scaling?.scale(deps) ?? deps, process, clock));
   }
 
   *#starting(deps: StartDeps, process: Process, clock: SimClock): Job {
@@ -246,6 +251,7 @@ export class SimMember implements Endpoint {
     this.#reportBeforeCompaction(booted.storage);
     checks.started(this.witness, server.raft, booted.storage);
     authorChecks?.follow(this.name, server);
+    this.scaling?.keepCool(server);
     const restoreFrom = server.restoreFrom.bind(server);
     server.restoreFrom = (...received) => {
       this.installs++;
@@ -336,7 +342,7 @@ export class SimMember implements Endpoint {
     this.healing.died();
     this.#crashAt = Infinity;
     this.#nextError = undefined;
-    this.hasFailedDisk = false;
+    this.hasFailedDisk = this.#capacityBytes < unlimitedBytes;
   }
 
   /** The power fails before the disk does its `operations`-th operation from now. */
@@ -349,9 +355,24 @@ export class SimMember implements Endpoint {
     this.#nextError = { operation, fault };
   }
 
+  /** Another program takes all space but `freeBytes`, until `freeDisk`. */
+  fillDisk(freeBytes: number): void {
+    this.freeDisk();
+    this.#capacityBytes = unlimitedBytes - this.#disk.freeBytes("/") + freeBytes;
+    this.#disk.capacityBytes = this.#capacityBytes;
+    this.hasFailedDisk = true;
+  }
+
+  freeDisk(): void {
+    this.#capacityBytes = unlimitedBytes;
+    this.#disk.capacityBytes = unlimitedBytes;
+  }
+
   /** Ends all disk faults and slowdowns. */
   calmDisk(): void {
     this.#isCalm = true;
+    this.freeDisk();
+    if (this.scaling !== undefined) this.scaling.quotaBytes = 0;
     this.#crashAt = Infinity;
     this.#nextError = undefined;
     this.slowSyncUs = 0;
@@ -368,6 +389,7 @@ export class SimMember implements Endpoint {
         us += this.slowSyncUs;
         loop.after(us, process, operation, fn);
       },
+      capacityBytes: this.#capacityBytes,
       fault: (operation) => this.#faultOf(operation),
     };
   }

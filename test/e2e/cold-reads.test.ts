@@ -14,7 +14,7 @@ import { configFrom, parseFlags } from "../../src/server/config/index.ts";
 import { startServer } from "../../src/server/embed/start/start.ts";
 import { freePorts } from "../free-ports.ts";
 import { output } from "../proxy/proxy-process.ts";
-import { SystemCache } from "../system-cache.ts";
+import { SystemCache } from "../../sim/disk/system-cache.ts";
 import { untilTrue } from "../until.ts";
 import { waitMsMax } from "../wait-limit.ts";
 

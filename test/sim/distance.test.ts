@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { runPlan } from "../../sim/run.ts";
-import { planFrom } from "../../sim/swarm.ts";
+import { scaledPlanFrom } from "../../sim/thresholds.ts";
 import { seedsFrom } from "../seed.ts";
 
 const plans = seedsFrom(5, { count: 12 }).map((seed) =>
-  planFrom({ seed, members: seed % 4 === 0 ? 5 : 3, distance: true }),
+  scaledPlanFrom({ seed, members: seed % 4 === 0 ? 5 : 3, distance: true }),
 );
 
 for (const plan of plans) {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Damage, type Fault, faultlessNetwork, type Plan } from "../../sim/plan.ts";
 import { runPlan } from "../../sim/run.ts";
-import { planFrom } from "../../sim/swarm.ts";
+import { scaledPlanFrom } from "../../sim/thresholds.ts";
 import { scaled, scaledStride } from "../scale.ts";
 
 const faultCount = scaled(10);
@@ -64,7 +64,7 @@ test(`${faultCount} single faults in clusters of three lose nothing and spoil no
   const totals = { damaged: 0, repairs: 0, answers: 0 };
   for (let seed = 1; totals.damaged < faultCount; seed++) {
     const counts = countsOf(
-      planFrom({ seed, damage: true }),
+      scaledPlanFrom({ seed, damage: true }),
       `npm run sim -- --damage --seed ${seed}`,
     );
     for (const name of ["damaged", "repairs", "answers"] as const) totals[name] += counts[name]!;

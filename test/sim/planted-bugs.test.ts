@@ -31,6 +31,8 @@ for (const [name, seedsMax] of [
   ["no-directory-sync-after-rename", 40],
   ["tombstone-dropped-at-compaction", 40],
   ["commit-on-one-disk", 20],
+  ["compaction-keeps-first-database", 40],
+  ["raft-before-start", 40],
   ["lost-stream-not-reported", 10],
   ["split-frame-loses-the-rest", 10],
 ] as const) {

@@ -3,12 +3,13 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { runPlan } from "../../sim/run.ts";
 import { planFrom } from "../../sim/swarm.ts";
+import { scaledPlanFrom } from "../../sim/thresholds.ts";
 import { scaled } from "../scale.ts";
 import { seedsFrom } from "../seed.ts";
 
 for (const seed of seedsFrom(3, { count: 3 })) {
   test(`seed ${seed} violates no invariant over byte streams`, () => {
-    const plan = planFrom({ seed, seconds: scaled(40, 100), transport: "rafthttp" });
+    const plan = scaledPlanFrom({ seed, seconds: scaled(40, 100), transport: "rafthttp" });
     assert.ifError(runPlan(plan).violation);
   });
 }
@@ -20,7 +21,12 @@ test("a snapshot arrives over a link on which one piece takes longer than the st
 });
 
 test("over byte streams a seed gives the same run, also from its plan as JSON", () => {
-  const plan = planFrom({ seed: 3, members: 3, seconds: scaled(4, 12), transport: "rafthttp" });
+  const plan = scaledPlanFrom({
+    seed: 3,
+    members: 3,
+    seconds: scaled(4, 12),
+    transport: "rafthttp",
+  });
   const first = runPlan(plan);
   assert.equal(first.violation, undefined);
   assert.equal(runPlan(JSON.parse(JSON.stringify(plan)) as typeof plan).hash, first.hash);

@@ -4,6 +4,7 @@ import { test } from "node:test";
 import type { Damage, Fault, Plan, PlannedAction, PlannedOp } from "../../sim/plan.ts";
 import { type RunResult, runPlan } from "../../sim/run.ts";
 import { planFrom } from "../../sim/swarm.ts";
+import { scaledPlanFrom } from "../../sim/thresholds.ts";
 import { seedOr, seedsFrom } from "../seed.ts";
 
 /** A new kind does not compile until it is listed here. */
@@ -19,6 +20,7 @@ const kinds: Readonly<Record<Fault["kind"] | PlannedAction["kind"], true>> = {
   reset: true,
   "slow disk": true,
   "disk error": true,
+  "full disk": true,
   "clock rate": true,
   "wall jump": true,
   damage: true,
@@ -91,7 +93,8 @@ test("the seeds violate no invariant, and together meet every kind of fault and 
       runs.push(run);
       assert.ifError(run.violation);
     });
-  for (const options of searches) await check(JSON.stringify(options), () => planFrom(options));
+  for (const options of searches)
+    await check(JSON.stringify(options), () => scaledPlanFrom(options));
   for (const [what, planOf] of Object.entries(forcing)) {
     for (const seed of [0, 1, 2].map((at) => seedOr(1) + at))
       await check(`${what}, seed ${seed}`, () => planOf(seed));

@@ -21,6 +21,7 @@ const chosen: Readonly<Record<string, readonly string[]>> = {
     "test/long/life/",
     "test/long/release.",
     "test/long/operator-mutants.",
+    "test/long/thresholds.",
     "test/long/systemd-drills.",
     "test/long/clients/kubernetes/",
   ],

@@ -3,7 +3,7 @@ import type { Failpoint } from "../host/index.ts";
 
 export interface BackendOptions extends Pick<
   DatabaseOptions,
-  "disk" | "path" | "sumsPath" | "isLocked"
+  "disk" | "path" | "sumsPath" | "isLocked" | "thresholds"
 > {
   /** etcd's `--backend-batch-interval`. Default: 100. */
   readonly batchIntervalMs?: number | undefined;
@@ -54,6 +54,7 @@ export function databaseOptionsOf(options: BackendOptions): DatabaseOptions {
     isLocked: options.isLocked === true,
     onlyGrows: options.onlyGrows === true,
     sumsPath: options.sumsPath,
+    thresholds: options.thresholds,
     // A damaged file must not serve any more requests, regardless of which read found the damage.
     onDamage: options.onFailure,
     ...(options.cacheBytesMax === undefined ? {} : { cacheBytesMax: options.cacheBytesMax }),

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ManualDisk } from "../../../test/manual-disk.ts";
-import { SystemCache } from "../../../test/system-cache.ts";
+import { SystemCache } from "../../../sim/disk/system-cache.ts";
 import { ReadAttempts, whenLoaded } from "../../core/mvcc/index.ts";
 import type { DiskFile, OpenOptions } from "../host/index.ts";
 import { FileBackend } from "./backend.ts";

@@ -28,8 +28,6 @@ import { type LeafSpace, leafSpaceOf } from "./leaf-space.ts";
 import { FileRecordLoader } from "./record-loader.ts";
 import { fillOf } from "./size-fields.ts";
 
-/** A larger open batch means that the disk cannot keep up with the writes. */
-const backlogBytesMax = 32 * 1024 * 1024;
 /** Until the freelist is built, a commit may grow the file only if this share of the quota stays free. */
 const quotaShareKept = 1 / 8;
 /** 16 MiB, the size of a full batch. */
@@ -191,12 +189,12 @@ export class FileBackend implements Backend {
   }
   /** True while writers must wait, because the open batch is too large. `wake` signals the end. */
   get isBacklogged(): boolean {
-    return this.#waitingBytes > backlogBytesMax;
+    return this.#waitingBytes > this.#schedule.backlogBytesMax;
   }
 
   /** True if the waiting batch has reached three quarters of the size at which writers must wait. */
   get isNearBacklog(): boolean {
-    return this.#waitingBytes > 0.75 * backlogBytesMax;
+    return this.#waitingBytes > 0.75 * this.#schedule.backlogBytesMax;
   }
   /** The open batch's size, if a commit or a defragmentation may keep it waiting. */
   get #waitingBytes(): number {
@@ -467,6 +465,7 @@ export class FileBackend implements Backend {
   #onRefused(error: Error): void {
     const isFull = isOutOfSpace(error);
     if (isFull && this.#database.stage === "idle") {
+      this.#options.thresholds?.crossed("a commit finds the disk full");
       this.#fullError = error;
       this.#retryAtMs = this.#nowMs + retryMs;
       this.#defragmentation?.fail(error);

@@ -1,6 +1,6 @@
 // A commit runs on the main thread, a few pages in each turn of the Raft loop. This decides how
 // many.
-import { batchBytesMax, type CommitSchedule } from "./commit-schedule.ts";
+import type { CommitSchedule } from "./commit-schedule.ts";
 import type { ReadBuffer } from "./read-buffer.ts";
 
 /** The share of `stepPages` that a step of a small batch uses. */
@@ -56,7 +56,8 @@ export class CommitPace {
   nextStepPages(): number {
     const { active, committing } = this.#buffer;
     const { bytes = 0, operationCount = 0 } = committing ?? {};
-    const wanted = Math.max(bytes / batchBytesMax, operationCount / this.#schedule.batchLimit);
+    const { batchBytesMax, batchLimit } = this.#schedule;
+    const wanted = Math.max(bytes / batchBytesMax, operationCount / batchLimit);
     const owedBytes = Math.max(0, Math.min(active.bytes - this.#matchedBytes, matchedBytesMax));
     this.#matchedBytes += owedBytes;
     const share = Math.max(smallStep, Math.min(wanted, 1));

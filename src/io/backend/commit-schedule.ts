@@ -5,7 +5,9 @@ import type { Batch } from "../bbolt/index.ts";
 import type { BackendOptions } from "./backend-options.ts";
 
 /** A batch is committed early when it holds this many bytes. */
-export const batchBytesMax = 16 * 1024 * 1024;
+const batchBytesMax = 16 * 1024 * 1024;
+/** A larger open batch means that the disk cannot keep up with the writes. */
+const backlogBytesMax = 32 * 1024 * 1024;
 /**
  * A commit takes three syncs and rewrites the tree's upper pages. For a batch smaller than this,
  * that fixed cost dominates.
@@ -31,6 +33,9 @@ const urgentBuckets = new Set<BucketName>([
 export class CommitSchedule {
   /** A batch is committed early when it holds this many operations. */
   readonly batchLimit: number;
+  readonly batchBytesMax: number;
+  readonly backlogBytesMax: number;
+  readonly #thresholds: BackendOptions["thresholds"];
   readonly #intervalMs: number;
   readonly #smallIntervalMs: number;
   #committedMs: number | undefined;
@@ -46,6 +51,9 @@ export class CommitSchedule {
 
   constructor(options: BackendOptions) {
     this.batchLimit = options.batchLimit ?? 10_000;
+    this.batchBytesMax = options.thresholds?.batchBytesMax ?? batchBytesMax;
+    this.backlogBytesMax = options.thresholds?.backlogBytesMax ?? backlogBytesMax;
+    this.#thresholds = options.thresholds;
     this.#intervalMs = options.batchIntervalMs ?? 100;
     this.#smallIntervalMs = options.smallBatchIntervalMs ?? this.#intervalMs;
   }
@@ -73,7 +81,15 @@ export class CommitSchedule {
 
   isDue({ operationCount, bytes }: Batch, nowMs: number): boolean {
     if (operationCount === 0) return false;
-    if (this.#isUrgent || operationCount >= this.batchLimit || bytes >= batchBytesMax) return true;
+    if (this.#isUrgent) return true;
+    if (operationCount >= this.batchLimit) {
+      this.#thresholds?.crossed("a batch reaches its limit of operations");
+      return true;
+    }
+    if (bytes >= this.batchBytesMax) {
+      this.#thresholds?.crossed("a batch reaches its limit of bytes");
+      return true;
+    }
     const isFlowing =
       nowMs - this.#flowBeganMs >= flowMsMin && nowMs - this.#grownMs < this.#intervalMs;
     const mayWait = isFlowing && bytes < smallBatchBytesMax && !this.#hasDeletion;

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ManualDisk } from "../../../test/manual-disk.ts";
 import { seedOf } from "../../../test/seed.ts";
-import { SystemCache } from "../../../test/system-cache.ts";
+import { SystemCache } from "../../../sim/disk/system-cache.ts";
 import { bytesFromLatin1, seededRandom, zeroId } from "../../base/index.ts";
 import { Store, whenLoaded } from "../../core/mvcc/index.ts";
 import { WatchHub } from "../../core/mvcc/watch/index.ts";

@@ -1,4 +1,4 @@
-import type { Disk } from "../host/index.ts";
+import type { Disk, Thresholds } from "../host/index.ts";
 import type { CorruptFileError } from "./errors.ts";
 
 export interface DatabaseOptions {
@@ -6,6 +6,7 @@ export interface DatabaseOptions {
   readonly path: string;
   /** Opens the file read-only. It must exist. */
   readonly readOnly?: boolean;
+  readonly thresholds?: Thresholds | undefined;
   /** Size of the page cache. Default: 64 MiB. */
   readonly cacheBytesMax?: number;
   /** Skips syncs, for tests and etcd's `--unsafe-no-fsync`. */

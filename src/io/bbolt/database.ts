@@ -86,8 +86,8 @@ export class Database {
     const cacheBytesMax = options.cacheBytesMax ?? 64 * 1024 * 1024;
     this.#sums = this.#openSums(file, meta);
     this.#sync = new CommitSync(file, this.#sums, options);
-    const { onDamage } = options;
-    const pagerOptions = { cacheBytesMax, sums: this.#sums, onDamage };
+    const { onDamage, thresholds } = options;
+    const pagerOptions = { cacheBytesMax, sums: this.#sums, onDamage, thresholds };
     this.#pager = new Pager(file, options.path, meta.pageBytes, pagerOptions);
     this.#loader = new PageLoader(this.#pager, () => this.prefetches);
     this.#view = new DatabaseView(this.#pager, meta);

@@ -27,3 +27,9 @@ export { gcBoundsSeconds, type ProcessStats, type Quantiles } from "./process-st
 export { type Random, repeatableRandom } from "./random.ts";
 export { redactArguments, redactValue } from "./redact.ts";
 export { stallBoundsSeconds, StallMonitor } from "./stall-monitor.ts";
+export {
+  type ThresholdName,
+  thresholdNames,
+  type Thresholds,
+  type ThresholdSizes,
+} from "./thresholds.ts";

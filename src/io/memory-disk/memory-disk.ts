@@ -27,6 +27,8 @@ export interface MemoryDiskOptions {
 
 export class MemoryDisk implements Disk, FileOwner {
   fault: FaultInjector | undefined;
+  /** It changes when other programs fill the disk, or free it. */
+  capacityBytes: number;
   protected readonly root: DirectoryNode;
   readonly #options: MemoryDiskOptions;
   readonly #locks = new Map<number, number>();
@@ -36,6 +38,7 @@ export class MemoryDisk implements Disk, FileOwner {
   constructor(options: MemoryDiskOptions, root: DirectoryNode = new DirectoryNode(0, 0o755)) {
     this.#options = options;
     this.fault = options.fault;
+    this.capacityBytes = options.capacityBytes ?? Number.MAX_SAFE_INTEGER;
     this.root = root;
     this.#measure(root, new Set());
   }
@@ -142,8 +145,7 @@ export class MemoryDisk implements Disk, FileOwner {
   }
 
   #freeBytes(): number {
-    const capacity = this.#options.capacityBytes ?? Number.MAX_SAFE_INTEGER;
-    return Math.max(0, capacity - this.#usedPages * pageBytes);
+    return Math.max(0, this.capacityBytes - this.#usedPages * pageBytes);
   }
 
   /** Counts the holders: -1 is one exclusive, n > 0 are n shared. */

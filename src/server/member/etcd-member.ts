@@ -339,14 +339,18 @@ export class EtcdMember implements MemberState {
 
   /** Ignores the backlog while the disk is full, so that the entries that raise NOSPACE get through. */
   #isBacklogged(): boolean {
-    return this.backend.durable.isBacklogged && !this.#fullDisk.refusesWrites();
+    if (!this.backend.durable.isBacklogged || this.#fullDisk.refusesWrites()) return false;
+    this.options.thresholds?.crossed("writes wait for the backlog");
+    return true;
   }
 
   /** Whether a write of this size must be refused, because of the quota or a full disk. */
   isOverQuota(bytes: number): boolean {
     if (this.#fullDisk.refusesWrites()) return true;
     const quota = this.options.quotaBackendBytes;
-    return quota > 0 && this.backend.durable.chargedBytes + bytes >= quota;
+    const isOver = quota > 0 && this.backend.durable.chargedBytes + bytes >= quota;
+    if (isOver) this.options.thresholds?.crossed("a write exceeds the quota");
+    return isOver;
   }
 
   /** The current alarms, as Status reports them, in protobuf's text format. */

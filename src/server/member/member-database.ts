@@ -5,12 +5,14 @@
 // or runs as a long read (long-reads.ts). Tests enforce that with retired-guard.ts.
 import { ClusterRecords } from "../../core/apply/index.ts";
 import { type IndexRestore, Store } from "../../core/mvcc/index.ts";
+import type { Thresholds } from "../../io/host/index.ts";
 import type { BackendHost } from "./backend-host.ts";
 import { type LongReadDeps, LongReads } from "./long-reads.ts";
 import { forbidUse } from "./retired-guard.ts";
 import { Checkpoints } from "./snapshot/checkpoints.ts";
 
 export interface DatabaseDeps extends LongReadDeps {
+  readonly thresholds?: Thresholds | undefined;
   /** See `MemberDeps.verifies`. */
   readonly verifies?: boolean | undefined;
 }

@@ -1,5 +1,5 @@
 // The options and injected interfaces that an EtcdMember is built from.
-import type { Clock, Failpoint, Log, Random } from "../../io/host/index.ts";
+import type { Clock, Failpoint, Log, Random, Thresholds } from "../../io/host/index.ts";
 import type { Message } from "../../core/raft/index.ts";
 import type { AskPeer, RaftPort } from "../../io/rafthttp/index.ts";
 import type { Snapshotter } from "../../io/snap/index.ts";
@@ -52,6 +52,7 @@ export interface ServerOptions extends LeaseOptions, CorruptionOptions {
   /** Keys per step when a large change is applied. Default: 2048. */
   readonly applyStepKeys?: number | undefined;
   readonly applyPauseMs?: number | undefined;
+  readonly thresholds?: Thresholds | undefined;
   readonly autoCompaction: { readonly mode: "periodic" | "revision"; readonly retention: number };
   readonly watchProgressNotifyMs: number;
   readonly serverVersion: string;

@@ -25,10 +25,11 @@ export class ReplicatedState {
 
   constructor(deps: MemberDeps, isStopped: () => boolean) {
     const { options, databaseFile, log, credentials = noCredentials } = deps;
+    const { thresholds } = options;
     this.#deps = deps;
     this.cluster = new Cluster({ learnersMax: options.maxLearners });
     this.lessor = lessorFor(options);
-    this.#database = MemberDatabase.load(databaseFile.host, { ...deps, isStopped });
+    this.#database = MemberDatabase.load(databaseFile.host, { ...deps, thresholds, isStopped });
     const { store, records } = this.#database;
     this.#restoreLeases();
     this.auth = new AuthStore({ backend: store.backend, tokens: credentials.tokens, log });

@@ -2,7 +2,7 @@
 import { dirname, join } from "node:path";
 import { formatDuration, type Job } from "../../base/index.ts";
 import { committingAll, FileBackend, IndexFile } from "../../io/backend/index.ts";
-import type { Clock, Disk, Host } from "../../io/host/index.ts";
+import type { Host, Thresholds } from "../../io/host/index.ts";
 import type { BackendHost, DatabaseFile, ReceivedReader } from "../member/index.ts";
 import type { Snapshotter } from "../../io/snap/index.ts";
 import { whenUnlocked } from "./locks.ts";
@@ -13,29 +13,25 @@ type Open = (origin: "own" | "received", path?: string) => FileBackend;
 
 type ReceivedPaths = Pick<Snapshotter, "databasePath">;
 
+interface FileDeps extends Host {
+  readonly snapshotter: ReceivedPaths;
+  readonly thresholds?: Thresholds | undefined;
+}
+
 /** The member's database: the file at this path, or the one that replaced it. */
 export class OpenedBackend implements DatabaseFile {
   /** Called when the database has work for the member's next turn. */
   wake: () => void = () => {};
-  readonly #snapshotter: ReceivedPaths;
+  readonly #deps: FileDeps;
   readonly #path: string;
-  readonly #disk: Disk;
-  readonly #clock: Clock;
   readonly #open: Open;
   #file: FileBackend;
   #host: BackendHost;
   #beforeCommit: () => void = () => {};
 
-  constructor(
-    path: string,
-    { disk, clock, snapshotter }: Host & { readonly snapshotter: ReceivedPaths },
-    open: Open,
-    file: FileBackend,
-  ) {
-    this.#snapshotter = snapshotter;
+  constructor(path: string, deps: FileDeps, open: Open, file: FileBackend) {
+    this.#deps = deps;
     this.#path = path;
-    this.#disk = disk;
-    this.#clock = clock;
     this.#open = open;
     this.#file = file;
     this.#host = this.#hostOf(file);
@@ -59,15 +55,15 @@ export class OpenedBackend implements DatabaseFile {
   }
 
   openReceived(index: number): ReceivedReader {
-    const backend = this.#open("received", this.#snapshotter.databasePath(index));
+    const backend = this.#open("received", this.#deps.snapshotter.databasePath(index));
     return { backend, close: () => backend.close() };
   }
 
   install(index: number): BackendHost {
-    const received = this.#snapshotter.databasePath(index);
+    const received = this.#deps.snapshotter.databasePath(index);
     const old = this.#file;
     this.#indexFileOf(old).remove();
-    this.#disk.rename(received, this.#path);
+    this.#deps.disk.rename(received, this.#path);
     old.detachSums();
     this.#file = this.#open("own");
     this.#file.setBeforeCommit(this.#beforeCommit);
@@ -77,7 +73,7 @@ export class OpenedBackend implements DatabaseFile {
   }
 
   #indexFileOf(file: FileBackend): IndexFile {
-    return new IndexFile(this.#disk, join(dirname(dirname(this.#path)), "db.index"), file);
+    return new IndexFile(this.#deps.disk, join(dirname(dirname(this.#path)), "db.index"), file);
   }
 
   #hostOf(file: FileBackend): BackendHost {
@@ -87,7 +83,7 @@ export class OpenedBackend implements DatabaseFile {
       path,
       sizeBytes: () => file.sizeBytes(),
       inUseBytes: () => file.inUseBytes(),
-      isDiskFull: diskFullCheck(file, path, { disk: this.#disk, clock: this.#clock }),
+      isDiskFull: diskFullCheck(file, path, this.#deps),
       durable: file,
       checkpoints: this.#indexFileOf(file),
     };
@@ -102,6 +98,7 @@ export function* openingBackend(
   const { config, options, host, log, meter, failpoint } = deps;
   let opened: OpenedBackend | undefined = undefined;
   const { clock, disk } = host;
+  const { thresholds } = options;
   const startedMs = clock.nowMs();
   const sumsPath = join(dirname(dirname(path)), "db.sum");
   const open: Open = (origin, at = path) =>
@@ -117,6 +114,8 @@ export function* openingBackend(
       cacheBytesMax: config.pageCacheBytes,
       quotaBytes: options.quotaBackendBytes,
       sumsPath: origin === "own" ? sumsPath : undefined,
+      thresholds,
+      stepPages: thresholds?.commitStepPages,
       meter,
       failpoint,
       wake: () => opened?.wake(),
@@ -126,7 +125,7 @@ export function* openingBackend(
   // The empty buckets are committed first, so that no tool finds a database without them (etcd's mvcc.NewStore).
   if (file.pendingOperations > 0) yield* committingAll(file, clock);
   log.info("opened backend db", { path, took: formatDuration(clock.nowMs() - startedMs) });
-  opened = new OpenedBackend(path, { ...host, snapshotter }, open, file);
+  opened = new OpenedBackend(path, { ...host, snapshotter, thresholds }, open, file);
   return opened;
 }
 
@@ -140,7 +139,7 @@ const smallBatchIntervalMs = 1000;
 function diskFullCheck(
   file: FileBackend,
   path: string,
-  { disk, clock }: Pick<Host, "disk" | "clock">,
+  { disk, clock, thresholds }: FileDeps,
 ): () => boolean {
   let askedMs = Number.NEGATIVE_INFINITY;
   let isLow = false;
@@ -148,7 +147,8 @@ function diskFullCheck(
     const nowMs = clock.nowMs();
     if (nowMs - askedMs > freeSpaceAgeMsMax) {
       askedMs = nowMs;
-      isLow = disk.freeBytes(path) < reservedBytes;
+      isLow = disk.freeBytes(path) < (thresholds?.diskReservedBytes ?? reservedBytes);
+      if (isLow) thresholds?.crossed("free space falls below the reserve");
     }
     return isLow || file.fullError !== undefined;
   };

@@ -1,7 +1,13 @@
 import { CorruptFileError } from "../errors.ts";
 import { isLone } from "../format/lone.ts";
 import { headerBytes, Page, pageProblem } from "../format/page.ts";
-import { type DiskFile, type Extent, isDiskError, type Synced } from "../../host/index.ts";
+import {
+  type DiskFile,
+  type Extent,
+  isDiskError,
+  type Synced,
+  type Thresholds,
+} from "../../host/index.ts";
 import { PageCache } from "./page-cache.ts";
 import type { PageSums } from "./page-sums.ts";
 import { PageWriter } from "./page-writer.ts";
@@ -13,8 +19,6 @@ const adviceOnDamage =
 /** Bytes a file grows by at once; etcd's files grow alike (bbolt/db.go, `AllocSize`). */
 const growBytes = 16 * 1024 * 1024;
 
-/** A new file is 16 MiB long. Until it has grown, prefetching is not worth a thread. */
-const prefetchedFileBytesMin = 2 * growBytes;
 /**
  * Thrown to abort a read in `withoutWaiting`. It is reused, because capturing a stack trace is
  * slow.
@@ -22,6 +26,7 @@ const prefetchedFileBytesMin = 2 * growBytes;
 const wouldWait = new Error("the read would wait for the disk");
 
 export interface PagerOptions {
+  readonly thresholds?: Thresholds | undefined;
   readonly cacheBytesMax: number;
   readonly sums: PageSums | undefined;
   /** Called when a damaged page is found, before the read throws. */
@@ -41,6 +46,8 @@ export class Pager {
   readonly #header: Page;
   readonly #sums: PageSums | undefined;
   readonly #onDamage: PagerOptions["onDamage"];
+  readonly #thresholds: Thresholds | undefined;
+  readonly #growBytes: number;
   #fileBytes: number;
   #mayWait = true;
   #missed: Extent | undefined;
@@ -56,6 +63,8 @@ export class Pager {
     this.#onDamage = options.onDamage;
     this.writer = new PageWriter(file, pageBytes);
     this.#header = Page.ofLength(pageBytes);
+    this.#thresholds = options.thresholds;
+    this.#growBytes = options.thresholds?.fileGrowBytes ?? growBytes;
     this.#fileBytes = file.size();
   }
 
@@ -99,9 +108,9 @@ export class Pager {
     this.#cache.trim();
   }
 
-  /** Whether pages are worth loading off this thread. */
+  /** Whether pages are worth loading off this thread. They are not until a new file has grown again. */
   get prefetches(): boolean {
-    return this.file.readCached !== undefined && this.#fileBytes >= prefetchedFileBytesMin;
+    return this.file.readCached !== undefined && this.#fileBytes >= 2 * this.#growBytes;
   }
 
   /**
@@ -117,6 +126,7 @@ export class Pager {
       return undefined;
     } catch (error) {
       if (error !== wouldWait) throw error;
+      this.#thresholds?.crossed("a read meets a cold page");
       return this.#missed;
     } finally {
       this.#mayWait = before;
@@ -278,7 +288,7 @@ export class Pager {
   grow(highWater: number): void {
     const required = (highWater + 1) * this.pageBytes;
     if (required <= this.#fileBytes) return;
-    const grown = required + growBytes;
+    const grown = required + this.#growBytes;
     this.file.truncate(grown);
     this.#fileBytes = grown;
   }

@@ -3,7 +3,13 @@
 // under load to keep the startup after a crash short.
 import { Budget, type Job, runToEnd } from "../../../base/index.ts";
 import { checkpointing, finishedCompaction, type Store } from "../../../core/mvcc/index.ts";
-import { type Cancel, type Clock, drive, type Log } from "../../../io/host/index.ts";
+import {
+  type Cancel,
+  type Clock,
+  drive,
+  type Log,
+  type Thresholds,
+} from "../../../io/host/index.ts";
 import type { BackendHost } from "../backend-host.ts";
 
 const MiB = 1024 * 1024;
@@ -38,6 +44,7 @@ interface Deps {
   readonly backend: BackendHost;
   readonly clock: Clock;
   readonly log: Log;
+  readonly thresholds?: Thresholds | undefined;
 }
 
 /**
@@ -63,6 +70,7 @@ export class Checkpoints {
     this.#lastPutBytes = deps.store.counts.putBytes;
     this.#lastMs = previous === undefined ? deps.clock.nowMs() : previous.#lastMs;
     if (this.#lastRevision === 0) return;
+    deps.thresholds?.crossed("a checkpoint is loaded");
     deps.log.debug("loaded the index from a checkpoint", { revision: this.#lastRevision });
   }
 
@@ -80,7 +88,9 @@ export class Checkpoints {
     const { store } = this.#deps;
     if (!this.#isOvertaken() || (this.#writing ?? 0) >= store.compactedRevision) return;
     this.#cancel();
-    if (store.pendingCompactions === 1) this.#start();
+    if (store.pendingCompactions !== 1) return;
+    this.#deps.thresholds?.crossed("a compaction waits for a checkpoint");
+    this.#start();
   }
 
   /** Abandons the checkpoint that is being written. */
@@ -93,19 +103,22 @@ export class Checkpoints {
    * crash would have to read all of it.
    */
   #isOvertaken(): boolean {
-    const { store, backend } = this.#deps;
-    if (backend.checkpoints === undefined || backend.sizeBytes() < largeBytesMin) return false;
+    const { store, backend, thresholds } = this.#deps;
+    const isLarge = backend.sizeBytes() >= (thresholds?.checkpointLargeBytesMin ?? largeBytesMin);
+    if (backend.checkpoints === undefined || !isLarge) return false;
     return this.#lastRevision === 0 || store.compactedRevision > this.#lastRevision;
   }
 
   #isWanted(): boolean {
-    const { store, backend } = this.#deps;
+    const { store, backend, thresholds } = this.#deps;
     // During a compaction, the index is partly updated.
     if (backend.checkpoints === undefined || store.pendingCompactions > 0) return false;
-    if (store.index.size < keysMin && backend.sizeBytes() < databaseBytesMin) return false;
+    const hasFewKeys = store.index.size < (thresholds?.checkpointKeysMin ?? keysMin);
+    const behindMax = thresholds?.checkpointRevisionsBehindMax ?? revisionsBehindMax;
+    if (hasFewKeys && backend.sizeBytes() < databaseBytesMin) return false;
     return (
       this.#lastRevision === 0 ||
-      store.currentRevision - this.#lastRevision > revisionsBehindMax ||
+      store.currentRevision - this.#lastRevision > behindMax ||
       store.counts.putBytes - this.#lastPutBytes > bytesBehindMax ||
       store.compactedRevision !== this.#lastCompacted
     );
@@ -125,7 +138,8 @@ export class Checkpoints {
 
   #start(): void {
     const { store, clock } = this.#deps;
-    const keys = Math.max(keysPerStep, Math.ceil(store.index.size / stepsMax));
+    const stepKeysMin = this.#deps.thresholds?.checkpointStepKeys ?? keysPerStep;
+    const keys = Math.max(stepKeysMin, Math.ceil(store.index.size / stepsMax));
     this.#cancel = drive(clock, this.#saving(keys));
   }
 
@@ -144,6 +158,7 @@ export class Checkpoints {
       if (!isWhole) writer.abandon();
     }
     if (isWhole && writer.finish(revision, compacted)) {
+      this.#deps.thresholds?.crossed("a checkpoint is saved");
       log.debug("saved a checkpoint of the index", { revision });
     }
     this.#lastRevision = revision;

@@ -6,14 +6,15 @@ import { ClusterRecords } from "../../../core/apply/index.ts";
 import type { Lessor } from "../../../core/lease/index.ts";
 import type { Member } from "../../../core/membership/index.ts";
 import { type Backend, IndexRestore } from "../../../core/mvcc/index.ts";
-import { type Cancel, type Clock, drive } from "../../../io/host/index.ts";
+import { type Cancel, type Clock, drive, type Thresholds } from "../../../io/host/index.ts";
 import type { ReceivedReader } from "../backend-host.ts";
 
 /** Records per step. Each takes about 2 µs. */
-const stepRecords = 2048;
+const stepRecordsDefault = 2048;
 
 export interface ReceivedDeps {
   readonly clock: Clock;
+  readonly thresholds?: Thresholds | undefined;
   /** Opens the received database. Without it, the index is built during the installation. */
   readonly openReceived?: ((index: number) => ReceivedReader) | undefined;
   /** Creates an empty lessor. */
@@ -77,8 +78,12 @@ export class ReceivedDatabase {
   *#reading(backend: Backend, index: number): Job<Prepared> {
     // Yield first, because the first step runs inside a turn.
     yield;
+    const { thresholds } = this.#deps;
+    const stepRecords = thresholds?.receivedStepRecords ?? stepRecordsDefault;
     const [restore, lessor] = [new IndexRestore(backend), this.#deps.newLessor()];
     yield* restore.reading(new Budget(() => stepRecords));
+    if (restore.index.size > stepRecords)
+      thresholds?.crossed("a received database is read in steps");
     const records = new ClusterRecords(backend);
     let leases = records.leases(stepRecords);
     while (leases.length > 0) {

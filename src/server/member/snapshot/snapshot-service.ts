@@ -50,6 +50,7 @@ export class SnapshotService {
     this.#files = this.#makeFiles();
     this.#received = new ReceivedDatabase({
       clock: deps.clock,
+      thresholds: deps.options.thresholds,
       openReceived: (index) => deps.databaseFile.openReceived(index),
       newLessor: () => lessorFor(deps.options),
     });

@@ -5,6 +5,7 @@
 // therefore makes the file grow, which can raise NOSPACE. So the compaction counts the leaves that
 // it has changed, and waits for a commit before their copies would use too much of the remaining
 // space.
+import type { Thresholds } from "../../../io/host/index.ts";
 import type { BackendHost } from "../backend-host.ts";
 
 /**
@@ -27,6 +28,7 @@ export interface Quota {
   /** Zero or less means that there is no quota. */
   readonly bytes: number;
   readonly host: BackendHost;
+  readonly thresholds?: Thresholds | undefined;
   readonly isAlarmRaised: () => boolean;
 }
 
@@ -52,14 +54,16 @@ export class CompactionCommits {
    * Counts the leaf of a deleted record, and sets `isDue` if the next commit has no room for more.
    */
   deleted(main: number, sub: number): void {
-    const { bytes: quotaBytes, host, isAlarmRaised } = this.#quota;
+    const { bytes: quotaBytes, host, isAlarmRaised, thresholds } = this.#quota;
     const { leaves, isDefragmenting } = host.durable;
     const size = host.sizeBytes();
     const isFull = quotaBytes - size < fullRoomBytes && isAlarmRaised();
     // The quota ignores free pages during a defragmentation, and a full file needs one anyway.
     if (quotaBytes <= 0 || isDefragmenting || isFull) return;
-    const allowed = Math.max(copiedBytesMin, (quotaBytes - size) * roomShare);
+    const allowedMin = thresholds?.compactionCopiedBytesMin ?? copiedBytesMin;
+    const allowed = Math.max(allowedMin, (quotaBytes - size) * roomShare);
     if (size <= allowed) return;
+    thresholds?.crossed("a compaction counts leaves near the quota");
     const leaf = leaves.leafOf(main, sub);
     if (leaf !== undefined && leaf.id === this.#lastLeaf) return;
     this.#lastLeaf = leaf?.id;
@@ -73,6 +77,7 @@ export class CompactionCommits {
     if (excess < 0) return;
     this.#freeBytes ??= leaves.freeBytesFor(this.#largestBytes);
     this.isDue = excess >= this.#freeBytes;
+    if (this.isDue) thresholds?.crossed("a compaction waits for a commit near the quota");
   }
 
   /**

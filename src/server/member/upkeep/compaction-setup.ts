@@ -23,6 +23,7 @@ export function compactionRunnerOf(
     quota: () => ({
       bytes: options.quotaBackendBytes,
       host: backend(),
+      thresholds: options.thresholds,
       isAlarmRaised: () => alarms.isRaised(AlarmType.NOSPACE),
     }),
   });

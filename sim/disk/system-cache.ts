@@ -1,5 +1,5 @@
 // Stands in for the system's cache of a file, and counts the pages that the main thread waits for.
-import type { DiskFile } from "../src/io/host/index.ts";
+import type { DiskFile } from "../../src/io/host/index.ts";
 
 const pageBytes = 4096;
 
