@@ -35,9 +35,9 @@ export function* booting(deps: BootDeps, findingCluster: () => Job<FirstCluster>
   try {
     const { healer, backend } = deps;
     healer.checkLogExists();
-    const booted = yield* openingLog(deps, findingCluster);
+    const { booted, correction } = yield* openingLog(deps, findingCluster);
     const records = new ClusterRecords(backend.host.backend);
-    if (deps.correction !== undefined) correctMembers(records, deps.correction, deps.log);
+    if (correction !== undefined) correctMembers(records, correction, deps.log);
     const checked = healer.checkBooted(booted, records.consistentIndex());
     const snapDirectory = `${deps.config.dataDirectory}/member/snap`;
     // Entries that etcd 3.5 or 3.6 has applied must not be replayed by our rules (see old-log.ts).
@@ -51,7 +51,10 @@ export function* booting(deps: BootDeps, findingCluster: () => Job<FirstCluster>
   }
 }
 
-function* openingLog(deps: BootDeps, findingCluster: () => Job<FirstCluster>): Job<Booted> {
+function* openingLog(
+  deps: BootDeps,
+  findingCluster: () => Job<FirstCluster>,
+): Job<{ booted: Booted; correction: BootDeps["correction"] }> {
   const { config, host, log, backend, failpoint, sha1, autopilot, admission } = deps;
   requireKnownStorage(backend, log);
   const walDirectory = walDirectoryOf(config);
@@ -64,7 +67,8 @@ function* openingLog(deps: BootDeps, findingCluster: () => Job<FirstCluster>): J
   if (!isNew && new ClusterRecords(backend.host.backend).consistentIndex() > 0) {
     dropForeignMark({ disk: host.disk, directory: walDirectory, log }, backend.stampedTxid);
   }
-  return bootstrap({
+  let { correction } = deps;
+  const booted = bootstrap({
     disk: host.disk,
     clock: host.clock,
     log,
@@ -82,8 +86,17 @@ function* openingLog(deps: BootDeps, findingCluster: () => Job<FirstCluster>): J
     ...found,
     ...(autopilot && bootstrapOptionsOf(admission)),
     forceNewCluster: autopilot?.forces ?? config.forceNewCluster,
-    recoverDatabase: (logBegins) => recoverDatabase(log, backend, logBegins),
+    recoverDatabase: (logBegins) => {
+      const inspected = backend.host;
+      const index = recoverDatabase(log, backend, logBegins);
+      // A power loss can undo the rename of an installed database, but keep its later commits. The
+      // correction then lists the members as of the snapshot, and would undo the changes since. That
+      // database needs none, because its members were corrected when it was first installed.
+      if (backend.host !== inspected && index > logBegins) correction = undefined;
+      return index;
+    },
   });
+  return { booted, correction };
 }
 
 /**
