@@ -91,7 +91,10 @@ async function startRenderers(space: Workspace, root: Etcd): Promise<void> {
   const render = `exec quorate render prod/ --watch --user "root:${passwordOf("root")}"`;
   for (const name of ["web1", "web2"]) space.start(`${render} -o ${name}.env --report ${name}`);
   space.start(`${render} -o web3.env --report web3 --reload 'grep -q POOL=10 web3.env'`);
-  await untilTrue("three reports", async () => (await root.count({ prefix: reports })) === 3);
+  await untilTrue(
+    "three reports and their records",
+    async () => (await root.count({ prefix: reports })) === 6,
+  );
 }
 
 const hasAuthors = async (root: Etcd): Promise<boolean> =>
