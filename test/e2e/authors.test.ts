@@ -178,7 +178,8 @@ test("requests to Go's etcd have authors too, with JWTs, certificates, locks and
   );
 });
 
-const shortLog = [cheapPasswords, "--snapshot-count=5", "--snapshot-catchup-entries=2"];
+/** The log is long enough that only a stopped member needs a snapshot. */
+const shortLog = [cheapPasswords, "--snapshot-count=5", "--snapshot-catchup-entries=80"];
 
 const untilNames = (endpoints: string, changes: Change[], names: string): Promise<void> =>
   untilTrue(
