@@ -104,3 +104,20 @@ test("there is no early campaign if the lost peer is a follower, or if pre-vote 
     assert.deepEqual([follower.lead, follower.requests], [leader, []]);
   }
 });
+
+test("of two candidates with equal logs, only the better gets the vote", () => {
+  const votesForSecond = (best: Partial<Message>): boolean => {
+    const { lost } = new Follower();
+    for (const fields of [{ from: 4n }, best])
+      lost.admits(message(MsgPreVote, { ...fields, context: early }));
+    assert.equal(lost.admits(message(MsgVote, best)), true);
+    return lost.admits(message(MsgVote, { from: 4n }));
+  };
+  assert.deepEqual([{ from: 3n }, { from: 3n, index: 11 }].map(votesForSecond), [false, true]);
+});
+
+test("the best follower votes for an early candidate that has won its pre-vote first", () => {
+  const { lost } = new Follower();
+  lost.admits(message(MsgPreVote, { context: early }));
+  assert.equal(lost.admits(message(MsgVote)), true);
+});

@@ -34,11 +34,10 @@ interface EarlyElection {
   readonly endMs: number;
   /** This member's last request for a pre-vote. */
   ownRequest: Message | undefined;
-  /**
-   * The better candidates that have requested a pre-vote. Once there is one, this member stops
-   * competing.
-   */
-  readonly candidates: Set<Id64>;
+  /** The other members' early requests for a pre-vote. */
+  readonly requests: Map<Id64, Message>;
+  /** True once a better candidate has requested a pre-vote. This member then stops competing. */
+  hasYielded: boolean;
 }
 
 export class LostLeader {
@@ -72,7 +71,13 @@ export class LostLeader {
         "leader-member-id": id64Hex(id),
       });
       const endMs = clock.nowMs() + electionMs - raft.electionElapsed * heartbeatMs;
-      this.#election = { term: raft.term, endMs, ownRequest: undefined, candidates: new Set() };
+      this.#election = {
+        term: raft.term,
+        endMs,
+        ownRequest: undefined,
+        requests: new Map(),
+        hasYielded: false,
+      };
       raft.forgetLeader();
       raft.campaign();
     });
@@ -99,12 +104,10 @@ export class LostLeader {
       case MessageType.MsgPreVote:
         return this.#admitsPreVote(message);
       case MessageType.MsgPreVoteResp:
-        return (this.#current()?.candidates.size ?? 0) === 0;
+        return this.#current()?.hasYielded !== true;
       case MessageType.MsgVote:
         // Only the votes of a leadership transfer have a context.
-        return (
-          message.context.length > 0 || (this.#current()?.candidates.has(message.from) ?? true)
-        );
+        return message.context.length > 0 || this.#admitsVote(message);
       default:
         return true;
     }
@@ -112,24 +115,38 @@ export class LostLeader {
 
   /**
    * All followers campaign at the same time. Each supports only a candidate that is better than
-   * itself, so the vote does not split.
+   * itself, so normally only the best one wins its pre-vote.
    */
   #admitsPreVote(request: Message): boolean {
     const isEarly = equalBytes(request.context, earlyContext);
     if (isEarly) this.#earlyMs = this.#deps.clock.nowMs();
     const election = this.#current();
     if (election === undefined) return true;
-    const { ownRequest, candidates } = election;
+    const { ownRequest, requests } = election;
+    if (isEarly) requests.set(request.from, request);
     if (isEarly && (ownRequest === undefined || isBetter(request, ownRequest))) {
-      candidates.add(request.from);
+      election.hasYielded = true;
       return true;
     }
     // Repeat our own request. The sender may have ignored it, before it noticed that the leader is
     // down.
     this.#deps.loop.request((raft) => {
-      if (this.#current()?.candidates.size === 0) raft.campaign();
+      if (this.#current()?.hasYielded === false) raft.campaign();
     });
     return false;
+  }
+
+  /**
+   * Among five members, the second best can win its pre-vote before it hears of the best. If the best
+   * wins too, its supporters must agree on it. If it does not, its own vote replaces the one that a
+   * supporter has withheld. It can give that vote only if their logs are equal.
+   */
+  #admitsVote(request: Message): boolean {
+    const requests = this.#current()?.requests;
+    if (requests === undefined) return true;
+    const isPreferred = (other: Message): boolean =>
+      compareLogs(other, request) === 0 && isBetter(other, request);
+    return requests.has(request.from) && ![...requests.values()].some(isPreferred);
   }
 
   /**
@@ -145,6 +162,9 @@ export class LostLeader {
   }
 }
 
+const compareLogs = (one: Message, other: Message): number =>
+  one.logTerm - other.logTerm || one.index - other.index;
+
 /** Orders candidates by their logs, as raft does, and then by id. */
 const isBetter = (one: Message, other: Message): boolean =>
-  (one.logTerm - other.logTerm || one.index - other.index || other.from - one.from) > 0;
+  (compareLogs(one, other) || other.from - one.from) > 0;
