@@ -70,10 +70,12 @@ async function renews({ developer, releaser, url, write, state }: Scene): Promis
   await sees(dialog(releaser), "Nothing was written, because prod/db/pool changed");
   await press(button(dialog(releaser), "Cancel"));
   await press(button(developer, "Refresh"));
+  await press(button(developer, "Review again"));
   await press(button(developer, "Request again"));
   await sees(dialog(developer).locator(".removed"), "15");
   await confirm(developer, "Request");
-  await press(button(releaser, "Refresh"));
+  await releaser.reload();
+  await press(button(releaser, "Review again"));
   await button(releaser, "Approve").waitFor();
   await press(button(releaser, "Reject"));
   await confirm(releaser, "Reject", { Reason: "Too many" });
@@ -104,6 +106,46 @@ async function edits({ developer, releaser, url, state }: Scene): Promise<void> 
   await confirm(releaser, "Save", { Reason: "An outage" });
   await sees(releaser.getByRole("article").first(), "An outage");
   assert.equal((await state())["prod/db/pool"], "60");
+}
+
+async function noticesEdits({ releaser, url, write, state }: Scene): Promise<void> {
+  const store = (value: string): Promise<number> => {
+    const changes = ["prod/size", "prod/password"].map((key) => ({ key, replaces: 0, value }));
+    const request = { version: 1, by: "developer", time: "2027-01-01T00:00:00Z", reason, changes };
+    return write({ "_quorate/requests/prod/edited": JSON.stringify(request) });
+  };
+  const reloads: Record<string, () => Promise<unknown>> = {
+    secrets: () => press(button(releaser, "Show secrets")),
+    cancel: async () => {
+      await press(button(releaser, "Approve"));
+      await sees(dialog(releaser), "the request changed after you opened it");
+      await press(button(dialog(releaser), "Cancel"));
+    },
+    refresh: () => press(button(releaser, "Refresh")),
+    back: async () => {
+      await press(link(releaser, "All requests"));
+      await link(releaser, "Review").waitFor();
+      await releaser.goBack();
+    },
+    reload: () => releaser.reload(),
+  };
+  await store("first");
+  await releaser.goto(`${url}#requests?id=prod/edited`);
+  await button(releaser, "Approve").waitFor();
+  for (const [value, reload] of Object.entries(reloads)) {
+    await store(value);
+    await reload();
+    await sees(releaser, "Check every value again");
+    assert.equal(await button(releaser, "Approve").count(), 0);
+    await press(button(releaser, "Review again"));
+    await sees(releaser.locator(".added"), value);
+  }
+  // A request that has not changed needs no new review.
+  await press(button(releaser, "Show secrets"));
+  await sees(releaser.getByRole("article", { name: "prod/password" }), "reload");
+  await press(button(releaser, "Approve"));
+  await confirm(releaser, "Approve");
+  assert.equal((await state())["prod/size"], "reload");
 }
 
 const runs = [
@@ -148,6 +190,9 @@ for (const { kind, width } of runs)
       );
       await t.test("an edit is withdrawn, approved by its requester, or saved with a reason", () =>
         edits(scene),
+      );
+      await t.test("no reload replaces a request that was edited during its review", () =>
+        noticesEdits(scene),
       );
     }
     assert.deepEqual(problems.flat(), []);

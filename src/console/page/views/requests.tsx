@@ -1,6 +1,6 @@
 // The open change requests and the decisions, or one of them.
 import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import type { RequestSummary } from "../../server/index.ts";
 import type { Answer, Arguments } from "../api.ts";
 import { Action } from "../components/action-dialog.tsx";
@@ -111,11 +111,38 @@ function SummaryCard({
   );
 }
 
-/** It does not poll, so the request cannot change while somebody reads it. */
+/**
+ * Remembers the digest that was shown first, until the user asks for a new review. It is kept in the
+ * browser's history entry, so that it also outlasts a reload, a new sign-in and the back button.
+ */
+function useReviewed(id: string, digest: string | undefined) {
+  const saved = history.state as { id: string; reviewed: string | undefined } | null;
+  const [reviewed, setReviewed] = useState(saved?.id === id ? saved.reviewed : undefined);
+  useLayoutEffect(() => {
+    if (reviewed === undefined) setReviewed(digest);
+    else history.replaceState({ id, reviewed }, "");
+  }, [reviewed, digest]);
+  return {
+    hasChanged: digest !== undefined && reviewed !== undefined && digest !== reviewed,
+    reviewAgain: (): void => setReviewed(digest),
+  };
+}
+
+const ChangedNotice = ({ onReview }: { onReview: () => void }) => (
+  <p class="notice bad row" role="alert">
+    <span class="grow">
+      This request or one of its keys changed after you opened it. Check every value again.
+    </span>
+    <button onClick={onReview}>Review again</button>
+  </p>
+);
+
 function OneRequest({ id }: { id: string }) {
   const [showsSecrets, setShowsSecrets] = useState(false);
   const [isUndone, setUndone] = useState(false);
   const loaded = useCall("changeRequest", { id, showsSecrets });
+  const { hasChanged, reviewAgain } = useReviewed(id, loaded.data?.open?.digest);
+  if (hasChanged) return <ChangedNotice onReview={reviewAgain} />;
   if (loaded.data === undefined) return <Pending {...loaded} />;
   if (loaded.data === null)
     return <p class="card empty">This request was withdrawn, or its record no longer exists.</p>;
