@@ -282,6 +282,18 @@ async function givesReasons({
   assert.equal((await newestChange()).reasons, undefined, "an import does not get the old reason");
 }
 
+async function warnsOfJson({ write, request, review }: Team): Promise<void> {
+  await write({
+    "prod/a": '{"a":1}',
+    "staging/a": '{"a":2,}',
+    "prod/b": "{}",
+    "staging/b": '{"b":1}',
+  });
+  assert.deepEqual((await review(await request("a", "b"))).warnings, [
+    "prod/a: The current value is JSON, but the requested one is not valid JSON.",
+  ]);
+}
+
 async function pages({ write, releaser, request, review, root }: Team): Promise<void> {
   const numbered = (prefix: string, length: number) =>
     Object.fromEntries(Array.from({ length }, (_, at) => [prefix + at, "v"]));
@@ -363,6 +375,7 @@ const cases = {
   "the preview of an approval shortens and folds nothing": showsEverything,
   "missing grants are named, and a plain promotion needs none": needsGrants,
   "a direct change has its own reason and no other": givesReasons,
+  "an approver is warned of broken JSON": warnsOfJson,
   "lists have pages, and the largest request is previewed whole": pages,
   "requests and reasons survive a compaction and a restore, which reuses a revision": lasts,
 };

@@ -28,13 +28,19 @@ export interface Put extends Draft {
 }
 
 /** A program that reads a JSON document may depend on its syntax, and on its being one line. */
-export function jsonWarnings(current: Uint8Array, value: Uint8Array, advice = ""): string[] {
+export function jsonWarnings(
+  current: Uint8Array,
+  value: Uint8Array,
+  { advice = "", subject = "yours" } = {},
+): string[] {
   if (!isJson(current)) return [];
-  if (!isJson(value)) return ["The current value is JSON, but yours is not valid JSON."];
+  if (!isJson(value)) return [`The current value is JSON, but ${subject} is not valid JSON.`];
   const [was, is] = [current, value].map(
     (bytes) => !String(Buffer.from(bytes)).trim().includes("\n"),
   );
-  return was && !is ? [`The current value is on one line, and yours is indented.${advice}`] : [];
+  return was && !is
+    ? [`The current value is on one line, and ${subject} is indented.${advice}`]
+    : [];
 }
 
 function ttlSecondsOf(text: string): number | undefined {
@@ -89,7 +95,7 @@ async function put(context: Context, args: Put): Promise<Plan> {
   const warnings =
     now === undefined
       ? []
-      : jsonWarnings(now.bytes, value, " Press Compact to keep it on one line.");
+      : jsonWarnings(now.bytes, value, { advice: " Press Compact to keep it on one line." });
   const typeWarning = typeWarningOf(key, { current: now?.bytes, wanted: value });
   const changes = [{ key, current: currentOf(now), wanted: { value, lease } }];
   return {

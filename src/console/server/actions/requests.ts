@@ -5,13 +5,15 @@ import {
   planRejection,
   planRenewal,
   planWithdrawal,
+  type Review,
   targetOf,
 } from "../../../operations/requests/index.ts";
-import { unescaped } from "../../../operations/values/index.ts";
+import { escapeBytes, unescaped } from "../../../operations/values/index.ts";
 import type { Context } from "../context.ts";
 import { permissionsOf } from "../permissions.ts";
 import { readReview } from "../reads/requests.ts";
 import { describeChanges, typeWarningsOf } from "./key-changes.ts";
+import { jsonWarnings } from "./keys.ts";
 import type { Plan } from "./plan.ts";
 import { requestPrompt, statementOf } from "./reason.ts";
 
@@ -37,6 +39,13 @@ async function reviewed(context: Context, { id, digest }: RequestArguments) {
   );
 }
 
+const jsonWarningsOf = ({ changes }: Review): string[] =>
+  changes.flatMap(({ key, current, wanted }) => {
+    if (current === undefined || wanted === undefined) return [];
+    const warnings = jsonWarnings(current.value, wanted.value, { subject: "the requested one" });
+    return warnings.map((text) => `${escapeBytes(key)}: ${text}`);
+  });
+
 async function approveRequest(context: Context, args: RequestArguments): Promise<Plan> {
   const { review, forbidden } = await reviewed(context, args);
   const described = describeChanges(review.changes, undefined);
@@ -48,7 +57,7 @@ async function approveRequest(context: Context, args: RequestArguments): Promise
     isShownWhole: true,
     forbidden: forbidden.approve,
     isRefused: isHidden,
-    warnings: isHidden ? [mustShow] : [],
+    warnings: [...(isHidden ? [mustShow] : []), ...jsonWarningsOf(review)],
     typeWarnings: typeWarningsOf(review.changes),
     prompt: "The values and your decision are written in one transaction, under your login.",
     async *run() {
@@ -89,6 +98,7 @@ async function renewRequest(context: Context, args: RequestArguments): Promise<P
     prompt: requestPrompt(targetOf(review.id)),
     warnings: [
       "You become the requester. Check that the values do not take back a newer change that should stay.",
+      ...jsonWarningsOf(review),
     ],
     run: async () =>
       commit(context.etcd, planRenewal(review, await statementOf(context, args.reason))),
