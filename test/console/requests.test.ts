@@ -5,7 +5,7 @@ import { test } from "node:test";
 import type { Calls, ChangeSet, RequestSummary } from "../../src/console/server/index.ts";
 import { longTimeouts, run } from "../e2e/command.ts";
 import { bothKinds, type Kind } from "../e2e/server-process.ts";
-import { outputOf } from "../operations/quorate.ts";
+import { outputOf, quorate } from "../operations/quorate.ts";
 import { peer } from "../peers/peers.ts";
 import { beforeEachTransaction, startOffice } from "./office.ts";
 import { passwordOf, requestingTeam } from "./team.ts";
@@ -294,6 +294,16 @@ async function warnsOfJson({ write, request, review }: Team): Promise<void> {
   ]);
 }
 
+async function namesEqualKeys({ root, write }: Team): Promise<void> {
+  await write({ "staging/port": "1", "prod/port": "1" });
+  const words = [userFlag("developer"), ...promote, "--request", "--reason=load", "a"];
+  assert.match(
+    (await quorate(root, ...words, "port")).err,
+    /leaves out .*: prod\/port\n1 key requested/,
+  );
+  assert.match((await quorate(root, ...words)).err, /^1 key requested/);
+}
+
 async function pages({ write, releaser, request, review, root }: Team): Promise<void> {
   const numbered = (prefix: string, length: number) =>
     Object.fromEntries(Array.from({ length }, (_, at) => [prefix + at, "v"]));
@@ -376,6 +386,7 @@ const cases = {
   "missing grants are named, and a plain promotion needs none": needsGrants,
   "a direct change has its own reason and no other": givesReasons,
   "an approver is warned of broken JSON": warnsOfJson,
+  "a request names the equal keys that it leaves out": namesEqualKeys,
   "lists have pages, and the largest request is previewed whole": pages,
   "requests and reasons survive a compaction and a restore, which reuses a revision": lasts,
 };

@@ -1,4 +1,5 @@
 // diff of two prefixes, and promote.
+import { equalBytes } from "../../../base/index.ts";
 import type { Etcd } from "../../../client/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import {
@@ -136,6 +137,22 @@ async function checkEqualKeys(
     );
 }
 
+/** A request holds only changes, so its approval cannot do what `checkEqualKeys` does. */
+function warnOfEqualKeys(
+  call: Call,
+  { target }: Environments,
+  names: readonly Uint8Array[],
+  changes: readonly Change[],
+): void {
+  const equal = names
+    .map((name) => ({ key: Buffer.concat([target, name]) }))
+    .filter(({ key }) => !changes.some((change) => equalBytes(change.key, key)));
+  if (equal.length > 0)
+    call.err(
+      `the request leaves out keys that are already equal, and can be approved even if they change: ${keyList(equal)}\n`,
+    );
+}
+
 export const promote = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd, settings) => {
     checkReasonFlags(call);
@@ -156,6 +173,7 @@ export const promote = (call: Call): Promise<number | void> =>
     const tooLarge = whyTooLarge(changes);
     if (tooLarge !== undefined) throw new ExitError(1, `nothing was promoted: ${tooLarge}`);
     const record = await planRecord(call, etcd, settings, changes);
+    if (record?.request !== undefined) warnOfEqualKeys(call, environments, names, changes);
     const writes = changes.length > 0 && !call.flags.bool("dry-run");
     if (writes) await checkEqualKeys(etcd, environments, names, at);
     const write = (): Promise<number> =>
