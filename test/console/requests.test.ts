@@ -304,6 +304,19 @@ async function namesEqualKeys({ root, write }: Team): Promise<void> {
   assert.match((await quorate(root, ...words)).err, /^1 key requested/);
 }
 
+async function advisesSplitting({ signIn, revision }: Team): Promise<void> {
+  const modRevision = await revision();
+  const ask = async (user: string, ...keys: string[]): Promise<void> => {
+    const edits = keys.map((key) => ({ key, text: "mine", encoding: "text", modRevision }));
+    const person = await signIn(user);
+    await (await person.review("saveRows", { edits, isRequest: true, reason: "load" })).confirm();
+  };
+  for (const user of ["developer", "plain"])
+    await assert.rejects(ask(user, "staging/a", "prod/a"), /Split it into one change for each/);
+  await assert.rejects(ask("plain", "prod/a", "prod/gone"), /prefix _quorate\/requests\/prod\//);
+  await ask("developer", "prod/a", "prod/gone");
+}
+
 async function pages({ write, releaser, request, review, root }: Team): Promise<void> {
   const numbered = (prefix: string, length: number) =>
     Object.fromEntries(Array.from({ length }, (_, at) => [prefix + at, "v"]));
@@ -387,6 +400,7 @@ const cases = {
   "a direct change has its own reason and no other": givesReasons,
   "an approver is warned of broken JSON": warnsOfJson,
   "a request names the equal keys that it leaves out": namesEqualKeys,
+  "a request across environments is advised to be split": advisesSplitting,
   "lists have pages, and the largest request is previewed whole": pages,
   "requests and reasons survive a compaction and a restore, which reuses a revision": lasts,
 };

@@ -33,8 +33,20 @@ function whyNot(
   { changes, permissions }: NonNullable<Plan["recordable"]>,
 ): string | undefined {
   if (changes.length === 0) return undefined;
-  const missing = missingGrants(step, commonTarget(changes), permissions);
-  const cause = missing === undefined ? whyUnrecordable(changes) : `you need ${missing}`;
+  const target = commonTarget(changes);
+  const missing = missingGrants(step, target, permissions);
+  // A grant on the common target would be wider than any of the keys needs.
+  const shouldSplit = changes
+    .map((change) => commonTarget([change]))
+    .some(
+      (own) =>
+        (target.length === 0 && own.length > 0) ||
+        missingGrants(step, own, permissions) === undefined,
+    );
+  const advice = shouldSplit
+    ? "its keys are in folders that your roles do not cover together. Split it into one change for each folder"
+    : `you need ${missing}`;
+  const cause = missing === undefined ? whyUnrecordable(changes) : advice;
   return (
     cause &&
     `This change cannot ${step === "request" ? "be requested" : "have a reason"}, because ${cause}.`
