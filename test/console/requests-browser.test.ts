@@ -148,6 +148,27 @@ async function noticesEdits({ releaser, url, write, state }: Scene): Promise<voi
   assert.equal((await state())["prod/size"], "reload");
 }
 
+const shop = {
+  "prod/shop.": "read",
+  "_quorate/requests/prod/shop.": "readwrite",
+  "shop.": "read",
+  "_quorate/requests/shop.": "readwrite",
+} as const;
+
+async function offers({ url, write }: Scene, page: Page): Promise<void> {
+  await write({ "prod/shop.host": "in-a-folder", "shop.host": "at-the-top" });
+  await page.goto(`${url}#keys?key=prod/shop.host`);
+  await sees(page.getByRole("article"), "in-a-folder");
+  assert.equal(await button(page, "Edit").count(), 0);
+  await page.goto(`${url}#environments?source=shop.&target=prod/shop.`);
+  await sees(page, /on the prefix _quorate\/requests\/prod\/$/);
+  await page.goto(`${url}#keys?key=shop.host`);
+  await press(button(page, "Edit"));
+  await retype(page, "other");
+  await confirm(page, "Request", { Reason: reason });
+  await button(page, "Withdraw").waitFor();
+}
+
 const runs = [
   { kind: "quorate", width: 1200 },
   { kind: "etcd", width: 400 },
@@ -155,7 +176,7 @@ const runs = [
 
 for (const { kind, width } of runs)
   test(`change requests in a browser, on ${kind}`, async (t) => {
-    await using office = await startOffice(kind, requestingTeam);
+    await using office = await startOffice(kind, { ...requestingTeam, shop });
     await office.write({
       "staging/db/pool": "20",
       "staging/db/password": "hush-new",
@@ -193,6 +214,9 @@ for (const { kind, width } of runs)
       );
       await t.test("no reload replaces a request that was edited during its review", () =>
         noticesEdits(scene),
+      );
+      await t.test("a change is offered only if the roles cover its target", async () =>
+        offers(scene, await signIn("shop")),
       );
     }
     assert.deepEqual(problems.flat(), []);

@@ -30,13 +30,14 @@ export const mayWrite = (selection: Selection): boolean =>
 export const mayWriteSome = (selection: Selection): boolean =>
   mayWrite(selection) || writable().some((grant) => covers(selection, grant));
 
-/** A grant on `_quorate/requests/prod/` allows requests for the keys of `prod/`. */
-const requestsFor = (name: string): Selection => ({ prefix: `_quorate/requests/${name}` });
+/** The prefix that a request for this key needs a grant on. It follows the server's `commonTarget`. */
+export function requestsPrefixFor(key: string): string {
+  const target = /^.*\//s.exec(key) ?? /^.*[.:]/s.exec(key);
+  return `_quorate/requests/${target?.[0] ?? ""}`;
+}
 
 export const mayWriteOrRequest = (key: string): boolean =>
-  mayWrite({ key }) || mayWrite(requestsFor(key));
-
-export const mayRequestSome = (prefix: string): boolean => mayWriteSome(requestsFor(prefix));
+  mayWrite({ key }) || mayWrite({ prefix: requestsPrefixFor(key) });
 
 /** `keys` are keys that the action is known to write. */
 export function isOffered(action: ActionName, args: object, keys: readonly string[] = []): boolean {

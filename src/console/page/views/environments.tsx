@@ -6,7 +6,7 @@ import { Action } from "../components/action-dialog.tsx";
 import { counted, Heading, More, Pending } from "../components/basics.tsx";
 import { Released } from "../components/released.tsx";
 import { SideBySide } from "../components/edits.tsx";
-import { mayRequestSome, mayWrite, mayWriteOrRequest, mayWriteSome } from "../rights.ts";
+import { mayWrite, mayWriteOrRequest, mayWriteSome, requestsPrefixFor } from "../rights.ts";
 import { bound, changeSettings, linkTo, setting } from "../route.ts";
 import { Revealable } from "../components/secrets.tsx";
 
@@ -80,12 +80,13 @@ const LeftOutSecrets = ({ items, onAdd }: { items: readonly Item[]; onAdd: () =>
   </p>
 );
 
-function MissingPermission({ target }: { target: string }) {
-  if (mayWriteSome({ prefix: target }) || mayRequestSome(target)) return null;
+function MissingPermission({ target, items }: Pick<Page, "target" | "items">) {
+  const keys = [target, ...items.map(({ key }) => target + key)];
+  if (mayWriteSome({ prefix: target }) || keys.some(mayWriteOrRequest)) return null;
   return (
     <span class="muted">
       You do not have permission to change {target}. To request a change, you need readwrite on the
-      prefix _quorate/requests/{target}
+      prefix {requestsPrefixFor(target)}
     </span>
   );
 }
@@ -139,7 +140,7 @@ function Comparison({ page }: { page: Page }) {
             {mayPromote ? "Promote" : "Request"} {counted(names.length, "key")}
           </Action>
         )}
-        <MissingPermission target={target} />
+        <MissingPermission target={target} items={items} />
       </div>
       {hasSelectedAll && leftOut.length > 0 && (
         <LeftOutSecrets items={leftOut} onAdd={() => choose([...chosen, ...leftOut])} />
