@@ -18,8 +18,10 @@ const decisions = "_quorate/decisions/";
 const promote = ["promote", "staging/", "prod/"];
 const userFlag = (user: string): string => `--user=${user}:${passwordOf(user)}`;
 
+const database = { "prod/db/": "read", "_quorate/decisions/prod/db/": "read" } as const;
+
 async function start(kind: Kind, flags: string[] = []) {
-  const office = await startOffice(kind, requestingTeam, flags);
+  const office = await startOffice(kind, { ...requestingTeam, database }, flags);
   const releaser = await office.signIn("releaser");
   const command = (user: string, ...words: (string | number)[]) =>
     outputOf(office.root, userFlag(user), ...words);
@@ -317,6 +319,25 @@ async function advisesSplitting({ signIn, revision }: Team): Promise<void> {
   await ask("developer", "prod/a", "prod/gone");
 }
 
+async function limitsReasons({ root, write, command }: Team): Promise<void> {
+  await write({ "staging/db/host": "first" });
+  await command("releaser", ...promote, "db/host", "--reason=narrow");
+  await write({ "staging/db/host": "second" });
+  await command("releaser", ...promote, "db/host", "a", "--reason=wide");
+  const visible = { database: ["narrow"], developer: ["narrow", "wide"] };
+  for (const [user, reasons] of Object.entries(visible)) {
+    const { out, err } = await quorate(
+      root,
+      userFlag(user),
+      "history",
+      "prod/db/host",
+      "--reasons",
+    );
+    assert.deepEqual(out.match(/narrow|wide/g)?.toSorted(), reasons);
+    assert.doesNotMatch(err, /reasons may be missing/);
+  }
+}
+
 async function pages({ write, releaser, request, review, root }: Team): Promise<void> {
   const numbered = (prefix: string, length: number) =>
     Object.fromEntries(Array.from({ length }, (_, at) => [prefix + at, "v"]));
@@ -401,6 +422,7 @@ const cases = {
   "an approver is warned of broken JSON": warnsOfJson,
   "a request names the equal keys that it leaves out": namesEqualKeys,
   "a request across environments is advised to be split": advisesSplitting,
+  "a subfolder's reader sees only the reasons of its own targets": limitsReasons,
   "lists have pages, and the largest request is previewed whole": pages,
   "requests and reasons survive a compaction and a restore, which reuses a revision": lasts,
 };

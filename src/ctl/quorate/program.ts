@@ -37,7 +37,10 @@ const history: CommandSpec = {
   short: "Show every version of a key since the last compaction",
   flags: [
     bool("prefix", "all keys with this prefix"),
-    bool("reasons", "also show who requested and approved each change, and why"),
+    bool(
+      "reasons",
+      "also show who requested and approved each change, and why, if you may read its decision",
+    ),
     string("since", "begin at this revision or time"),
     bool("no-authors", "do not show who made each change"),
     full,
