@@ -1,8 +1,10 @@
 // Change requests, through the console's calls and the commands, with several users on both servers.
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
-import { test } from "node:test";
+import { mock, test } from "node:test";
 import type { Calls, ChangeSet, RequestSummary } from "../../src/console/server/index.ts";
+import { rangeOf } from "../../src/operations/history/index.ts";
+import { decisionsOfChanges } from "../../src/operations/requests/index.ts";
 import { longTimeouts, run } from "../e2e/command.ts";
 import { bothKinds, type Kind } from "../e2e/server-process.ts";
 import { outputOf, quorate } from "../operations/quorate.ts";
@@ -338,6 +340,28 @@ async function limitsReasons({ root, write, command }: Team): Promise<void> {
   }
 }
 
+async function readsOwnDecisions({ root, write, command, revision }: Team): Promise<void> {
+  const first = await revision();
+  await write({ [`${decisions}prod/other`]: "unrelated" });
+  await command("releaser", ...promote, "a", "--reason=load");
+  const last = await revision();
+  const versions = [first, last].map((at) => ({ key: Buffer.from("prod/a"), revision: at }));
+  const list = mock.method(root, "list").mock;
+  const get = mock.method(root, "get").mock;
+  const found = await decisionsOfChanges(root, [rangeOf({ prefix: decisions })], versions).finally(
+    () => mock.restoreAll(),
+  );
+  assert.deepEqual(
+    found.map((decision) => decision?.revision),
+    [undefined, last],
+  );
+  assert.deepEqual(
+    list.calls.map((call) => call.arguments[1]?.keysOnly),
+    [true],
+  );
+  assert.equal(get.callCount(), 1);
+}
+
 async function pages({ write, releaser, request, review, root }: Team): Promise<void> {
   const numbered = (prefix: string, length: number) =>
     Object.fromEntries(Array.from({ length }, (_, at) => [prefix + at, "v"]));
@@ -423,6 +447,7 @@ const cases = {
   "a request names the equal keys that it leaves out": namesEqualKeys,
   "a request across environments is advised to be split": advisesSplitting,
   "a subfolder's reader sees only the reasons of its own targets": limitsReasons,
+  "a key's history downloads only its own decisions": readsOwnDecisions,
   "lists have pages, and the largest request is previewed whole": pages,
   "requests and reasons survive a compaction and a restore, which reuses a revision": lasts,
 };

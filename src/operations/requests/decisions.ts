@@ -126,6 +126,7 @@ export async function decisionsOfChanges(
   if (changes.length === 0) return [];
   const revisions = new Set(changes.map(({ revision }) => revision));
   const filter = {
+    keysOnly: true,
     modifiedFrom: Math.min(...revisions),
     modifiedTo: Math.max(...revisions),
     signal,
@@ -137,7 +138,11 @@ export async function decisionsOfChanges(
     if (revisions.has(revision))
       byRevision.set(revision, byRevision.has(revision) ? undefined : pair);
   }
-  const pairs = [...byRevision.values()].filter((pair) => pair !== undefined);
+  const pairs: Pair[] = [];
+  for (const [revision, listed] of byRevision) {
+    const pair = listed && (await etcd.get(listed.keyBytes, { signal }));
+    if (pair?.modRevision === revision) pairs.push(pair);
+  }
   const checked = await checkDecisions(etcd, pairs, { signal });
   return changes.map((change) => checked.find((each) => explains(each, change)));
 }
