@@ -362,6 +362,11 @@ async function readsOwnDecisions({ root, write, command, revision }: Team): Prom
   assert.equal(get.callCount(), 1);
 }
 
+async function keepsBackslashes({ command, newestChange }: Team): Promise<void> {
+  await command("releaser", ...promote, "a", "--reason=see \\\\files\\plan\n\u202e");
+  assert.equal((await newestChange()).reasons?.[0]?.reason, String.raw`see \\files\plan\n\u{202e}`);
+}
+
 async function pages({ write, releaser, request, review, root }: Team): Promise<void> {
   const numbered = (prefix: string, length: number) =>
     Object.fromEntries(Array.from({ length }, (_, at) => [prefix + at, "v"]));
@@ -448,6 +453,7 @@ const cases = {
   "a request across environments is advised to be split": advisesSplitting,
   "a subfolder's reader sees only the reasons of its own targets": limitsReasons,
   "a key's history downloads only its own decisions": readsOwnDecisions,
+  "a reason keeps its backslashes, and stays one line": keepsBackslashes,
   "lists have pages, and the largest request is previewed whole": pages,
   "requests and reasons survive a compaction and a restore, which reuses a revision": lasts,
 };

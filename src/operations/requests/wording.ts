@@ -30,7 +30,8 @@ function lineOf(
     name: nameText(name),
     isVerified: author !== undefined,
     remarks,
-    reason: escapeForTerminal(reason),
+    // A reason is prose that nothing unescapes, so its backslashes stay as they were typed.
+    reason: reason.split("\\").map(escapeForTerminal).join("\\"),
     time,
   };
 }
