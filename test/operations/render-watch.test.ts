@@ -1,6 +1,6 @@
 // quorate render --watch through the troubles of a cluster, with Go's etcd and with Quorate.
 import assert from "node:assert/strict";
-import { chmodSync, rmSync, statSync } from "node:fs";
+import { chmodSync, readdirSync, rmSync, statSync } from "node:fs";
 import { describe, test } from "node:test";
 import { connect, type Etcd, op } from "../../src/client/index.ts";
 import { etcdctl } from "../e2e/command.ts";
@@ -72,7 +72,6 @@ async function remembersReloads(): Promise<void> {
   await using server = await ServerProcess.start({ kind: "quorate" });
   await using etcd = clientOf(server);
   await using space = new Workspace(server.endpoint);
-  const record = ".a.env.reloaded";
   const reload = "--reload 'cat a.env >> loaded'";
   const renderByHand = async (value: string, flags = ""): Promise<void> => {
     await etcd.put("prod/a", value);
@@ -96,26 +95,59 @@ async function remembersReloads(): Promise<void> {
   };
   await renderByHand("1");
   await watcherLoads("");
-  assert.equal(statSync(space.path(record)).mode & 0o777, 0o640);
+  assert.deepEqual(readdirSync(space.directory), ["a.env", "loaded"]);
+  const records = `${space.stateHome}/quorate`;
+  const record = `${records}/${readdirSync(records)[0]}`;
+  assert.equal(statSync(record).mode & 0o777, 0o600);
   await renderByHand("2");
   await watcherLoads("A=2\n");
   chmodSync(space.path("a.env"), 0o600);
   await watcherLoads("");
-  assert.equal(statSync(space.path(record)).mode & 0o777, 0o600);
+  // The program may have loaded the content in between.
+  await renderByHand("bad");
+  await renderByHand("2");
+  await watcherLoads("A=2\n");
   await renderByHand("3", reload);
   await watcherLoads("");
   await renderByHand("4", "--reload true");
   await watcherLoads("A=4\n");
 
   space.write("other", "kept");
-  for (const damage of ["ln -s other", "mkfifo"]) {
+  for (const damage of ["ln -s $PWD/other", "mkfifo"]) {
     await space.run(`rm ${record}; ${damage} ${record}`);
     await watcherLoads("A=4\n");
   }
   assert.equal(space.read("other"), "kept");
   await space.run(`rm ${record}; mkdir ${record}`);
   await etcd.put("prod/a", "5");
-  assert.match(await watcherLoads("A=5\n"), /warning: cannot write .*\.a\.env\.reloaded/);
+  assert.match(await watcherLoads("A=5\n"), /warning: cannot record reloads: EISDIR/);
+}
+
+async function choosesStateDirectory(): Promise<void> {
+  await using server = await ServerProcess.start({ kind: "quorate" });
+  await using etcd = clientOf(server);
+  await using space = new Workspace(server.endpoint);
+  await etcd.put("prod/a", "1");
+  const fallback = `tmp/quorate-state-${process.geteuid!()}`;
+  const watchWith = async (home: string): Promise<string> => {
+    const job = space.start(`rm -f out/a.env; XDG_STATE_HOME= HOME=$PWD/${home} TMPDIR=$PWD/tmp \
+      exec quorate render prod/ -o out/a.env --watch --reload true`);
+    await job.prints(/reload command succeeded/);
+    job.child.kill("SIGTERM");
+    await job.status;
+    assert.deepEqual(readdirSync(space.path("out")), ["a.env"]);
+    return job.output();
+  };
+  await space.run("mkdir home out tmp unwritable; touch unwritable/.local");
+  await watchWith("home");
+  assert.equal(readdirSync(space.path("home/.local/state/quorate")).length, 1);
+  for (const home of ["missing", "unwritable", "out"]) {
+    await watchWith(home);
+    await space.run(`rm ${fallback}/*.reloaded`);
+  }
+  chmodSync(space.path(fallback), 0o777);
+  assert.match(await watchWith("missing"), /cannot record reloads: .* not a private directory/);
+  assert.deepEqual(readdirSync(space.path(fallback)), []);
 }
 
 async function survivesRestore(kind: Kind): Promise<void> {
@@ -182,6 +214,10 @@ describe("render --watch", { concurrency: true }, () => {
   test(
     "a watcher reloads what others have rendered, even if its record is damaged",
     remembersReloads,
+  );
+  test(
+    "the record stays out of the output's directory, with or without a home",
+    choosesStateDirectory,
   );
   for (const kind of bothKinds) {
     test(`${kind}: transactions arrive whole, and bad settings keep the last good file`, () =>

@@ -29,6 +29,7 @@ export function recipe(text: string): string {
 
 export class Workspace implements AsyncDisposable {
   readonly directory = mkdtempSync(join(tmpdir(), "quorate-render-"));
+  readonly stateHome = `${this.directory}-state`;
   readonly #environment: NodeJS.ProcessEnv;
   readonly #running = new Set<Job>();
 
@@ -36,6 +37,7 @@ export class Workspace implements AsyncDisposable {
     this.#environment = {
       ...process.env,
       PATH: `${join(projectRoot, "bin")}:${process.env["PATH"]}`,
+      XDG_STATE_HOME: this.stateHome,
       ETCDCTL_ENDPOINTS: endpoint,
       ETCDCTL_COMMAND_TIMEOUT: `${waitMsMax}ms`,
     };
@@ -100,6 +102,7 @@ export class Workspace implements AsyncDisposable {
       process.kill(-child.pid!, "SIGTERM");
       await status;
     }
-    rmSync(this.directory, { recursive: true, force: true });
+    for (const path of [this.directory, this.stateHome])
+      rmSync(path, { recursive: true, force: true });
   }
 }

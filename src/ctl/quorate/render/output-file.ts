@@ -39,10 +39,7 @@ export class OutputFile {
     this.#signal = signal;
     this.#path = call.flags.string("output");
     this.name = escapeForTerminal(this.#path);
-    const command = call.flags.string("reload");
-    const warn = (message: string): void => call.err(`warning: ${message}\n`);
-    if (command !== "")
-      this.#record = new ReloadRecord({ command, isWatcher: call.flags.bool("watch"), warn });
+    if (call.flags.string("reload") !== "") this.#record = new ReloadRecord(call);
   }
 
   /** Loads the record at once, because somebody may write the file while the cluster is still unreachable. */
@@ -93,7 +90,8 @@ export class OutputFile {
       if (outcome !== "unchanged") return { outcome: "written", needsReload: hasReload };
       if (this.#record === undefined) return { outcome, needsReload: false };
       await this.#record.save(this.#path);
-      return { outcome, needsReload: wasInterrupted || this.#record.needsReload(content) };
+      const needsReload = wasInterrupted || (await this.#record.needsReload(this.#path, content));
+      return { outcome, needsReload };
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
       if (code === undefined) throw error;

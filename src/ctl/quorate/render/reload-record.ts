@@ -1,10 +1,13 @@
 // Remembers which content a watcher has last reloaded. The output cannot tell, because others may
-// write it too. The record is a hidden file next to the output, and no problem with it stops a render.
+// write it too. No problem with the record stops a render.
 import { createHash } from "node:crypto";
 import { constants } from "node:fs";
-import { lstat, open, stat } from "node:fs/promises";
+import { open, stat } from "node:fs/promises";
+import { join, resolve } from "node:path";
 import { escapeForTerminal } from "../../../base/index.ts";
-import { ignoreMissing, siblingOf, writeWithAccessOf } from "./replace-file.ts";
+import type { Call } from "../../../io/command-line/index.ts";
+import { ignoreMissing, writePrivateFile } from "./replace-file.ts";
+import { stateDirectory } from "./state-directory.ts";
 
 /** Differs from every digest, so it always leads to a reload. */
 const unknown = "unknown";
@@ -28,58 +31,72 @@ async function readRegularFile(path: string, bytesMax = Infinity): Promise<Buffe
 export const digestOfFile = (path: string): Promise<string> =>
   readRegularFile(path).then(digestOf, () => unknown);
 
-const recordPathOf = (output: string): string => siblingOf(output, "reloaded");
+/**
+ * Changes whenever the file is replaced, also by a user or a release that does not update the record.
+ * The inode alone is not enough, because the next file but one often gets it again.
+ */
+const identityOf = (path: string): Promise<string> =>
+  stat(path, { bigint: true }).then(
+    ({ ino, birthtimeNs, mtimeNs }) => `${ino}:${birthtimeNs || mtimeNs}`,
+    () => unknown,
+  );
 
-/** The digests of the reloaded content, and of the watcher's reload command. */
-interface Digests {
+interface Reloaded {
+  /** The digest of the content. */
   readonly content: string;
+  /** The digest of the watcher's reload command. */
   readonly command: string;
+  /** The identity of the file that had the content. */
+  readonly file: string;
 }
 
-async function readRecord(output: string): Promise<Digests | undefined> {
-  const bytes = await readRegularFile(recordPathOf(output), recordBytesMax)
+const lineOf = ({ content, command, file }: Reloaded): string => `${content} ${command} ${file}\n`;
+
+async function readRecord(path: string): Promise<Reloaded | undefined> {
+  const bytes = await readRegularFile(path, recordBytesMax)
     .catch(ignoreMissing)
     .catch(() => unknown);
   if (bytes === undefined) return undefined;
-  const [content = unknown, command = unknown] = String(bytes).trim().split(" ");
-  return { content, command };
-}
-
-interface RecordOptions {
-  readonly command: string;
-  readonly isWatcher: boolean;
-  readonly warn: (message: string) => void;
+  const [content = unknown, command = unknown, file = unknown] = String(bytes).trim().split(" ");
+  return { content, command, file };
 }
 
 /** Each method takes the path of the output, after following symbolic links. None throws. */
 export class ReloadRecord {
-  readonly #options: RecordOptions;
+  readonly #call: Call;
+  readonly #isWatcher: boolean;
   readonly #command: string;
   /** Undefined if this process keeps no record. */
-  #digests: Digests | undefined;
+  #reloaded: Reloaded | undefined;
   #hasWarned = false;
 
-  constructor(options: RecordOptions) {
-    this.#options = options;
-    this.#command = digestOf(options.command);
-    if (options.isWatcher) this.#digests = { content: unknown, command: this.#command };
+  constructor(call: Call) {
+    this.#call = call;
+    this.#isWatcher = call.flags.bool("watch");
+    this.#command = digestOf(call.flags.string("reload"));
+    if (this.#isWatcher)
+      this.#reloaded = { content: unknown, command: this.#command, file: unknown };
   }
 
   /** Only a watcher creates a record. A single render updates it, because its reload also reaches the program. */
   async load(output: string): Promise<void> {
-    const stored = await readRecord(output);
-    if (!this.#options.isWatcher) {
-      this.#digests = stored;
+    const stored = await this.#pathOf(output).then(readRecord, () => undefined);
+    if (!this.#isWatcher) {
+      this.#reloaded = stored;
       return;
     }
     // Without a record the file counts as reloaded, or an upgrade would restart every program.
     const content = stored?.content ?? (await digestOfFile(output));
-    this.#digests = { content, command: this.#command };
+    const file = stored?.file ?? (await identityOf(output));
+    this.#reloaded = { content, command: this.#command, file };
     await this.save(output);
   }
 
-  needsReload(content: Uint8Array): boolean {
-    return this.#options.isWatcher && this.#digests?.content !== digestOf(content);
+  async needsReload(output: string, content: Uint8Array): Promise<boolean> {
+    if (!this.#isWatcher) return false;
+    if (this.#reloaded?.content !== digestOf(content)) return true;
+    // The program may have started on other content that the path had in between.
+    return this.#reloaded.file !== (await identityOf(output));
   }
 
   /** Call it before a reload. After one that fails or is killed, the program may have either content. */
@@ -88,35 +105,36 @@ export class ReloadRecord {
   }
 
   async remember(output: string, digest: string): Promise<void> {
-    if (this.#digests === undefined) return;
-    const { command } = this.#digests;
+    if (this.#reloaded === undefined) return;
+    const { command } = this.#reloaded;
     // The success of another command does not prove that the watcher's program has the content.
-    this.#digests = { content: command === this.#command ? digest : unknown, command };
+    const content = command === this.#command ? digest : unknown;
+    this.#reloaded = { content, command, file: await identityOf(output) };
     await this.save(output);
   }
 
-  /** Writes the record unless it is current. It is protected like the output, because a digest lets a reader test guesses of a secret. */
+  /** Writes the record unless it is current. It is private, because a digest lets a reader test guesses of a secret. */
   async save(output: string): Promise<void> {
-    if (this.#digests === undefined) return;
-    const { content, command } = this.#digests;
-    const path = recordPathOf(output);
+    if (this.#reloaded === undefined) return;
+    const line = lineOf(this.#reloaded);
     try {
-      const wanted = await stat(output).catch(ignoreMissing);
-      if (wanted?.isFile() !== true) return;
-      const actual = await lstat(path).catch(ignoreMissing);
-      const hasSameAccess =
-        actual?.uid === wanted.uid &&
-        actual.gid === wanted.gid &&
-        (actual.mode & 0o777) === (wanted.mode & 0o777);
-      const stored = await readRecord(output);
-      if (hasSameAccess && stored?.content === content && stored.command === command) return;
-      await writeWithAccessOf(output, { path, content: Buffer.from(`${content} ${command}\n`) });
+      const path = await this.#pathOf(output);
+      const stored = await readRecord(path);
+      if (stored === undefined || lineOf(stored) !== line) await writePrivateFile(path, line);
     } catch (error) {
       if (this.#hasWarned) return;
       this.#hasWarned = true;
-      const cause = (error as Error).message.split(",")[0];
-      const message = `cannot write ${path}: ${cause}. The next start may miss or repeat a reload`;
-      this.#options.warn(escapeForTerminal(message));
+      this.#call.err(
+        `warning: cannot record reloads: ${escapeForTerminal((error as Error).message)}. ` +
+          "The next start may miss or repeat a reload. Set XDG_STATE_HOME to a writable directory\n",
+      );
     }
+  }
+
+  async #pathOf(output: string): Promise<string> {
+    const { environment, flags } = this.#call;
+    const directory = await stateDirectory({ environment, output, mayCreate: this.#isWatcher });
+    // The name does not follow links, so that the record is still found after a deployment moves one.
+    return join(directory, `${digestOf(resolve(flags.string("output")))}.reloaded`);
   }
 }

@@ -87,16 +87,12 @@ export async function replaceFile(
   }
 }
 
-/** Writes a file atomically, with the mode, owner and ACL of `model`. A link at `path` is replaced, not followed. */
-export async function writeWithAccessOf(
-  model: string,
-  { path, content }: { readonly path: string; readonly content: Uint8Array },
-): Promise<void> {
-  const { mode, uid, gid } = await stat(model);
-  const candidate = candidateOf(model);
+/** Atomically writes a file that only this user can read. A link at `path` is replaced, not followed. */
+export async function writePrivateFile(path: string, text: string): Promise<void> {
+  const candidate = candidateOf(path);
   try {
-    const options = { mode, lastAccess: undefined, onUnknownAcl: (): void => {} };
-    await writeCandidate(candidate, content, { path: model, mode, uid, gid }, options);
+    const options = { mode: 0o600, lastAccess: undefined, onUnknownAcl: (): void => {} };
+    await writeCandidate(candidate, Buffer.from(text), undefined, options);
     await rename(candidate, path);
   } finally {
     await rm(candidate, { force: true });
