@@ -53,6 +53,22 @@ test("no line of a secret is shown, however the file continues it", () => {
     '{"secrets":{"a":"hush"},"urls":["redis://:hush@a"]}',
     '{\n"secrets": {\n"a": "hush"\n}\n}',
     "app:hush@tcp(db)/shop",
+    "smtp://me@example.com:hush@smtp.example.com:587",
+    "postgres://app:a/hush@db/shop",
+    "https://ghp_hush@example.com/shop",
+    "https://example.com/map?key=hush",
+    "pool: 1\nurl: https://example.com/a?sv=1&sig=hush",
+    "stripe:\n  key: hush",
+    "labels:\n- key: a\n  value: b\nstripe:\n  key: hush",
+    '{"stripe":{"key":"hush"}}',
+    "<?php\ndefine( 'DB_PASSWORD', 'hush' );",
+    'location / {\n  proxy_set_header Authorization "Bearer hush";\n}',
+    "--user app --password hush",
+    "args:\n- --password\n- hush",
+    '["--password","hush"]',
+    "user app\npassword hush",
+    "A=1\nWEBHOOK_URL=https://chat.example/in/hush",
+    "webhook:\n  url: https://chat.example/in/hush",
   ];
   for (const file of files.flatMap((each) => [each, each.replaceAll("\n", "\r\n")])) {
     const texts = [

@@ -7,7 +7,7 @@ import {
   formatted,
   textOf,
 } from "../../operations/values/index.ts";
-import { containsSecret, isSecretName, secrecyOf } from "./secrets.ts";
+import { containsSecret, isSecretName, isWebhookName, secrecyOf } from "./secrets.ts";
 
 export const mask = "••••••••";
 
@@ -37,9 +37,9 @@ function maskLines(lines: readonly string[]): string[] {
     const indent = line.search(/\S/);
     if (indent < 0 || line === String.raw`\r`) return line;
     const masked = line.slice(0, indent) + mask;
-    const [start, name] = fieldStart.exec(line) ?? [];
+    const [start, name = ""] = fieldStart.exec(line) ?? [];
     const isSecret =
-      containsSecret(line) || /^(?:key|value)$/.test(name ?? "") || isSecretName(name ?? "");
+      containsSecret(line) || name === "value" || isSecretName(name) || isWebhookName(name);
     // YAML need not indent the items of a list.
     const isInside = indent > secretIndent || (indent === secretIndent && line[indent] === "-");
     const opensSecretSection =

@@ -23,6 +23,15 @@ test("ordinary settings are shown", () => {
     "library/nginx@sha256:00",
     "mailto:ops@example.com",
     "Forgot your password?",
+    "Password reset",
+    "ssh://git@example.com/shop",
+    "https://example.com?to=ops@example.com",
+    "tolerations:\n- key: zone\n",
+    '{"key":"color","value":"red"}',
+    '<add key="color" value="red"/>',
+    'proxy_pass http://app;\nproxy_cache_key "$host";\n',
+    "--client-cert-auth --port 80",
+    "WEBHOOK_RETRIES=3\n",
   ])
     assert.ok(!isHidden("a", value), value);
   assert.ok(!isHidden("password", ""));
@@ -47,6 +56,14 @@ test("a file or a URL that contains a secret is hidden under any name", () => {
     "-----BEGIN RSA PRIVATE KEY-----\n",
   ])
     assert.ok(isHidden("prod/settings", value), value);
+});
+
+test("a megabyte of repeated beginnings does not stall the search", () => {
+  const startedAt = process.cpuUsage();
+  for (const part of ["a", " ", "-", "://a:", "http://a", "key:", "- key ", "('a", " --a", "\n"])
+    isHidden("a", `key: ${part.repeat(2 ** 20 / part.length)}key`);
+  // A quadratic search would take many minutes.
+  assert.ok(process.cpuUsage(startedAt).user < 30_000_000);
 });
 
 test("a number is shown only if its name says that it is a limit", () => {

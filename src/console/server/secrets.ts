@@ -12,7 +12,16 @@ const joinedPassword = /(?<!by|com|sur|over|under|tres|low|high|band|multi)pass$
 /** These count only as whole words, because `basalt` and `tokenizer` are harmless. */
 const secretWords = new Set(["pw", "token", "salt", "pepper", "dsn", "pem"]);
 /** These count only at the end, because `key-prefix` and `auth/url` are harmless. */
-const secretEndings = new Set(["key", "keys", "tokens", "auth", "authorization", "jwt", "pin"]);
+const secretEndings = new Set([
+  "key",
+  "keys",
+  "tokens",
+  "auth",
+  "authorization",
+  "jwt",
+  "pin",
+  "sig",
+]);
 
 /** Splits `spring.datasource.dbPassword[0]` into words in lower case, without the numbers. */
 const wordsOf = (name: string): string[] =>
@@ -37,37 +46,47 @@ function isSecretKey(key: string): boolean {
   return isSecretName(name) || folders.some((word) => word !== "auth" && isSecretName(word));
 }
 
-/** A name that is given a value in JSON, YAML, properties or the query of a URL. */
-const assignedName = /(?<![\w.-])([\w.-]+)\\?["']?[ \t]*[:=]/g;
+/** A name that is given a value in JSON, YAML, properties or the query of a URL, or a quoted one as in nginx. */
+const assignedName = /(?<![\w.-])([\w.-]+)(?:\\?["']?[ \t]*[:=]|[ \t]+\\?["']\w)/g;
+/** A name whose value is the next argument: `--password pw` or `define('PASSWORD', 'pw')`. */
+const argumentName = /(?:(?<![\w.-])--|\(\s*["'](?=[\w.-]+["']\s*,))([\w.-]+)(?![\w.-]| +--)/g;
 /** An XML element that contains text. */
 const elementName = /<([\w.:-]+)>\s*(?:[^<\s]|<!\[CDATA\[)/g;
 /** A name that is followed by a field called "value", as in a container's variables or Spring's XML. */
 const pairedName = /\b(?:name|key)["']? ?[:=] ?["']?([\w.-]+)["',\s]+value\b/g;
+/** A field called "key" only names an entry if it begins a list's item or an XML tag, or if "value" follows. */
+const entryKey =
+  /(?<![\w.-])key(?![\w.-])(?:(?<=(?:- |[[,]\s*\{\s*|<\w+ )\\?["']?key)|(?=["']? ?[:=] ?["']?[\w./-]+["',\s]+value\b))/g;
+
+/** Whoever knows the URL of a webhook can post to it. */
+export const isWebhookName = (name: string): boolean => /webhook/i.test(name);
 
 /** The repetitions are bounded or anchored, because a value may be a megabyte without a space. */
 const secretForms = [
   /PRIVATE KEY(?: BLOCK)?-----/,
-  // A URL: postgres://app:pw@db
-  /:\/\/[^\s/:@]*:[^\s/@]+@/,
+  // A URL: postgres://app:pw@db. The user may be a mail address, and the password may contain a slash.
+  /:\/\/[^\s/:]*:(?:[^\s/@]+|(?!\d+\/)[^\s@"']{1,128})@/,
+  // In HTTP, a user without a password is usually a token.
+  /https?:\/\/[\w.%~+=-]+:?@/,
   // Go's MySQL driver: app:pw@tcp(db)/shop
   /@(?:(?:tcp[46]?|unix)?\(|\/)(?<=\w:\S{2,200})/,
   // Oracle: app/pw@db. An image's digest and a package's version look similar.
   /(?:^|[\s:="'])[A-Za-z]\w{0,128}\/[^\s/@]{1,128}@(?!sha256:|v\d)[\w(/]/,
-  // Whoever knows the URL of a webhook can post to it.
+  // A webhook's URL.
   /https?:\/\/[^\s"']{0,200}?\b(?:web)?hooks?[./]\w/,
-  // Redis's configuration has only a space between a name and its value.
-  /\b(?:requirepass|masterauth) +\S/,
+  // The files of Redis and msmtp have only a space between a name and its value.
+  /\b(?:requirepass|masterauth) +\S|^password +\S+$/m,
 ];
 
 /** A whole file or a URL can contain a secret, although the name of its key is harmless. */
 export function containsSecret(text: string): boolean {
   if (secretForms.some((form) => form.test(text))) return true;
   const names = new Set<string>();
-  for (const pattern of [assignedName, elementName, pairedName])
-    for (const [, name] of text.matchAll(pattern)) names.add(name!);
-  // Inside a document, a field that is called just "key" is usually one half of a key and a value.
-  names.delete("key");
-  return [...names].some(isSecretName);
+  const withoutEntryKeys = text.replaceAll(entryKey, "name");
+  for (const pattern of [assignedName, argumentName, elementName, pairedName])
+    for (const [, name] of withoutEntryKeys.matchAll(pattern)) names.add(name!);
+  const hasUrl = /https?:\/\//.test(text);
+  return [...names].some((name) => isSecretName(name) || (hasUrl && isWebhookName(name)));
 }
 
 const limitWord =
@@ -94,7 +113,7 @@ export function secrecyOf(keyBytes: Uint8Array, value: Uint8Array): "whole" | "p
   // An empty map must stay as it is in a rendered file, where a later prefix may fill it.
   if (text === "" || text === "{}" || isLimit(key, text)) return "none";
   if (key.startsWith(requestsPrefix) && requestsSecret(value)) return "whole";
-  if (isSecretKey(key) || (/webhook/i.test(key) && /^https?:\/\//.test(text))) return "whole";
+  if (isSecretKey(key) || (isWebhookName(key) && /^https?:\/\//.test(text))) return "whole";
   return containsSecret(text) ? "part" : "none";
 }
 
