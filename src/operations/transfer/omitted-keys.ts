@@ -43,6 +43,7 @@ export function omissionNotes(
   const isCombined = omitted.some(({ reason }) => reason === "spelling" || reason === "list");
   const text = isCombined
     ? "if your programs read these keys directly from etcd, use quorate import --as-written"
-    : "if the file is not meant for Spring, use quorate import --as-written without --profile";
+    : "a file with several documents always needs --profile for its conditions. " +
+      "If yours has only one and is not meant for Spring, use quorate import --as-written without --profile";
   return [...notes, { kind: "omitted", text }];
 }
