@@ -91,6 +91,14 @@ async function showsOnRequest(page: Page, { url, etcd }: TestConsole): Promise<v
   await sees(page.locator(".value"), "hush-staging");
 }
 
+async function namesTheLimit(page: Page, { url, etcd }: TestConsole): Promise<void> {
+  await Promise.all(Array.from({ length: 128 }, (_, at) => etcd.put(`many/${at}`, "1")));
+  await etcd.put("many/password", "hush");
+  await page.goto(`${url}#environments?source=many/&target=none/`);
+  await press(button(page, "Select new and changed"));
+  await sees(page, "covers only the first 128 of 129 differences");
+}
+
 test("secrets are hidden", async (t) => {
   await using server = await ServerProcess.start({ kind: "quorate", flags: ["--unsafe-no-fsync"] });
   using served = await startTestConsole([server.endpoint]);
@@ -103,5 +111,9 @@ test("secrets are hidden", async (t) => {
   await t.test("the pages show and select one only on request", async () => {
     await using browser = await launchBrowser();
     await inTab(browser, served.url, (page) => showsOnRequest(page, served));
+  });
+  await t.test("a selection says that it does not reach one on the next page", async () => {
+    await using browser = await launchBrowser();
+    await inTab(browser, served.url, (page) => namesTheLimit(page, served));
   });
 });

@@ -142,6 +142,12 @@ function Comparison({ page }: { page: Page }) {
         )}
         <MissingPermission target={target} items={items} />
       </div>
+      {hasSelectedAll && items.length < page.counts.different && (
+        <p class="notice warn" role="status">
+          “Select new and changed” covers only the first {items.length} of {page.counts.different}{" "}
+          differences. Choose “Show more” to select the others.
+        </p>
+      )}
       {hasSelectedAll && leftOut.length > 0 && (
         <LeftOutSecrets items={leftOut} onAdd={() => choose([...chosen, ...leftOut])} />
       )}
