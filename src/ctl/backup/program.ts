@@ -70,11 +70,7 @@ const remove: CommandSpec = {
 const acknowledge: CommandSpec = {
   use: "acknowledge [options] <timeline>",
   short: "Accept the loss of a timeline's writes, and clear the warnings",
-  flags: [
-    ...store,
-    string("for", "Accept it only for the cluster that writes this timeline."),
-    json,
-  ],
+  flags: [...store, json],
   arguments: exactly(1),
   run: async (call) => (await import("./run/timelines.ts")).acknowledge(call),
 };
