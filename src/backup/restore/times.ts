@@ -80,8 +80,10 @@ async function revisionIn(
   const pair = crossingIn([...stamps, { ...last, timeMs: last.timeMs + slackMs + 1 }], query);
   if (pair === undefined) return undefined;
   const outage = outageAt(timeline, span, pair);
-  const lag = outage === undefined ? await lagNear(archive, span, pair[0], timeMs) : undefined;
-  if (outage === undefined && (lag === undefined || isIdle(lag)))
+  // A writer that resumes probes the cluster before it stamps anything, so its lag may cover the time.
+  const isRunning = outage === undefined || timeMs >= outage.start.timeMs;
+  const lag = isRunning ? await lagNear(archive, span, pair[0], timeMs) : undefined;
+  if (lag === undefined ? outage === undefined : isIdle(lag))
     return { revision: Math.max(pair[0].revision, lag?.last ?? 0), span, isOvertaken: false };
   // The previous writer may have been running during this time, so try its run.
   const parent = outage === undefined ? span.before : outage.parent;
