@@ -62,6 +62,27 @@ class Rig {
 
 const MiB = 1024 * 1024;
 
+test("rounds grow while the event loop is slow, and shrink again afterwards", () => {
+  const rig = new Rig();
+  const usage = anonymousUsage();
+  const arrive = (count: number): void => {
+    for (let at = 0; at < count; at++) rig.work("request", usage, 1);
+  };
+  let waitingMax = 0;
+  const iterate = (left: number): void => {
+    rig.clock.pause(100);
+    arrive(10);
+    waitingMax = Math.max(waitingMax, rig.scheduler.waiting);
+    if (left > 0) rig.clock.later(() => iterate(left - 1));
+  };
+  iterate(100);
+  rig.clock.settle();
+  assert.ok(waitingMax <= 40, `${waitingMax} requests were queued`);
+
+  arrive(50);
+  assert.ok(rig.scheduler.waiting >= 30, "a burst is queued again");
+});
+
 test("a burst runs at once for two rounds' time, and the rest queues in order", () => {
   const [rig, usage] = [new Rig(), anonymousUsage()];
   for (const name of "abcdef") rig.work(name, usage, 1);

@@ -14,6 +14,12 @@ const roundMs = 2;
  * iteration takes only a few microseconds.
  */
 const freeIterations = 2;
+/**
+ * If the free iterations took longer than this, the member is short of CPU time, and rounds of
+ * `roundMs` would let the queue grow without end. The round then lasts half as long as they did.
+ */
+const slowIterationsMs = 50;
+const roundMsMax = 200;
 /** A job should end its step after this long. */
 export const stepMs = 0.5;
 /**
@@ -103,6 +109,8 @@ export class Scheduler {
   #distantWriteBytes = 0;
   #rateSince = { ms: 0, bytes: 0, roundTripMs: 0 };
   #eventsMs = 0;
+  #roundMs = roundMs;
+  #roundRequestedAtMs = 0;
   #isRoundDue = false;
   #isPollDue = false;
 
@@ -199,7 +207,8 @@ export class Scheduler {
   }
 
   #setLimits(factor: number): void {
-    this.#time.resize({ limit: roundMs, burstLimit: 2 * factor * roundMs });
+    const burstLimit = Math.max(this.#roundMs, 2 * factor * roundMs);
+    this.#time.resize({ limit: this.#roundMs, burstLimit });
     const limit = Math.max(factor * writeBytesMax, this.#distantWriteBytes);
     this.writes.resize({ limit, burstLimit: 2 * limit });
   }
@@ -234,6 +243,7 @@ export class Scheduler {
   #askForRound(): void {
     if (this.#isRoundDue) return;
     this.#isRoundDue = true;
+    this.#roundRequestedAtMs = this.#deps.clock.nowMs();
     this.#runRoundAfter(freeIterations);
   }
 
@@ -247,6 +257,9 @@ export class Scheduler {
   #runRound(): void {
     const nowMs = this.#deps.clock.nowMs();
     const time = this.#time;
+    const freeMs = nowMs - this.#roundRequestedAtMs;
+    const isExtended = freeMs > slowIterationsMs;
+    this.#roundMs = isExtended ? Math.min(freeMs / 2, roundMsMax) : roundMs;
     this.#measureWrites(nowMs);
     this.#setLimits(nowMs >= this.#sharedUntilMs ? aloneFactor : 1);
     this.#eventsMs = 0;
@@ -256,7 +269,8 @@ export class Scheduler {
     if (this.writes.waiting > 0 && this.#deps.isNearBacklog()) this.#pollLater();
     else this.writes.drain(nowMs);
     this.#isRoundDue = false;
-    if (time.waiting > 0 || time.used >= time.limit) this.#askForRound();
+    // Only another round takes an extension back.
+    if (time.waiting > 0 || time.used >= time.limit || isExtended) this.#askForRound();
   }
 
   #pollLater(): void {
