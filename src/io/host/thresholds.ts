@@ -10,6 +10,7 @@ export interface ThresholdSizes {
   readonly backlogBytesMax: number;
   readonly commitStepPages: number;
   readonly compactionCopiedBytesMin: number;
+  readonly compactionSortedRecordsMax: number;
   readonly checkpointKeysMin: number;
   readonly checkpointLargeBytesMin: number;
   readonly checkpointRevisionsBehindMax: number;
@@ -21,6 +22,7 @@ export const thresholdNames = [
   "a write exceeds the quota",
   "a compaction counts leaves near the quota",
   "a compaction waits for a commit near the quota",
+  "a compaction sorts in several batches",
   "free space falls below the reserve",
   "a commit finds the disk full",
   "a member exits for a full disk",

@@ -19,6 +19,7 @@ export function compactionRunnerOf(
     failpoint,
     sleepMs: options.compactionSleepMs,
     batchLimit: options.compactionBatchLimit,
+    thresholds: options.thresholds,
     backend,
     quota: () => ({
       bytes: options.quotaBackendBytes,

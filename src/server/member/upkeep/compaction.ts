@@ -15,6 +15,7 @@ import {
   drive,
   type Failpoint,
   type Log,
+  type Thresholds,
 } from "../../../io/host/index.ts";
 import { type DatabaseSize, sizeFields } from "../../../io/backend/index.ts";
 import { CompactionCommits, type Quota } from "./compaction-commits.ts";
@@ -32,6 +33,7 @@ export interface CompactionOptions {
   /** With a quota, the compaction commits often enough to keep the file below it. */
   readonly quota?: () => Quota;
   readonly failpoint?: Failpoint | undefined;
+  readonly thresholds?: Thresholds | undefined;
 }
 
 /** Deletes compacted records in slices, and notifies waiting callers. */
@@ -131,7 +133,7 @@ export class CompactionRunner {
 
   /** Runs the store's compaction steps, with etcd's failpoints and metric around each. */
   *#slices(): Job {
-    const { failpoint, batchLimit } = this.#options;
+    const { failpoint, batchLimit, thresholds } = this.#options;
     const quota = this.#options.quota?.();
     const store = this.#store();
     const isAwaited = (): boolean => this.#waiting.length > 0 || store.pendingCompactions > 1;
@@ -145,10 +147,14 @@ export class CompactionRunner {
     });
     const budget = new Budget(() => pace.nextBudget());
     const commits = quota && new CompactionCommits(quota);
-    const job = store.compacting(budget, (main, sub) => {
+    const onDeleted = (main: number, sub: number): void => {
       commits?.deleted(main, sub);
       if (commits?.isDue === true) budget.left = 0;
-    });
+    };
+    const sortedMax = thresholds?.compactionSortedRecordsMax;
+    if (store.index.superseded.countBelow(store.nextCompactionRevision) > (sortedMax ?? Infinity))
+      thresholds?.crossed("a compaction sorts in several batches");
+    const job = store.compacting(budget, onDeleted, sortedMax);
     for (;;) {
       failpoint?.("compactBeforeCommitBatch");
       const fromMs = this.#clock.nowMs();
