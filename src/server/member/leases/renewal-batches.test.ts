@@ -10,8 +10,8 @@ import type { LeaderForwarding } from "../cluster/leader-forwarding.ts";
 import { answerRenewalBatch, RenewalBatches, renewalBatchPath } from "./renewal-batches.ts";
 
 /**
- * Returns a function that renews leases 1 to 8. A batch returns ten times the ID as the TTL, and
- * skips lease 7.
+ * Returns a function that renews leases 1 to 8, one in each iteration of the event loop. A batch
+ * returns ten times the ID as the TTL, and skips lease 7.
  */
 function follower(batchStatus: number): (term: number) => { batches: number; outcomes: unknown[] } {
   const answers: (() => void)[] = [];
@@ -33,7 +33,8 @@ function follower(batchStatus: number): (term: number) => { batches: number; out
     answers.push(() => done(read(answer) ?? errors.timeout()));
   };
   const forwarding = { ask, term: 0 };
-  const renewals = new RenewalBatches(forwarding as LeaderForwarding, new ManualClock());
+  const clock = new ManualClock();
+  const renewals = new RenewalBatches(forwarding as LeaderForwarding, clock);
   return (term) => {
     forwarding.term = term;
     batches = 0;
@@ -45,6 +46,7 @@ function follower(batchStatus: number): (term: number) => { batches: number; out
         () => false,
         0,
       );
+      clock.settle();
     }
     while (answers.length > 0) answers.shift()!();
     return { batches, outcomes };
@@ -52,7 +54,7 @@ function follower(batchStatus: number): (term: number) => { batches: number; out
 }
 
 test("a busy follower renews in batches, and individually for the leases that a batch skipped", () => {
-  assert.deepEqual(follower(200)(1), { batches: 3, outcomes: [1, 1, 1, 1, 50, 60, 1, 80] });
+  assert.deepEqual(follower(200)(1), { batches: 5, outcomes: [1, 1, 30, 40, 50, 60, 1, 80] });
 });
 
 test("a leader that does not support batches gets individual renewals for the rest of its term", () => {
@@ -60,12 +62,12 @@ test("a leader that does not support batches gets individual renewals for the re
   const outcomes = [1, 1, 1, 1, 1, 1, 1, 1];
   assert.deepEqual(
     [1, 1, 2].map(renew),
-    [3, 0, 3].map((batches) => ({ batches, outcomes })),
+    [5, 0, 5].map((batches) => ({ batches, outcomes })),
   );
 });
 
 test("when a batch times out, each of its renewals fails", () => {
-  assert.deepEqual(new Set(follower(500)(1).outcomes.slice(4)), new Set([errors.timeout()]));
+  assert.deepEqual(new Set(follower(500)(1).outcomes.slice(2)), new Set([errors.timeout()]));
 });
 
 /** A follower whose leader does not respond. It records the time and the path of each request. */
@@ -91,14 +93,24 @@ test("renewals that may be delayed share a request every 100 ms, and a slow lead
     renew(150);
     clock.advance(10);
   }
-  assert.deepEqual(sent, ["0 /leases", "100 /leases/batch", "200 /leases/batch"]);
+  assert.deepEqual(sent, ["0 /leases", ...[100, 200, 300, 400].map((ms) => `${ms} /leases/batch`)]);
+});
+
+test("urgent renewals that arrive together share requests, and none of them waits", () => {
+  const { clock, sent, renew } = timedFollower();
+  for (let count = 0; count < 3000; count++) renew(0);
+  clock.settle();
+  assert.deepEqual(sent, ["0 /leases/batch", "0 /leases/batch"]);
 });
 
 test("a batch leaves when its most urgent renewal must", () => {
   const { clock, sent, renew } = timedFollower();
-  for (const delayMsMax of [100, 100, 30, 100]) renew(delayMsMax);
+  renew(100);
+  clock.settle();
+  for (const delayMsMax of [100, 30, 100]) renew(delayMsMax);
   clock.advance(50);
   for (const delayMsMax of [100, 0]) renew(delayMsMax);
+  clock.settle();
   assert.deepEqual(sent, ["0 /leases", "30 /leases/batch", "50 /leases/batch"]);
   assert.equal(clock.timerCount, 0);
 });

@@ -19,8 +19,8 @@ export const renewalBatchPath = "/leases/batch";
 /** Renewals that may be delayed wait until this long after the previous request. */
 const intervalMs = 100;
 /** The most requests of each kind in flight. Further renewals wait, and share the next batch. */
-const singlesMax = 4;
-const batchesMax = 2;
+const singlesMax = 2;
+const batchesMax = 4;
 const batchLeasesMax = 2048;
 
 /**
@@ -99,13 +99,16 @@ export class RenewalBatches {
 
   #onDue(): void {
     this.#dueMs = -Infinity;
-    this.#sendDue();
+    // Read all sockets first. Otherwise the first few renewals of a burst would each take a request,
+    // and the rest would wait for those to finish.
+    this.#clock.later(() => this.#sendDue());
   }
 
   #sendDue(): void {
     if (this.#dueMs !== -Infinity || this.#batches >= batchesMax) return;
     const renewals = this.#waiting.splice(0, batchLeasesMax);
     if (this.#waiting.length === 0) this.#dueMs = Infinity;
+    else this.#onDue();
     this.#sentMs = this.#clock.nowMs();
     if (renewals.length > 1 || this.#singles.asked >= singlesMax) return this.#sendBatch(renewals);
     const { id, done, isAbandoned } = renewals[0]!;
