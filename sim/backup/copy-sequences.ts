@@ -1,6 +1,7 @@
 // Written sequences in which a copy of a cluster reaches the same backup storage. A copy must not hide a real
 // loss. An outdated copy raises no alarm for its original, and one that shares its timeline costs an acknowledgement.
 import assert from "node:assert/strict";
+import { readLossRecords } from "../../src/backup/archive/data-loss.ts";
 import { acknowledgeDataLoss, isLost, readDataLosses } from "../../src/backup/index.ts";
 import { hold } from "../judge/violation.ts";
 import { lossReported, noFalseAlarm } from "./losses.ts";
@@ -50,7 +51,12 @@ async function dismissCopy(script: Script, production: Cluster, copy: Cluster): 
   for (const { status } of production.writers)
     hold(status.dataLosses > 0, lossReported, () => "foreign writes are not reported");
   script.killWriters(copy);
-  await script.run(1000).then(() => acknowledgeAll(script));
+  await script.run(1000);
+  const { archive } = restoreContext(script, script.store);
+  const own = script.holdings.timelinesOf(production);
+  for (const { timeline, owner } of (await readLossRecords(archive)).alarms)
+    if (own.includes(owner)) await acknowledgeDataLoss(archive, timeline, [owner]);
+  await script.run(6000);
 }
 
 async function acknowledgeAll(script: Script): Promise<void> {
@@ -61,7 +67,7 @@ async function acknowledgeAll(script: Script): Promise<void> {
 }
 
 /** Makes the cluster begin a new timeline, by compacting while it has no writer. */
-async function leaveGap(script: Script, cluster: Cluster): Promise<void> {
+export async function leaveGap(script: Script, cluster: Cluster): Promise<void> {
   script.killWriters(cluster);
   await script.puts(cluster, 8).then(() => script.compact(cluster));
   await restartWriter(script, cluster);

@@ -3,6 +3,7 @@
 //
 // The steps stay clear of the losses that docs/copies.md lists as unreported: every write is uploaded,
 // nothing is compacted, a copy never replaces production, and production uploads after an acknowledgement.
+import { readLossRecords } from "../../src/backup/archive/data-loss.ts";
 import { acknowledgeDataLoss, readDataLosses } from "../../src/backup/index.ts";
 import { hold } from "../judge/violation.ts";
 import { restoreContext } from "./restore-checks.ts";
@@ -113,8 +114,8 @@ class Losses extends Script {
 
   async #acknowledge(): Promise<void> {
     const { archive } = restoreContext(this, this.store);
-    for (const { timeline } of await readDataLosses(archive))
-      await acknowledgeDataLoss(archive, timeline);
+    for (const { timeline, owner } of (await readLossRecords(archive)).alarms)
+      await acknowledgeDataLoss(archive, timeline, [owner]);
     this.#lost = [];
     await this.run(startMs);
     await this.#upload();

@@ -46,14 +46,14 @@ export const hasPeerUrl = (report: TimelineReport, peerUrls: readonly string[] =
 
 /**
  * A cluster and its copy have the same ID and peer URLs. So a timeline that begins after both have
- * stopped may continue either, and succeeds neither.
+ * stopped may continue either, and succeeds neither. Only a restore under a new ID is a choice between them.
  */
 const mayContinueRival = (
   next: TimelineReport,
   earlier: TimelineReport,
   reports: readonly TimelineReport[],
 ): boolean =>
-  next.clusterId === earlier.clusterId &&
+  (next.clusterId === earlier.clusterId || next.isRestored !== true) &&
   reports
     .filter((rival) => rival !== earlier && wereWrittenConcurrently(rival, earlier))
     .some((rival) => haveSameId(rival, earlier) && !wereWrittenConcurrently(rival, next));
@@ -86,8 +86,9 @@ export function candidatesOf(
   const own = last.some((report) => hasPeerUrl(report, peerUrls))
     ? undefined
     : withKeys.findLast((report) => hasPeerUrl(report, peerUrls));
-  const isLost = ({ lostBy }: TimelineReport): boolean =>
-    lostBy !== undefined && last.some(({ clusterId }) => clusterId === lostBy);
+  const isLost = ({ lostBy, lossOwners = [] }: TimelineReport): boolean =>
+    lostBy !== undefined &&
+    last.some(({ id, clusterId }) => clusterId === lostBy || lossOwners.includes(id));
   return withKeys.filter((report) => last.includes(report) || report === own || isLost(report));
 }
 

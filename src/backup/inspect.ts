@@ -128,8 +128,9 @@ export const isLost = ({ lostBy, hasOutlivedLoss }: TimelineReport): boolean =>
 /** Says who lacks the timeline's writes, but not which side is right. Returns undefined if no loss is recorded. */
 export function lossText({ lostBy, lossOwners = [] }: TimelineReport): string | undefined {
   if (lostBy === undefined) return undefined;
-  const owner =
-    lossOwners.length === 0 ? "another timeline" : `timeline ${lossOwners.toSorted().at(-1)}`;
+  if (lossOwners.length > 1)
+    return `it has writes that timelines ${lossOwners.toSorted().join(", ")} lack`;
+  const owner = lossOwners.length === 0 ? "another timeline" : `timeline ${lossOwners[0]}`;
   return `it has writes that ${owner} lacks`;
 }
 

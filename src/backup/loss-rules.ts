@@ -11,13 +11,14 @@ export interface TimelineState {
   readonly recordsOwners?: boolean | undefined;
 }
 
-/** Returns the end that `timeline` had when a writer of `owner` last found that it lacks its writes. */
+/** Returns the end that `timeline` had when a writer of `owner` last lacked its writes, or succeeded it. */
 export const lackedEnd = (
   { facts }: LossRecords,
   { owner, timeline }: Pick<Fact, "owner" | "timeline">,
 ): RunEnd | undefined =>
   facts
-    .filter((fact) => fact.kind === "lacks" && fact.owner === owner && fact.timeline === timeline)
+    .filter(({ kind }) => kind === "lacks" || kind === "succeeds")
+    .filter((fact) => fact.owner === owner && fact.timeline === timeline)
     .map(({ end }) => end)
     .toSorted(byProgress)
     .at(-1);
@@ -38,6 +39,12 @@ export function startedBeside(id: string, running: TimelineState, records: LossR
 export const currentFacts = ({ id, ends = [] }: TimelineState, { facts }: LossRecords): Fact[] =>
   facts.filter(({ timeline, end }) => timeline === id && byProgress(end, endOf(ends)) === 0);
 
+export const isReplacement = ({ kind }: Fact): boolean => kind === "follows" || kind === "succeeds";
+
+/** Returns true if another timeline took this one's place after a gap or a restore, and it has not been written since. */
+export const isReplaced = (timeline: TimelineState, records: LossRecords): boolean =>
+  currentFacts(timeline, records).some(isReplacement);
+
 /**
  * Returns true if the loss of everything in `lost` has been acknowledged for the writer of `ownId`. An
  * acknowledgement also holds for later timelines, unless it was given for what may be a copy.
@@ -49,7 +56,7 @@ export const isAcknowledged = (
 ): boolean =>
   currentFacts(lost, records)
     // Release 0.7 acknowledges by removing the alarm, and stores no fact.
-    .filter((fact) => fact.kind !== "follows" && !hasAlarm(records.alarms, fact))
+    .filter((fact) => !isReplacement(fact) && !hasAlarm(records.alarms, fact))
     .some(({ owner }) => owner === ownId || !startedBeside(owner, lost, records));
 
 /** Returns the timelines whose writers have recorded this loss. There are none if release 0.7 did. */

@@ -39,10 +39,17 @@ type Compare = (report: TimelineReport) => Promise<Pick<Verdict, "is">>;
 
 /** The rule of `relateToCluster`, which the operator simulation runs with its own comparison. */
 export async function relateByComparing(
-  { reports, records }: { reports: readonly TimelineReport[]; records: LossRecords },
+  { reports: stored, records }: { reports: readonly TimelineReport[]; records: LossRecords },
   clusterId: string,
   connect: () => Promise<Compare>,
 ): Promise<readonly TimelineReport[]> {
+  // A report names only one of the clusters that have lost its writes.
+  const marked = records.markers.filter((marker) => marker.clusterId === clusterId);
+  const reports = stored.map((report) =>
+    marked.some(({ timeline }) => timeline === report.id)
+      ? { ...report, lostBy: clusterId }
+      : report,
+  );
   const withSameId = reports.filter((report) => report.clusterId === clusterId);
   const isDoubtful = ({ id, lostBy, copies = [] }: TimelineReport): boolean =>
     lostBy === clusterId ||

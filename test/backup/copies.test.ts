@@ -61,6 +61,8 @@ test("the writes between a revert and its undoing are reported, and two scratch 
   const choice = new RegExp(`${abandoned}: .*; it has writes that timeline ${own} lacks`);
   await site.refuses(choice, "restore", `--data-dir=${site.home}/r`);
   assert.match(await compareAsInManual(site, own, abandoned), /^ mode\n-late\n\+between$/m);
-  assert.match(await site.run("backup", "acknowledge", abandoned), /can expire/);
+  const acknowledge = ["backup", "acknowledge", abandoned];
+  await site.refuses(/has no unacknowledged loss/, ...acknowledge, `--for=${abandoned}`);
+  assert.match(await site.run(...acknowledge, `--for=${own}`), /can expire/);
   await shows("data_loss", 0);
 });

@@ -1,7 +1,7 @@
 // Reads and writes the empty objects that record which timeline lacks the writes of which. The rules that
 // use them are in ../loss-rules.ts, and docs/internals/backup.md explains both.
 import type { Archive } from "./archive.ts";
-import { endOf, listHeads, type RunEnd, runEndsOf } from "./run-ends.ts";
+import type { RunEnd } from "./run-ends.ts";
 
 /**
  * A marker: some cluster with this ID lacks writes of the timeline. Every release reads it. It protects
@@ -23,8 +23,9 @@ export interface Fact {
    * - lacks: `owner` lacks writes of `timeline`.
    * - waives: it lacks them, and that needs no alarm, usually because an operator has acknowledged it.
    * - follows: it has taken the place of `timeline` with no sign of a loss, as after a gap.
+   * - succeeds: it began at the same address under a new cluster ID, and reported no loss, as after a restore.
    */
-  readonly kind: "lacks" | "waives" | "follows";
+  readonly kind: "lacks" | "waives" | "follows" | "succeeds";
   readonly owner: string;
   readonly timeline: string;
   readonly end: RunEnd;
@@ -46,7 +47,7 @@ const factName = ({ kind, owner, timeline, end }: Fact): string =>
   `${folder}${kind}.${owner}.${timeline}.${end.run}-${end.sequence}-${end.revision}`;
 
 const lossPattern = /^(cluster|regained)-([\da-f]+)-([\w-]+)(?:\.(\d[\w-]+))?$/;
-const factPattern = /^(lacks|waives|follows)\.([\w-]+)\.([\w-]+)\.([\da-f]+)-(\d+)-(\d+)$/;
+const factPattern = /^(lacks|waives|follows|succeeds)\.([\w-]+)\.([\w-]+)\.([\da-f]+)-(\d+)-(\d+)$/;
 
 function parseFact(name: string): Fact | undefined {
   const [, kind, owner = "", timeline = "", run = "", sequence, revision] =
@@ -91,19 +92,6 @@ export async function removeLossRecords(
 ): Promise<void> {
   for (const name of [...facts.map(factName), ...alarms.map(alarmName), ...markers.map(markerName)])
     await archive.remove(name);
-}
-
-/** Accepts the loss of a timeline as far as it has been written. Returns false if no loss is recorded. */
-export async function acknowledgeDataLoss(archive: Archive, timeline: string): Promise<boolean> {
-  const records = await readLossRecords(archive);
-  const alarms = records.alarms.filter((alarm) => alarm.timeline === timeline);
-  const markers = records.markers.filter((marker) => marker.timeline === timeline);
-  if (alarms.length + markers.length === 0) return false;
-  const end = endOf(runEndsOf(await listHeads(archive, timeline)));
-  const facts = alarms.map(({ owner }): Fact => ({ kind: "waives", owner, timeline, end }));
-  await addLossRecords(archive, { facts });
-  await removeLossRecords(archive, { alarms, markers });
-  return true;
 }
 
 /**

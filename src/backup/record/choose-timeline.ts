@@ -35,8 +35,10 @@ export interface Observation {
   readonly ids: readonly string[];
   /** The timelines that have the cluster's ID or cannot be read, with the last written one first. */
   readonly compared: readonly ComparedTimeline[];
-  /** A timeline of the same members under another cluster ID, whose writes the cluster lacks. */
-  readonly lostPredecessor?: TimelineState | undefined;
+  /** The timelines of the same members under other cluster IDs, whose writes the cluster lacks. */
+  readonly lostUnderOtherIds?: readonly TimelineState[];
+  /** If the cluster's ID is new, the timelines that were written from its address until now. */
+  readonly succeeded?: readonly TimelineState[];
   /** The timelines that an operator has given up at the bootstrap guard. */
   readonly givenUp: readonly string[];
   readonly records: LossRecords;
@@ -54,7 +56,7 @@ export interface Choice {
 }
 
 export function chooseTimeline(seen: Observation): Choice {
-  const { clusterId, compared, records } = seen;
+  const { clusterId, compared, lostUnderOtherIds = [], records } = seen;
   // A new timeline does not know which one it follows, so it takes over every marker of its cluster ID.
   const own: TimelineState = longestMatch(compared) ?? { id: seen.newId, recordsOwners: false };
   const regained = compared.filter(hasAllWrites).map(({ id }) => id);
@@ -64,7 +66,7 @@ export function chooseTimeline(seen: Observation): Choice {
   const lost = seen.ids.filter(
     (id) =>
       detected.some((other) => other.id === id) ||
-      (id === seen.lostPredecessor?.id && !seen.givenUp.includes(id)),
+      (lostUnderOtherIds.some((other) => other.id === id) && !seen.givenUp.includes(id)),
   );
   for (const id of lossesOf(own, clusterId, records))
     if (seen.ids.includes(id) && !regained.includes(id) && !lost.includes(id)) lost.push(id);
@@ -146,12 +148,14 @@ function wasJudgedByOlderRelease(other: ComparedTimeline, { compared }: Observat
 
 /** Returns what the writer has learnt about the other timelines, so that later writers need not judge them again. */
 function factsOf(own: TimelineState, lost: readonly string[], seen: Observation): Fact[] {
-  const { compared, lostPredecessor, records } = seen;
+  const { compared, lostUnderOtherIds = [], succeeded = [], records } = seen;
+  const known = [...compared, ...lostUnderOtherIds, ...succeeded];
   const fact = (kind: Fact["kind"], timeline: string): Fact => {
-    const ends = [...compared, lostPredecessor].find((one) => one?.id === timeline)?.ends ?? [];
+    const ends = known.find((one) => one.id === timeline)?.ends ?? [];
     return { kind, owner: own.id, timeline, end: endOf(ends) };
   };
   const facts = lost.map((id) => fact("lacks", id));
+  for (const { id } of succeeded) if (!lost.includes(id)) facts.push(fact("succeeds", id));
   for (const other of compared) {
     if (other === own || lost.includes(other.id) || startedBeside(other.id, own, records)) continue;
     if (isAcknowledged(other, own.id, records)) continue;

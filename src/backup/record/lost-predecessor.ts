@@ -1,8 +1,11 @@
 // Detects the loss of a timeline that has another cluster ID. A new bootstrap can change the ID, because
 // the autopilot picks a new one each time and because new addresses also give one.
 import type { Mark } from "../archive/batch.ts";
+import type { LossRecords } from "../archive/data-loss.ts";
+import { runEndsOf } from "../archive/run-ends.ts";
 import type { Timeline } from "../archive/timeline.ts";
 import { isBeingWritten } from "../inspect.ts";
+import { isAcknowledged, isReplaced, type TimelineState } from "../loss-rules.ts";
 import {
   compareChanges,
   compareHash,
@@ -14,10 +17,17 @@ import {
 import type { Context } from "./context.ts";
 import type { Members } from "./source.ts";
 
+export const stateOf = ({ id, heads }: Timeline): TimelineState => ({ id, ends: runEndsOf(heads) });
+
+const hasKeys = (timeline: Timeline): boolean => (timeline.newestRestorable()?.revision ?? 1) > 1;
+
 /** The last written timelines that hold keys under another cluster ID. */
 export class Predecessors {
   readonly #context: Context;
   readonly #own: Members;
+  readonly #records: LossRecords;
+  /** Those that no other timeline has replaced, including empty ones. */
+  readonly #current: Stored[] = [];
   #last: Stored | undefined;
   /** The last one that shares a member name with this cluster. */
   #namesake: Stored | undefined;
@@ -26,7 +36,8 @@ export class Predecessors {
   /** The last one that shares a member name and is ahead of this cluster. */
   #ahead: Timeline | undefined;
 
-  constructor(context: Context, own: Members) {
+  constructor(context: Context, own: Members, records: LossRecords) {
+    this.#records = records;
     this.#context = context;
     this.#own = own;
   }
@@ -38,14 +49,59 @@ export class Predecessors {
   /** Call this for the last written timeline first. */
   add(stored: Stored, live: Mark): void {
     const { timeline, manifest } = stored;
-    const { members, peerUrls } = this.#own;
-    if ((timeline.newestRestorable()?.revision ?? 1) === 1) return;
+    const { members } = this.#own;
+    if (!isReplaced(stateOf(timeline), this.#records)) this.#current.push(stored);
+    if (!hasKeys(timeline)) return;
     this.#last ??= stored;
     // One shared name is enough: members change, and the manifest is only updated at the next review.
     if (manifest?.members.some((name) => members.includes(name)) !== true) return;
-    if (manifest.peerUrls?.some((url) => peerUrls.includes(url))) this.#sameAddress ??= stored;
+    if (this.#hasOwnAddress(stored)) this.#sameAddress ??= stored;
     this.#namesake ??= stored;
     if (timeline.newest.revision > live.revision) this.#ahead ??= timeline;
+  }
+
+  /** The timelines whose place a cluster with a new ID takes. */
+  get atOwnAddress(): TimelineState[] {
+    return this.#current
+      .filter((one) => this.#hasOwnAddress(one))
+      .map(({ timeline }) => stateOf(timeline));
+  }
+
+  /**
+   * Returns what else a bootstrapped cluster has lost. Its predecessor was chosen by timestamps, so it may
+   * be a copy's timeline.
+   */
+  get rivals(): Timeline[] {
+    const records = this.#records;
+    const chosen = this.#chosen;
+    const clusterId = chosen?.manifest?.mark.clusterId;
+    const isLost = (stored: Stored): boolean => {
+      const { timeline, manifest } = stored;
+      if (
+        records.markers.some((one) => one.timeline === timeline.id && one.clusterId === clusterId)
+      )
+        return true;
+      if (manifest?.mark.clusterId !== clusterId && !this.#hasOwnAddress(stored)) return false;
+      // Releases up to 0.7 left no trace of a gap, a restore or an acknowledgement.
+      if (manifest?.recordsOwners !== true)
+        return manifest?.knownCopies?.includes(chosen!.timeline.id) === true;
+      return !isAcknowledged(
+        { ...stateOf(timeline), knownCopies: manifest.knownCopies },
+        undefined,
+        records,
+      );
+    };
+    return this.#current
+      .filter((one) => one !== chosen && hasKeys(one.timeline) && isLost(one))
+      .map(({ timeline }) => timeline);
+  }
+
+  get #chosen(): Stored | undefined {
+    return this.#sameAddress ?? this.#namesake ?? this.#last;
+  }
+
+  #hasOwnAddress({ manifest }: Stored): boolean {
+    return manifest?.peerUrls?.some((url) => this.#own.peerUrls.includes(url)) === true;
   }
 
   /** `newest` is the timeline that the cluster matches, or else the last written one with its ID. */
@@ -63,7 +119,7 @@ export class Predecessors {
   /** A cluster that was bootstrapped instead of restored has lost its predecessor's data. */
   async #lostByNewCluster(): Promise<Timeline | undefined> {
     const context = this.#context;
-    const stored = this.#sameAddress ?? this.#namesake ?? this.#last;
+    const stored = this.#chosen;
     if (stored === undefined) return undefined;
     const { timeline, manifest } = stored;
     const written = { lastWriteMs: timeline.lastWrite.timeMs, intervalMs: manifest?.intervalMs };

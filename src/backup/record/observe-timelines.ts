@@ -1,4 +1,8 @@
-// Compares a starting writer's cluster with the stored timelines. It only reads, and choose-timeline.ts decides.
+// Compares a starting writer's cluster with the stored timelines. It writes nothing, but it selects what
+// choose-timeline.ts gets to see, so a timeline that is left out here cannot be reported as lost:
+// - `mayMatter` skips those that have another cluster ID, or were continued or acknowledged.
+// - `isNewerThanOwn` selects the possible predecessors by their timestamps.
+// Timelines with another cluster ID are judged in lost-predecessor.ts and lost-successors.ts.
 import { heartbeatMs, type Mark } from "../archive/batch.ts";
 import { type LossRecords, readLossRecords } from "../archive/data-loss.ts";
 import type { KeyError } from "../archive/envelope.ts";
@@ -13,7 +17,8 @@ import { compareTimeline } from "./compare-timeline.ts";
 import { comparedTimelinesMax, liveMarkOf, type Stored, type Verdict } from "./comparison.ts";
 import type { Context } from "./context.ts";
 import { type Instant, instantOf } from "./lag-tracker.ts";
-import { Predecessors } from "./lost-predecessor.ts";
+import { Predecessors, stateOf } from "./lost-predecessor.ts";
+import { findLostSuccessors } from "./lost-successors.ts";
 import type { Members } from "./source.ts";
 
 /** Once the search for the cluster's own timeline is over, a loss is looked for among this many timelines. */
@@ -42,7 +47,7 @@ export async function observeTimelines(
   const { archive, host, source } = context;
   const { clusterId } = await source.position();
   const records = await readLossRecords(archive);
-  const predecessors = new Predecessors(context, members);
+  const predecessors = new Predecessors(context, members, records);
   const comparisons: Compared[] = [];
   const refused: { timeline: Timeline; error: KeyError }[] = [];
   for (const [at, id] of ids.entries()) {
@@ -66,20 +71,29 @@ export async function observeTimelines(
   for (const { timeline, error } of refused)
     if (!isOfOtherCluster(timeline, comparisons[0])) throw error;
 
-  const predecessor = await predecessors.findLost(
+  const newest =
     comparisons.find(({ verdict }) => verdict.is === "same") ??
-      comparisons.find(({ timeline }) => hasData(timeline)),
-  );
+    comparisons.find(({ timeline }) => hasData(timeline));
+  const predecessor = await predecessors.findLost(newest);
+  const lost = predecessor === undefined ? [] : [predecessor];
+  if (predecessor !== undefined && newest === undefined) lost.push(...predecessors.rivals);
+  const lostUnderOtherIds = lost.map(stateOf);
+  if (newest?.verdict.is === "same" || newest?.verdict.is === "unknown") {
+    const own = summaryOf(newest, undefined);
+    const cluster = { ...members, clusterId };
+    lostUnderOtherIds.push(...(await findLostSuccessors(archive, own, cluster, records)));
+  }
   const different = comparisons.filter(({ verdict }) => verdict.is === "different");
   const givenUp: string[] = [];
-  for (const timeline of [...different.map((one) => one.timeline), predecessor])
-    if (timeline !== undefined && (await isGivenUp(archive, timeline))) givenUp.push(timeline.id);
+  for (const timeline of [...different.map((one) => one.timeline), ...lost])
+    if (await isGivenUp(archive, timeline)) givenUp.push(timeline.id);
   const seen = {
     clusterId,
     newId: newTimeline(host.clock.wallMs(), host.random),
     ids,
     compared: comparisons.map((one) => summaryOf(one, predecessor)),
-    lostPredecessor: predecessor && { id: predecessor.id, ends: runEndsOf(predecessor.heads) },
+    lostUnderOtherIds,
+    succeeded: newest === undefined ? predecessors.atOwnAddress : [],
     givenUp,
     // The comparisons can take long, and a loss that was acknowledged meanwhile must not be recorded again.
     records: records.markers.length === 0 ? records : await readLossRecords(archive),

@@ -70,7 +70,11 @@ const remove: CommandSpec = {
 const acknowledge: CommandSpec = {
   use: "acknowledge [options] <timeline>",
   short: "Accept the loss of a timeline's writes, and clear the warnings",
-  flags: [...store, json],
+  flags: [
+    ...store,
+    string("for", "Accept it only for the cluster that writes this timeline."),
+    json,
+  ],
   arguments: exactly(1),
   run: async (call) => (await import("./run/timelines.ts")).acknowledge(call),
 };

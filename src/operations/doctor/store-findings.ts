@@ -133,7 +133,7 @@ export function judgeStore(facts: StoreFacts): Outcome {
       ),
     );
   const lost = timelines.filter(({ lostBy }) => lostBy === clusterId);
-  findings.unshift(...lost.map((one) => judgeLoss(one, timelines)));
+  findings.unshift(...lost.map((one) => judgeLoss(one, timelines, timeline)));
   const last = timelines.at(-1);
   // A last timeline that cannot be decrypted may well belong to this cluster.
   if (timeline === undefined && last?.unreadable !== undefined && last.newestRestorable)
@@ -274,36 +274,61 @@ const copyFindings = (own: TimelineReport, { timelines, nowMs }: StoreFacts): Fi
     .filter(({ isOfCopy }) => isOfCopy === true)
     .map((copy) => ({
       severity: latenessOf(copy, copy.lastWriteMs, nowMs) === undefined ? "warning" : "note",
-      what: `a copy of this cluster has written to the backup storage: timeline ${endText(copy)}`,
+      what: `a copy of this cluster may have written to the backup storage: timeline ${endText(copy)}`,
       advice:
         "if the copy is still running, stop it or give it its own backup folder. " +
         `This cluster writes timeline ${own.id}, so a restore of its data needs --timeline ${own.id}. ` +
-        `If clients have used the other cluster, see ${choicePage}`,
+        "If this cluster was suspended while an older image of it served clients, it has lost the writes in the other timeline. " +
+        `If clients may have used the other cluster, see ${choicePage}`,
     }));
 
-/** The storage shows that one of two timelines is a copy's, but not which. So both are named. */
-function lossFinding(timeline: TimelineReport, timelines: readonly TimelineReport[]): Finding {
+/**
+ * The storage shows that one of two timelines is a copy's, but not which. A restore would replace `current`,
+ * the running cluster's timeline, so that is the one to compare with.
+ */
+function adviceOnLoss(
+  timeline: TimelineReport,
+  timelines: readonly TimelineReport[],
+  current?: TimelineReport,
+): string {
+  const advice = lossAdvice.replace("TIMELINE", timeline.id);
   const rivals = timelines
     .filter((other) => other !== timeline && other.clusterId === timeline.clusterId)
     .filter((other) => wereWrittenConcurrently(other, timeline))
     .slice(-namedRivalsMax)
     .map(({ id }) => id);
-  const doubt =
-    rivals.length === 0
-      ? ""
-      : ". Another timeline covers the same period, so this one may hold the writes of a copy. " +
-        `Do not restore it before you have compared its keys with those of timeline ${rivals.join(", ")}`;
-  return {
-    severity: "critical",
-    what: `the cluster has lost data: it is missing writes from timeline ${endText(timeline)}`,
-    advice: lossAdvice.replace("TIMELINE", timeline.id) + doubt,
-  };
+  if (rivals.length === 0) return advice;
+  const isKnown = current !== undefined && current !== timeline;
+  const owners = timeline.lossOwners?.slice(-namedRivalsMax) ?? [];
+  const others = isKnown ? [current.id] : [...new Set([...rivals, ...owners])];
+  const compare = `Do not restore it before you have compared its keys with those of timeline ${others.join(", ")}`;
+  if (isKnown && (current.startRevision ?? 0) >= timeline.lastRevision)
+    return (
+      "this may be a false alarm: after a gap in the backup, a loss that a copy recorded can be neither proved nor ruled out, " +
+      `and that timeline may be this cluster's own past. ${compare}, which this cluster writes (see ${choicePage}). ` +
+      `If nothing is missing, acknowledge the loss. Otherwise, ${advice}`
+    );
+  return `${advice}. Another timeline covers the same period, so this one may hold the writes of a copy. ${compare}`;
 }
 
+const lossFinding = (
+  timeline: TimelineReport,
+  timelines: readonly TimelineReport[],
+  current?: TimelineReport,
+): Finding => ({
+  severity: "critical",
+  what: `the cluster has lost data: it is missing writes from timeline ${endText(timeline)}`,
+  advice: adviceOnLoss(timeline, timelines, current),
+});
+
 /** If a copy has recorded the loss, only a comparison tells whether the examined cluster is that copy. */
-function judgeLoss(timeline: TimelineReport, timelines: readonly TimelineReport[]): Finding {
+function judgeLoss(
+  timeline: TimelineReport,
+  timelines: readonly TimelineReport[],
+  current: TimelineReport | undefined,
+): Finding {
   if (isLost(timeline) || timeline.uncompared === undefined)
-    return lossFinding(timeline, timelines);
+    return lossFinding(timeline, timelines, current);
   return unchecked(
     `two clusters with this ID have written to the backup storage, and one of them lacks writes from timeline ${endText(timeline)}. ` +
       `This cluster could not be compared with that timeline: ${timeline.uncompared}`,

@@ -13,6 +13,7 @@ import {
   isBeingWritten,
   isLost,
   lossText,
+  readDataLosses,
   type TimelineReport,
   timelineText,
   onDemand,
@@ -124,17 +125,24 @@ export const remove = (call: Call): Promise<void> =>
 export const acknowledge = (call: Call): Promise<void> =>
   withWorkspace(call, "restore", async ({ archive }) => {
     const [id = ""] = call.arguments;
-    const timeline =
-      (await archive.store.call("folders")).find(
-        (each) => each.toLowerCase() === id.toLowerCase(),
-      ) ?? id;
-    const hasWaited = await giveUp(archive, timeline);
-    if (!(await acknowledgeDataLoss(archive, timeline)) && !hasWaited)
+    const folders = await archive.store.call("folders");
+    const named = (name: string): string =>
+      folders.find((each) => each.toLowerCase() === name.toLowerCase()) ?? name;
+    const timeline = named(id);
+    const owner = call.flags.string("for");
+    const chosen = owner === "" ? [] : [named(owner)];
+    const hadLoss = await acknowledgeDataLoss(archive, timeline, chosen);
+    const remains = (await readDataLosses(archive)).some((loss) => loss.timeline === timeline);
+    const hasWaited = (owner === "" || !remains) && (await giveUp(archive, timeline));
+    const outlook = remains
+      ? "it is kept until the loss is also acknowledged for the other timelines that `quorate backup list` names"
+      : "its backups stay for now, but can expire if --timeline-retention-age is set";
+    if (!hadLoss && !hasWaited)
       throw new Error(`${archive.location} records no data loss for timeline ${id}`);
     call.out(
       isJson(call)
         ? jsonLine({ timeline })
-        : `acknowledged the loss of timeline ${timeline}; its backups stay for now, but can expire if --timeline-retention-age is set\n`,
+        : `acknowledged the loss of timeline ${timeline}; ${outlook}\n`,
     );
   });
 

@@ -1,0 +1,163 @@
+// Written sequences about whose loss it is: across cluster IDs, in acknowledgements and in the doctor's advice.
+import assert from "node:assert/strict";
+import { readLossRecords } from "../../src/backup/archive/data-loss.ts";
+import { acknowledgeDataLoss, candidatesOf, lossText } from "../../src/backup/index.ts";
+import { relateByComparing } from "../../src/backup/own-timeline.ts";
+import { judgeStore } from "../../src/operations/doctor/store-findings.ts";
+import { clusterNames } from "../member/settings.ts";
+import { leaveGap } from "./copy-sequences.ts";
+import { restoreContext } from "./restore-checks.ts";
+import { restoreState } from "./restored-state.ts";
+import type { Script } from "./script.ts";
+import { backedUp, reportsOf, restartWriter, type Sequence } from "./sequence-steps.ts";
+import type { Cluster } from "./site.ts";
+
+const timelineOf = (script: Script, cluster: Cluster): string =>
+  script.holdings.timelinesOf(cluster).at(-1)!;
+
+async function write(script: Script, cluster: Cluster, count = 2): Promise<Cluster> {
+  await script.puts(cluster, count, 700).then(() => script.uploaded(cluster));
+  return cluster;
+}
+
+const withWrites = async (script: Script): Promise<Cluster> =>
+  await write(script, await backedUp(script));
+
+/** Starts the same member under a new cluster ID. Revision 1 stands for a bootstrap under the autopilot. */
+async function withNewId(
+  script: Script,
+  { history }: Cluster,
+  { revision = 1, wallOffsetMs = 0 } = {},
+): Promise<Cluster> {
+  const { name, initialCluster, peerUrls } = clusterNames(1, 0);
+  const members = [{ name, peerUrls, dataDirectory: "/data" }];
+  const token = `token${script.clusters.length}`;
+  const cluster = { initialCluster, token, members, revisionBump: revision === 1 ? 0 : 1000 };
+  const restored = (await restoreState(script, { revision }, { cluster, isWanted: () => true }))!;
+  const before = history.filter((state) => state.revision <= revision);
+  const next = await script.foundFrom(restored, [...before, restored.state]);
+  script.startWriter(next, { wallOffsetMs });
+  await script.run(4000);
+  return next;
+}
+
+async function lossCount(script: Script, { writers }: Cluster): Promise<number> {
+  await script.run(6000);
+  return writers[0]!.status.dataLosses;
+}
+
+const acknowledge = (script: Script, lost: Cluster, ...owners: Cluster[]): Promise<boolean> =>
+  acknowledgeDataLoss(
+    restoreContext(script, script.store).archive,
+    timelineOf(script, lost),
+    owners.map((owner) => timelineOf(script, owner)),
+  );
+
+async function doctorText(script: Script, cluster: Cluster): Promise<string> {
+  const reports = await reportsOf(script);
+  const records = await readLossRecords(restoreContext(script, script.store).archive);
+  const own = reports.find(({ id }) => id === timelineOf(script, cluster))!;
+  const clusterId = own.clusterId!;
+  const timelines = await relateByComparing(
+    { reports, records },
+    clusterId,
+    async () =>
+      async ({ id }) => ({ is: id === own.id ? "same" : "different" }),
+  );
+  const revisions = { revisionBefore: own.lastRevision, revisionAfter: own.lastRevision };
+  const nowMs = script.clock.wallMs();
+  const { findings } = judgeStore({ timelines, clusterId, ...revisions, hasWaited: true, nowMs });
+  return findings.map(({ what, advice }) => `${what}: ${advice}`).join("\n");
+}
+
+const volumeReturns =
+  (revision: number): Sequence =>
+  async (script) => {
+    const first = await withWrites(script);
+    script.killWriters(first);
+    const second = await withNewId(script, first, { revision, wallOffsetMs: -3_600_000 });
+    await write(script, second);
+    assert.equal(await lossCount(script, second), Number(revision === 1));
+    script.killWriters(second);
+    await restartWriter(script, first);
+    assert.equal(await lossCount(script, first), 1);
+    assert.match(
+      await doctorText(script, first),
+      new RegExp(`missing writes from timeline ${timelineOf(script, second)}`),
+    );
+    await acknowledge(script, second).then(() => restartWriter(script, first));
+    assert.equal(await lossCount(script, first), 0);
+    script.killWriters(first);
+    await restartWriter(script, second);
+    assert.equal(await lossCount(script, second), Number(revision === 1));
+  };
+
+export const ownerSequences: Readonly<Record<string, Sequence>> = {
+  "production starts empty under a new ID, after its copy has uploaded last": async (script) => {
+    const production = await withWrites(script);
+    const copy = await withWrites(script);
+    for (const cluster of [production, copy]) script.killWriters(await write(script, cluster));
+    const empty = await write(script, await withNewId(script, production));
+    assert.equal(await lossCount(script, empty), 2);
+    assert.equal(candidatesOf(await reportsOf(script)).length, 3);
+    await acknowledge(script, production, empty).then(() => acknowledge(script, copy));
+    assert.equal(await lossCount(script, empty), 0);
+    assert.equal(candidatesOf(await reportsOf(script)).length, 3);
+  },
+  "a volume returns after a bootstrap under a new ID": volumeReturns(1),
+  "a volume returns after a restore under a new ID": volumeReturns(3),
+  "a restore under a new ID runs next to production, and another gets no writes": async (
+    script,
+  ) => {
+    const production = await withWrites(script);
+    script.killWriters(await write(script, await withNewId(script, production, { revision: 2 })));
+    script.killWriters(await write(script, production));
+    script.killWriters(await withNewId(script, production, { revision: 5 }));
+    await restartWriter(script, production);
+    assert.equal(await lossCount(script, production), 0);
+  },
+  "a restored cluster starts empty twice, each time under a new ID": async (script) => {
+    const first = await withWrites(script);
+    script.killWriters(first);
+    const restored = await write(script, await withNewId(script, first, { revision: 2 }));
+    script.killWriters(restored);
+    script.killWriters(await withNewId(script, first));
+    const empty = await write(script, await withNewId(script, first));
+    assert.equal(await lossCount(script, empty), 1);
+    await acknowledge(script, restored);
+    assert.equal(await lossCount(script, empty), 0);
+  },
+  "the owner of a copy acknowledges a loss that production has too": async (script) => {
+    const lost = await withWrites(script);
+    script.killWriters(lost);
+    const production = await withWrites(script);
+    const copy = await withWrites(script);
+    const both = new RegExp(`${timelineOf(script, production)}, ${timelineOf(script, copy)}`);
+    assert.match(lossText((await reportsOf(script))[0]!)!, both);
+    await assert.rejects(acknowledge(script, lost), both);
+    await acknowledge(script, lost, copy);
+    await assert.rejects(acknowledge(script, lost, copy), /no unacknowledged loss/);
+    assert.notEqual((await reportsOf(script))[0]!.lostBy, undefined);
+    await write(script, production).then(() => restartWriter(script, production));
+    assert.equal(await lossCount(script, production), 1);
+    await acknowledge(script, lost);
+    assert.equal(await lossCount(script, production), 0);
+  },
+  "production has a gap after an outdated copy ran": async (script) => {
+    const production = await withWrites(script);
+    script.killWriters(await withWrites(script));
+    await leaveGap(script, await write(script, production));
+    const advice = `lost data.*may be a false alarm.*those of timeline ${timelineOf(script, production)},`;
+    assert.match(await doctorText(script, production), new RegExp(advice));
+  },
+  "a machine is suspended while an older image of it serves": async (script) => {
+    const production = await withWrites(script);
+    production.writers[0]!.pause(20_000);
+    const image = await withWrites(script);
+    script.killWriters(image);
+    await script.run(20_000).then(() => write(script, production));
+    await restartWriter(script, production);
+    assert.match(await doctorText(script, production), /may have written.*was suspended/);
+    assert.equal(candidatesOf(await reportsOf(script)).length, 2);
+  },
+};
