@@ -167,6 +167,11 @@ const reasonsOf = (
   ],
   ["the next write has a wrong stamp", /run backwards or jump/, life.isBeforeLeap(moment)],
   [
+    "the timeline ends before the revision, with a wrong stamp",
+    /run backwards or jump/,
+    !holding.includes(timeline) && life.holdings.endsMisdated(timeline),
+  ],
+  [
     "users changed beside a wrong stamp",
     /^users or roles changed while/,
     changesUsersAtLeap(life, moment),
