@@ -2,14 +2,14 @@
 import { concatBytes, latin1FromBytes } from "../../base/index.ts";
 import { type Etcd, op, when } from "../../client/index.ts";
 import { explainDenied, OperationError } from "../connection/index.ts";
-import { batchesOf, type Change, keyCount, keyList } from "../history/index.ts";
+import { batchesOf, type Change, currentOf, keyCount, keyList } from "../history/index.ts";
 import { escapeBytes } from "../values/index.ts";
 import { compareEnvironments, type Environments, type KeyComparison } from "./compare.ts";
 
 /** The write that gives the target the source's value, or deletes a key that the source lacks. */
 export const changeOf = (prefix: Uint8Array, { name, source, target }: KeyComparison): Change => ({
   key: concatBytes([prefix, name]),
-  current: target && { value: target.bytes, lease: target.lease, modRevision: target.modRevision },
+  current: currentOf(target),
   wanted: source && { value: source.bytes, lease: 0n },
 });
 

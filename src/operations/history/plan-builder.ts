@@ -25,6 +25,9 @@ export const noOtherKeys: OtherKeys = { keys: [], count: 0, isComplete: true };
 export const stateOf = (pair: Pair | undefined): KeyState | undefined =>
   pair && { value: pair.bytes, lease: pair.lease };
 
+export const currentOf = (pair: Pair | undefined): Change["current"] =>
+  pair && { value: pair.bytes, lease: pair.lease, modRevision: pair.modRevision };
+
 export const isSameState = (a: KeyState | undefined, b: KeyState | undefined): boolean =>
   a === undefined || b === undefined
     ? a === b
@@ -62,7 +65,7 @@ export class PlanBuilder {
 
   async add(asked: WantedKey, pair: Pair | undefined, isChangedSince = false): Promise<void> {
     const { key, value, origin } = asked;
-    const current = pair && { value: pair.bytes, lease: pair.lease, modRevision: pair.modRevision };
+    const current = currentOf(pair);
     // Use the wanted lease, or else the one that the key has now.
     const lease = (value === undefined ? undefined : asked.lease) ?? current?.lease ?? 0n;
     if (this.#skipsEqual(key, current, value && { value, lease })) return;

@@ -3,6 +3,7 @@ import { compareBytes } from "../../base/index.ts";
 import { type Etcd, isPermissionDenied, type Pair } from "../../client/index.ts";
 import {
   type Change,
+  currentOf,
   listRanges,
   type RangeSet,
   readAuthors,
@@ -48,7 +49,7 @@ export async function readRequest(
   const current: Change["current"][] = [];
   if ("changes" in request && whyInvalid(id, request) === undefined)
     for await (const [, pair] of withPairs(etcd, request.changes, options))
-      current.push(pair && { value: pair.bytes, lease: pair.lease, modRevision: pair.modRevision });
+      current.push(currentOf(pair));
   // Whoever may not read the decision cannot decide either, because that transaction compares its key.
   const decision = await etcd.get(decisionKeyOf(id), options).catch((error: unknown) => {
     if (!isPermissionDenied(error)) throw error;

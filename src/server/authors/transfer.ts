@@ -4,7 +4,7 @@
 // and a peer responds only with the revisions for which its own record is proved to have the same
 // history. This is the proof that a start makes for its own file, so it does not matter who responds.
 import type { Job } from "../../base/index.ts";
-import type { Cancel, Clock } from "../../io/host/index.ts";
+import { calledBack, type Cancel, type Clock } from "../../io/host/index.ts";
 import type { AskPeer, PeerAnswer } from "../../io/rafthttp/index.ts";
 import { type AuthorBlock, AuthorTable } from "./author-table.ts";
 import { decodeFrames, noFrames, revisionsFrame, sealFrame } from "./frames.ts";
@@ -113,18 +113,12 @@ function decodePage(bytes: Uint8Array, blockLength: number): AuthorBlock | undef
 
 /** Suspends the job until an asynchronous operation is done. Canceling the job cancels the operation. */
 function* awaiting<Result>(start: (done: (result: Result) => void) => Cancel): Job<Result> {
-  let result: Result;
   let cancel: Cancel | undefined;
   try {
-    yield (task) => {
-      cancel = start((value) => {
-        result = value;
-        cancel = undefined;
-        task.resume();
-      });
-    };
+    const result = yield* calledBack<Result>((done) => (cancel = start(done)));
+    cancel = undefined;
+    return result;
   } finally {
     cancel?.();
   }
-  return result!;
 }

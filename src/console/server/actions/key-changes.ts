@@ -1,6 +1,5 @@
 // Shows and applies a plan of `operations/history`. Undo, restore, copy, rename and import all use
 // it.
-import type { Pair } from "../../../client/index.ts";
 import {
   applyPlan,
   type ApplyOptions,
@@ -87,9 +86,6 @@ const editsOf =
         }),
         note: leaseNote(change),
       }));
-
-export const currentOf = (pair: Pair | undefined): Change["current"] =>
-  pair && { value: pair.bytes, lease: pair.lease, modRevision: pair.modRevision };
 
 export const forbiddenText = (keys: readonly { readonly key: Uint8Array }[]): string | undefined =>
   keys.length === 0 ? undefined : `Your roles do not let you write ${keyList(keys)}.`;

@@ -2,6 +2,7 @@
 import { op, when } from "../../../client/index.ts";
 import {
   covers,
+  currentOf,
   listRanges,
   type RangeSet,
   readableParts,
@@ -11,7 +12,6 @@ import { type Context, currentRevision, rangeOf, type Selection } from "../conte
 import { hiddenKeyWarnings, labelOf, permissionsOf } from "../permissions.ts";
 import { type Edit, editOfVersions } from "../reads/edit.ts";
 import { deleteRecipe } from "../recipes.ts";
-import { currentOf } from "./key-changes.ts";
 import type { Plan } from "./plan.ts";
 import { changedKeysError, fingerprintOf } from "./review.ts";
 

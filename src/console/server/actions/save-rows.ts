@@ -5,6 +5,7 @@ import { whyTooLarge } from "../../../operations/environments/index.ts";
 import {
   type Change,
   changesMax,
+  currentOf,
   isTooLarge,
   isTooManyOperations,
   keyCount,
@@ -14,7 +15,7 @@ import { bytesOfDraft, type Draft, unescaped } from "../../../operations/values/
 import type { Context } from "../context.ts";
 import { permissionsOf } from "../permissions.ts";
 import { conflictOf, type OpenedVersion } from "./edit-conflict.ts";
-import { currentOf, describeChanges, recipeOf, typeWarningsOf } from "./key-changes.ts";
+import { describeChanges, recipeOf, typeWarningsOf } from "./key-changes.ts";
 import { jsonWarnings } from "./keys.ts";
 import type { Conflict, Plan } from "./plan.ts";
 import { changedKeysError } from "./review.ts";

@@ -174,9 +174,12 @@ export function threadCpuMs(): number {
   return (user + system) / 1000;
 }
 
+/** How long the thread has run, and has waited for a core, in nanoseconds. */
+const readSchedstat = (): string[] => read("/proc/thread-self/schedstat").split(" ");
+
 /** The thread's CPU time from Linux. Other systems give that of the whole process. */
 export function scheduledMs(): number {
-  const [nanoseconds = ""] = read("/proc/thread-self/schedstat").split(" ");
+  const [nanoseconds = ""] = readSchedstat();
   if (nanoseconds !== "") return Number(nanoseconds) / 1e6;
   const { user, system } = process.cpuUsage();
   return (user + system) / 1000;
@@ -187,6 +190,6 @@ export const openFilesMax = (): number => readProc().fileLimit || Infinity;
 
 /** How long the thread has waited for a core. It is 0 where the system does not count that. */
 export function threadWaitMs(): number {
-  const [, nanoseconds = "0"] = read("/proc/thread-self/schedstat").split(" ");
+  const [, nanoseconds = "0"] = readSchedstat();
   return Number(nanoseconds) / 1e6;
 }
