@@ -1,6 +1,7 @@
 // A renderer that has died stays in the console's count, until it returns or somebody dismisses it.
 import assert from "node:assert/strict";
-import { describe, test } from "node:test";
+import { describe, test, type TestContext } from "node:test";
+import type { Etcd, LeaseOptions } from "../../src/client/index.ts";
 import { nodeClock } from "../../src/io/host/node/index.ts";
 import { recordsPerNameMax, Reporter } from "../../src/operations/delivery/index.ts";
 import { bothKinds, type Kind } from "../e2e/server-process.ts";
@@ -45,28 +46,44 @@ async function remembersDeaths(kind: Kind): Promise<void> {
   assert.deepEqual([await etcd.count(reports), await etcd.leases.ids()], [0, []]);
 }
 
+/** A reporter that stops after its first report. */
+function reporterOf(etcd: Etcd, host: string) {
+  const renderer = { name: "pod", host, file: "/a", prefixes: ["old/"], keyHashes: [] };
+  const stop = new AbortController();
+  const reporter = new Reporter(etcd, renderer, {
+    state: () => ({ revision: 2, contentRevision: 2, stale: null, reloadFailed: false }),
+    onLost: () => {},
+    pause: async () => stop.abort(),
+    log: (message) => assert.fail(message),
+  });
+  return { reporter, stop, run: () => reporter.run(stop.signal) };
+}
+
+async function stopsDuringGrant(t: TestContext): Promise<void> {
+  await using fleet = await startFleet("etcd");
+  const { etcd } = fleet;
+  const grant = etcd.lease.bind(etcd);
+  const { mock } = t.mock.method(etcd, "lease");
+  // The first grant is for the report, and the second for the record.
+  for (const index of [0, 1]) {
+    const { reporter, stop, run } = reporterOf(etcd, "host");
+    mock.mockImplementationOnce(async (options: LeaseOptions) => {
+      const lease = await grant(options);
+      stop.abort();
+      options.signal?.throwIfAborted();
+      return lease;
+    }, mock.callCount() + index);
+    await run();
+    await reporter.close({ isOrderly: true });
+    assert.deepEqual([await etcd.count(reports), await etcd.leases.ids()], [0, []]);
+  }
+}
+
 async function showsOverflow(): Promise<void> {
   await using fleet = await startFleet("quorate");
   const { etcd, look } = fleet;
   const records = { prefix: `${reports.prefix}pod/~file-` };
-  const state = { revision: 2, contentRevision: 2, stale: null, reloadFailed: false };
-  const reportOnce = (host: number): Promise<void> => {
-    const renderer = {
-      name: "pod",
-      host: `${host}`,
-      file: "/a",
-      prefixes: ["old/"],
-      keyHashes: [],
-    };
-    const stop = new AbortController();
-    const reporter = new Reporter(etcd, renderer, {
-      state: () => state,
-      onLost: () => {},
-      pause: async () => stop.abort(),
-      log: (message) => assert.fail(message),
-    });
-    return reporter.run(stop.signal);
-  };
+  const reportOnce = (host: number): Promise<void> => reporterOf(etcd, `${host}`).run();
   for (let host = 3; host < recordsPerNameMax; host++) await reportOnce(host);
   await Promise.all([1001, 1002, 1003, 1004, 1005].map(reportOnce));
   assert.equal(await etcd.count(records), recordsPerNameMax);
@@ -113,6 +130,7 @@ describe("records", { concurrency: 2 }, () => {
   for (const kind of bothKinds)
     test(`${kind}: a death outlasts a revert, a compaction and a weekend, and a stop leaves nothing`, () =>
       remembersDeaths(kind));
+  test("a stop before the response to a grant leaves no lease", stopsDuringGrant);
   test("a name has a limited number of records, and an overflow is never green", showsOverflow);
   test(
     "reports in the format of 0.7.0 are green only with the whole history",

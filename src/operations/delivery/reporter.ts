@@ -15,7 +15,7 @@ import { type DeliveryState, encodeReport, type Renderer, reportsPrefix } from "
 const leaseTtlSeconds = 15;
 /** How often the stored report is verified, and a failed write is retried. */
 const verifyMs = 5000;
-/** How long the last report may delay the exit. */
+/** How long a write in progress, and then the last report, may each delay the exit. */
 const stopTimeoutMs = 2000;
 
 interface ReporterHost {
@@ -57,13 +57,19 @@ export class Reporter {
 
   /** Runs until the signal aborts. */
   async run(signal: AbortSignal): Promise<void> {
-    signal.addEventListener("abort", () => this.#wakeUp.abort(), { once: true });
+    // A write gets time to finish, because a cancelled grant can leave a lease whose ID nobody knows.
+    const writes = new AbortController();
+    const onStop = (): void => {
+      this.#wakeUp.abort();
+      setTimeout(() => writes.abort(), stopTimeoutMs).unref();
+    };
+    signal.addEventListener("abort", onStop, { once: true });
     while (!signal.aborted) {
       this.#wakeUp = new AbortController();
       try {
         await this.#verify(signal);
         const state = this.#unwrittenState();
-        if (state !== undefined) await this.#write(state, signal);
+        if (state !== undefined) await this.#write(state, writes.signal);
         if (this.#written !== undefined) this.#logFailure(undefined);
       } catch (error) {
         if (signal.aborted) return;
