@@ -15,6 +15,8 @@ const kinds = [
   "stop",
   "start",
   "render",
+  "overwrite",
+  "refuse",
   "break",
   "fix",
   "compact",
@@ -28,6 +30,11 @@ interface Machine {
   job: Job | undefined;
   isCounted: boolean;
 }
+
+const rowsWithChange = ({ delivered, exceptions }: Answer) => [
+  ...delivered.rows,
+  ...exceptions.rows.filter(({ state }) => state === "no-effect"),
+];
 
 class Sequence {
   readonly #fleet: Awaited<ReturnType<typeof startFleet>>;
@@ -75,16 +82,25 @@ class Sequence {
         return job?.status;
       case "start": {
         const load = `! test -e ${name}.down && cp ${name}.env ${name}.new && mv ${name}.new ${name}.loaded`;
-        machine.job ??= fleet.render(name, `prod/ --reload '${load}'`);
+        const check = `! test -e ${name}.refuse`;
+        // A renderer exits if its first check fails.
+        if (job === undefined) rmSync(fleet.space.path(`${name}.refuse`), { force: true });
+        machine.job ??= fleet.render(name, `prod/ --check '${check}' --reload '${load}'`);
         machine.isCounted = true;
         return untilTrue("a report", async () => (await reportOf(fleet.etcd, name)) !== undefined);
       }
       case "render":
         return fleet.space.run(`quorate render prod/ -o ${name}.env`);
+      case "overwrite":
+        return this.#overwrite(machine);
+      case "refuse":
+        return fleet.space.write(`${name}.refuse`, "");
       case "break":
         return fleet.space.write(`${name}.down`, "");
       case "fix":
-        return rmSync(fleet.space.path(`${name}.down`), { force: true });
+        for (const flag of ["down", "refuse"])
+          rmSync(fleet.space.path(`${name}.${flag}`), { force: true });
+        return job?.child.kill("SIGHUP");
       case "compact":
         return fleet.compact();
       case "dismiss": {
@@ -96,12 +112,27 @@ class Sequence {
     }
   }
 
+  /** Somebody makes an up-to-date program load other content. The count may be wrong until the next poll. */
+  async #overwrite({ name, job }: Machine): Promise<void> {
+    const { space, look } = this.#fleet;
+    const isDelivered = async (): Promise<boolean> =>
+      rowsWithChange(await look(this.#revision)).some((row) => row.name === name);
+    if (job === undefined || !(await isDelivered())) return;
+    const other = "A=other\n";
+    for (const file of ["loaded", "env"]) space.write(`${name}.${file}`, other);
+    job.child.kill("SIGHUP");
+    await untilTrue(
+      `${name} is reloaded or no longer counts as delivered`,
+      async () => space.read(`${name}.loaded`) !== other || !(await isDelivered()),
+    );
+    job.child.kill("SIGHUP");
+  }
+
   async #check(): Promise<Answer> {
     const answer = await this.#fleet.look(this.#revision);
     const counted = this.#machines.filter(({ isCounted }) => isCounted);
     assert.equal(answer.counts.machines, counted.length);
-    const withoutEffect = answer.exceptions.rows.filter(({ state }) => state === "no-effect");
-    const having = answer.isGreen ? counted : [...answer.delivered.rows, ...withoutEffect];
+    const having = answer.isGreen ? counted : rowsWithChange(answer);
     for (const { name } of having)
       assert.equal(this.#fleet.space.read(`${name}.loaded`), `A=${this.#value}\nB=1\n`, name);
     if (answer.isGreen) this.greenCount++;
@@ -119,6 +150,8 @@ const forced: readonly (readonly EventKind[])[] = [
   ["stop", "change", "render", "start"],
   ["kill", "change", "compact", "dismiss"],
   ["break", "change", "kill", "render", "start"],
+  ["break", "overwrite"],
+  ["refuse", "overwrite", "render"],
 ];
 
 describe("a green count means that every machine has reloaded", { concurrency: 2 }, () => {

@@ -103,10 +103,8 @@ async function remembersReloads(): Promise<void> {
   await watcherLoads("A=2\n");
   chmodSync(space.path("a.env"), 0o600);
   await watcherLoads("");
-  // The program may have loaded the content in between.
-  await renderByHand("bad");
-  await renderByHand("2");
-  await watcherLoads("A=2\n");
+  await space.run("cp a.env copy; mv copy a.env");
+  await watcherLoads("");
   await renderByHand("3", reload);
   await watcherLoads("");
   await renderByHand("4", "--reload true");
@@ -121,6 +119,41 @@ async function remembersReloads(): Promise<void> {
   await space.run(`rm ${record}; mkdir ${record}`);
   await etcd.put("prod/a", "5");
   assert.match(await watcherLoads("A=5\n"), /warning: cannot record reloads: EISDIR/);
+}
+
+async function toleratesRewrites(): Promise<void> {
+  await using server = await ServerProcess.start({ kind: "quorate" });
+  await using etcd = clientOf(server);
+  await using space = new Workspace(server.endpoint);
+  await etcd.put("prod/a", "1");
+  space.write("program", "");
+  await space.run("mkdir v1; ln -s v1 current");
+  const job = space.start(
+    "exec quorate render prod/ -o current/a.env --watch --report web --reload 'echo >> reloads; sh program'",
+  );
+  const report = async () => (await etcd.list({ prefix: "_quorate/delivery/" }).all())[0];
+  const reported = async (): Promise<number> => JSON.parse((await report())?.text ?? "{}").revision;
+  await job.prints(/reload command succeeded/);
+  for (const script of ["cp v1/a.env copy; mv copy v1/a.env", "cp -r v1 v2; ln -sfn v2 current"]) {
+    await space.run(script);
+    const { revision } = await etcd.put("prod/a", "1");
+    await untilTrue("the delivery", async () => (await reported()) >= revision);
+    assert.equal(space.read("reloads"), "\n");
+  }
+
+  space.write("program", "echo B=1 >> current/a.env");
+  await etcd.put("prod/a", "2");
+  await job.prints(/reload command succeeded/);
+  const poll = (): Promise<void> => {
+    job.child.kill("SIGHUP");
+    return job.prints(/reload command succeeded/);
+  };
+  await poll();
+  await untilTrue("the withdrawn delivery", async () => (await reported()) === 0);
+  const { modRevision } = (await report())!;
+  for (let count = 0; count < 3; count++) await poll();
+  assert.match(job.output(), /keeps changing/);
+  assert.equal((await report())!.modRevision, modRevision);
 }
 
 async function choosesStateDirectory(): Promise<void> {
@@ -218,6 +251,10 @@ describe("render --watch", { concurrency: true }, () => {
   test(
     "the record stays out of the output's directory, with or without a home",
     choosesStateDirectory,
+  );
+  test(
+    "an identical copy is not reloaded, and endless rewrites are reported once",
+    toleratesRewrites,
   );
   for (const kind of bothKinds) {
     test(`${kind}: transactions arrive whole, and bad settings keep the last good file`, () =>

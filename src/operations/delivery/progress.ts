@@ -21,7 +21,7 @@ export class DeliveryProgress {
   #status: RenderStatus | undefined;
   /** The newest revision that a watch has reported. */
   #eventRevision = 0;
-  /** False while the revisions of `#file` may belong to a history that a restore has replaced. */
+  /** False while `#file` may be wrong, after a restore or a write by somebody else. */
   #isFileConfirmed = false;
 
   /** Undefined until the first step is done, and from `doubtRevisions` until the next one. */
@@ -72,14 +72,16 @@ export class DeliveryProgress {
     this.#delivered = { revision, contentRevision, keyCounts: version.keyCounts };
   }
 
-  /**
-   * Claims no revision until a render succeeds again, because the cluster may have been restored, or
-   * the program has reloaded a file that somebody else wrote.
-   */
-  doubtRevisions(): void {
+  /** Claims no revision until `fileIsCurrent`, because the program may have somebody else's content. */
+  doubtFile(): void {
     this.#delivered = nothing;
+    this.#isFileConfirmed = false;
+  }
+
+  /** Claims no revision until a render succeeds again, because the cluster may have been restored. */
+  doubtRevisions(): void {
+    this.doubtFile();
     this.#status = undefined;
     this.#eventRevision = 0;
-    this.#isFileConfirmed = false;
   }
 }

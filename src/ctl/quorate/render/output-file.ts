@@ -4,7 +4,7 @@ import { rm, writeFile } from "node:fs/promises";
 import { equalBytes, escapeForTerminal } from "../../../base/index.ts";
 import { type Call, childEnvironment } from "../../../io/command-line/index.ts";
 import { OperationError } from "../../../operations/connection/index.ts";
-import { digestOf, digestOfFile, ReloadRecord } from "./reload-record.ts";
+import { digestOf, digestOfFile, ReloadRecord, unknown } from "./reload-record.ts";
 import { type FileAccess, followLinks, replaceFile, siblingOf } from "./replace-file.ts";
 import { runShellCommand } from "./shell-command.ts";
 
@@ -59,6 +59,19 @@ export class OutputFile {
     return siblingOf(this.#path, "reload-pending");
   }
 
+  /**
+   * Returns true if the file has neither the content of the last update nor the `next` one. The
+   * program may have loaded it, so a reload stays due even if somebody puts the old content back.
+   */
+  async detectOtherContent(next: Uint8Array | undefined): Promise<boolean> {
+    if (this.#last === undefined) return false;
+    const output = this.#call.flags.string("output");
+    const digest = await followLinks(output).then(digestOfFile, () => unknown);
+    if ([this.#last.content, next].some((own) => own && digestOf(own) === digest)) return false;
+    if (digest !== unknown) await this.#record?.forget(this.#path);
+    return true;
+  }
+
   /** @throws OperationError if the old file had to be kept. */
   async update(
     content: Uint8Array,
@@ -90,7 +103,7 @@ export class OutputFile {
       if (outcome !== "unchanged") return { outcome: "written", needsReload: hasReload };
       if (this.#record === undefined) return { outcome, needsReload: false };
       await this.#record.save(this.#path);
-      const needsReload = wasInterrupted || (await this.#record.needsReload(this.#path, content));
+      const needsReload = wasInterrupted || this.#record.needsReload(content);
       return { outcome, needsReload };
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;

@@ -2,7 +2,7 @@
 // write it too. No problem with the record stops a render.
 import { createHash } from "node:crypto";
 import { constants } from "node:fs";
-import { open, stat } from "node:fs/promises";
+import { open } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { escapeForTerminal } from "../../../base/index.ts";
 import type { Call } from "../../../io/command-line/index.ts";
@@ -10,7 +10,7 @@ import { ignoreMissing, writePrivateFile } from "./replace-file.ts";
 import { stateDirectory } from "./state-directory.ts";
 
 /** Differs from every digest, so it always leads to a reload. */
-const unknown = "unknown";
+export const unknown = "unknown";
 const recordBytesMax = 256;
 
 export const digestOf = (content: Uint8Array | string): string =>
@@ -31,37 +31,25 @@ async function readRegularFile(path: string, bytesMax = Infinity): Promise<Buffe
 export const digestOfFile = (path: string): Promise<string> =>
   readRegularFile(path).then(digestOf, () => unknown);
 
-/**
- * Changes whenever the file is replaced, also by a user or a release that does not update the record.
- * The inode alone is not enough, because the next file but one often gets it again.
- */
-const identityOf = (path: string): Promise<string> =>
-  stat(path, { bigint: true }).then(
-    ({ ino, birthtimeNs, mtimeNs }) => `${ino}:${birthtimeNs || mtimeNs}`,
-    () => unknown,
-  );
-
 interface Reloaded {
   /** The digest of the content. */
   readonly content: string;
   /** The digest of the watcher's reload command. */
   readonly command: string;
-  /** The identity of the file that had the content. */
-  readonly file: string;
 }
 
-const lineOf = ({ content, command, file }: Reloaded): string => `${content} ${command} ${file}\n`;
+const lineOf = ({ content, command }: Reloaded): string => `${content} ${command}\n`;
 
 async function readRecord(path: string): Promise<Reloaded | undefined> {
   const bytes = await readRegularFile(path, recordBytesMax)
     .catch(ignoreMissing)
     .catch(() => unknown);
   if (bytes === undefined) return undefined;
-  const [content = unknown, command = unknown, file = unknown] = String(bytes).trim().split(" ");
-  return { content, command, file };
+  const [content = unknown, command = unknown] = String(bytes).trim().split(" ");
+  return { content, command };
 }
 
-/** Each method takes the path of the output, after following symbolic links. None throws. */
+/** `output` is the path after following symbolic links. No method throws. */
 export class ReloadRecord {
   readonly #call: Call;
   readonly #isWatcher: boolean;
@@ -74,8 +62,7 @@ export class ReloadRecord {
     this.#call = call;
     this.#isWatcher = call.flags.bool("watch");
     this.#command = digestOf(call.flags.string("reload"));
-    if (this.#isWatcher)
-      this.#reloaded = { content: unknown, command: this.#command, file: unknown };
+    if (this.#isWatcher) this.#reloaded = { content: unknown, command: this.#command };
   }
 
   /** Only a watcher creates a record. A single render updates it, because its reload also reaches the program. */
@@ -87,19 +74,15 @@ export class ReloadRecord {
     }
     // Without a record the file counts as reloaded, or an upgrade would restart every program.
     const content = stored?.content ?? (await digestOfFile(output));
-    const file = stored?.file ?? (await identityOf(output));
-    this.#reloaded = { content, command: this.#command, file };
+    this.#reloaded = { content, command: this.#command };
     await this.save(output);
   }
 
-  async needsReload(output: string, content: Uint8Array): Promise<boolean> {
-    if (!this.#isWatcher) return false;
-    if (this.#reloaded?.content !== digestOf(content)) return true;
-    // The program may have started on other content that the path had in between.
-    return this.#reloaded.file !== (await identityOf(output));
+  needsReload(content: Uint8Array): boolean {
+    return this.#isWatcher && this.#reloaded?.content !== digestOf(content);
   }
 
-  /** Call it before a reload. After one that fails or is killed, the program may have either content. */
+  /** Call it when the program may get other content, as in a reload that could fail or be killed. */
   forget(output: string): Promise<void> {
     return this.remember(output, unknown);
   }
@@ -109,7 +92,7 @@ export class ReloadRecord {
     const { command } = this.#reloaded;
     // The success of another command does not prove that the watcher's program has the content.
     const content = command === this.#command ? digest : unknown;
-    this.#reloaded = { content, command, file: await identityOf(output) };
+    this.#reloaded = { content, command };
     await this.save(output);
   }
 

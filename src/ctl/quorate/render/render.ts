@@ -139,9 +139,13 @@ async function watch(job: Job, reported: Renderer | undefined): Promise<void> {
   };
   const renderFile = async (): Promise<RenderResult> => {
     const rendered = await readContent(job, signal).catch((error) => readFailureOf(job, error));
+    const next = "outcome" in rendered ? undefined : rendered.content;
+    const hadOtherContent = await file.detectOtherContent(next);
+    if (hadOtherContent) progress.doubtFile();
     if ("outcome" in rendered) return rendered;
     const result = await update(job, file, rendered).catch(writeFailureOf);
-    if (!("reason" in result)) progress.fileIsCurrent(rendered);
+    // The next render confirms a repair. Otherwise a file that keeps changing would cause reports forever.
+    if (!("reason" in result) && !hadOtherContent) progress.fileIsCurrent(rendered);
     return result;
   };
   const host: RenderHost = {
@@ -149,7 +153,7 @@ async function watch(job: Job, reported: Renderer | undefined): Promise<void> {
     pause,
     subscribe: (request) => (requestRender = request),
     render: renderFile,
-    reload: () => file.reload(onLost),
+    reload: () => file.reload(() => progress.doubtFile()),
     log,
     onStatus(status) {
       progress.stepIsDone(status);
