@@ -43,6 +43,7 @@ async function reportsItsState(kind: Kind): Promise<void> {
   assert.equal(space.read("web.env"), "A=3\nB=1\n");
 
   await space.run("until mkdir b; do rm b; done");
+  await shows(2, "1 of 2", "raw write-failed");
   await shows(await put("prod/b", "2"), "1 of 2", "raw write-failed");
   await space.run("rmdir b");
   await shows(await put("prod/b", "hush"), "1 of 2", "web check-failed");

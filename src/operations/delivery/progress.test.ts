@@ -47,6 +47,14 @@ test("nothing is delivered until the reload succeeds, even if a change without e
   assert.deepEqual(step("done", "check-failed"), [13, 11]);
 });
 
+test("a delivery is withdrawn while a second reload of its content fails", () => {
+  const { render, step } = renderer();
+  render(10, [1, 5, "a"]);
+  assert.deepEqual(render(11, [1, 5, "a"], "due"), [10, 10]);
+  assert.deepEqual(step("failed"), [0, 0]);
+  assert.deepEqual(step("done"), [10, 10]);
+});
+
 test("revisions from before a restore are not claimed", () => {
   const { progress, render, step } = renderer();
   render(100, [1, 100, "new"]);

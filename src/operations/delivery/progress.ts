@@ -67,6 +67,9 @@ export class DeliveryProgress {
 
   stepIsDone(status: RenderStatus): void {
     this.#status = status;
+    // The delivered content is reloaded a second time only if the file had lost it.
+    const isRepeated = this.#file?.contentRevision === this.#delivered.contentRevision;
+    if (status.reload === "failed" && isRepeated) this.#delivered = nothing;
     if (status.reload !== "done" || this.#file === undefined || !this.#isFileConfirmed) return;
     const { revision, contentRevision, version } = this.#file;
     this.#delivered = { revision, contentRevision, keyCounts: version.keyCounts };

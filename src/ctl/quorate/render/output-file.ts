@@ -60,16 +60,17 @@ export class OutputFile {
   }
 
   /**
-   * Returns true if the file has neither the content of the last update nor the `next` one. The
-   * program may have loaded it, so a reload stays due even if somebody puts the old content back.
+   * The content is foreign if it is neither that of the last update nor the `next` one. The program
+   * may have loaded it, so a reload stays due even if somebody puts the old content back.
    */
-  async detectOtherContent(next: Uint8Array | undefined): Promise<boolean> {
-    if (this.#last === undefined) return false;
+  async inspect(next: Uint8Array | undefined): Promise<"own" | "foreign" | "missing"> {
+    if (this.#last === undefined) return "own";
     const output = this.#call.flags.string("output");
     const digest = await followLinks(output).then(digestOfFile, () => unknown);
-    if ([this.#last.content, next].some((own) => own && digestOf(own) === digest)) return false;
-    if (digest !== unknown) await this.#record?.forget(this.#path);
-    return true;
+    if ([this.#last.content, next].some((own) => own && digestOf(own) === digest)) return "own";
+    if (digest === unknown) return "missing";
+    await this.#record?.forget(this.#path);
+    return "foreign";
   }
 
   /** @throws OperationError if the old file had to be kept. */

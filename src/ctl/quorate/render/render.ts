@@ -140,12 +140,13 @@ async function watch(job: Job, reported: Renderer | undefined): Promise<void> {
   const renderFile = async (): Promise<RenderResult> => {
     const rendered = await readContent(job, signal).catch((error) => readFailureOf(job, error));
     const next = "outcome" in rendered ? undefined : rendered.content;
-    const hadOtherContent = await file.detectOtherContent(next);
-    if (hadOtherContent) progress.doubtFile();
-    if ("outcome" in rendered) return rendered;
-    const result = await update(job, file, rendered).catch(writeFailureOf);
+    const found = await file.inspect(next);
+    const result =
+      "outcome" in rendered ? rendered : await update(job, file, rendered).catch(writeFailureOf);
+    const isStale = "outcome" in rendered || "reason" in result;
     // The next render confirms a repair. Otherwise a file that keeps changing would cause reports forever.
-    if (!("reason" in result) && !hadOtherContent) progress.fileIsCurrent(rendered);
+    if (found === "foreign" || (found === "missing" && isStale)) progress.doubtFile();
+    else if (!isStale) progress.fileIsCurrent(rendered);
     return result;
   };
   const host: RenderHost = {
