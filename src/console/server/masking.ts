@@ -42,9 +42,11 @@ function maskLines(lines: readonly string[]): string[] {
       containsSecret(line) || name === "value" || isSecretName(name) || isWebhookName(name);
     // YAML need not indent the items of a list.
     const isInside = indent > secretIndent || (indent === secretIndent && line[indent] === "-");
-    const opensSecretSection =
-      /^(?:\[.*\]|<.*>|[\w ."-]+\{)(?:\\r)?$/.test(line.trim()) &&
-      isSecretName(line.replace(/\\r$/, ""));
+    const header = line
+      .replace(/\\r$/, "")
+      .replace(/\][ \t]*[#;].*/, "]")
+      .trim();
+    const opensSecretSection = /^(?:\[.*\]|<.*>|[\w ."-]+\{)$/.test(header) && isSecretName(header);
     if (opensSecretSection || (isSecret && isOpenEnded(line, lines[at + 1]))) secretIndent = -1;
     else if (!isInside && line[indent] !== "#") secretIndent = isSecret ? indent : Infinity;
     if (isInside) return masked;

@@ -24,6 +24,8 @@ test("ordinary settings are shown", () => {
     "mailto:ops@example.com",
     "Forgot your password?",
     "Password reset",
+    "[auth]\nurl = a\n[token-service]\nhosts[0]=a\n",
+    "cache[key] = 1",
     "ssh://git@example.com/shop",
     "https://example.com?to=ops@example.com",
     "tolerations:\n- key: zone\n",

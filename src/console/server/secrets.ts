@@ -39,17 +39,24 @@ export function isSecretName(name: string): boolean {
 }
 
 /** Only the last word of a folder counts, so `secrets/db` is a secret, but `token-service/port` is not. */
+function isSecretFolder(name: string): boolean {
+  const word = wordsOf(name).at(-1) ?? "";
+  return word !== "auth" && isSecretName(word);
+}
+
 function isSecretKey(key: string): boolean {
   const segments = key.split("/").filter((segment) => /[a-z]/i.test(segment));
   const name = segments.pop() ?? "";
-  const folders = segments.map((folder) => wordsOf(folder).at(-1)!);
-  return isSecretName(name) || folders.some((word) => word !== "auth" && isSecretName(word));
+  return isSecretName(name) || segments.some(isSecretFolder);
 }
 
 /** A name that is given a value in JSON, YAML, properties or the query of a URL, or a quoted one as in nginx. */
-const assignedName = /(?<![\w.-])([\w.-]+)(?:\\?["']?[ \t]*[:=]|[ \t]+\\?["']\w)/g;
+const assignedName =
+  /(?<![\w.-])([\w.-]+)(?:(?:\[\d*\])?\\?(?:["']\]?)?[ \t]*[:=]|[ \t]+\\?["']\w)/g;
 /** A name whose value is the next argument: `--password pw` or `define('PASSWORD', 'pw')`. */
 const argumentName = /(?:(?<![\w.-])--|\(\s*["'](?=[\w.-]+["']\s*,))([\w.-]+)(?![\w.-]| +--)/g;
+/** A section of a TOML or INI file, which counts like a folder. */
+const sectionName = /^[ \t]*\[\[?([\w.-]+)\]/gm;
 /** An XML element that contains text. */
 const elementName = /<([\w.:-]+)>\s*(?:[^<\s]|<!\[CDATA\[)/g;
 /** A name that is followed by a field called "value", as in a container's variables or Spring's XML. */
@@ -72,6 +79,8 @@ const secretForms = [
   /@(?:(?:tcp[46]?|unix)?\(|\/)(?<=\w:\S{2,200})/,
   // Oracle: app/pw@db. An image's digest and a package's version look similar.
   /(?:^|[\s:="'])[A-Za-z]\w{0,128}\/[^\s/@]{1,128}@(?!sha256:|v\d)[\w(/]/,
+  // The value of an Authorization header.
+  /\bBearer \w/,
   // A webhook's URL.
   /https?:\/\/[^\s"']{0,200}?\b(?:web)?hooks?[./]\w/,
   // The files of Redis and msmtp have only a space between a name and its value.
@@ -81,6 +90,7 @@ const secretForms = [
 /** A whole file or a URL can contain a secret, although the name of its key is harmless. */
 export function containsSecret(text: string): boolean {
   if (secretForms.some((form) => form.test(text))) return true;
+  for (const [, name] of text.matchAll(sectionName)) if (isSecretFolder(name!)) return true;
   const names = new Set<string>();
   const withoutEntryKeys = text.replaceAll(entryKey, "name");
   for (const pattern of [assignedName, argumentName, elementName, pairedName])
