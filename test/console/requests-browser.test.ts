@@ -1,8 +1,10 @@
 // A developer and a releaser work through change requests in Chromium.
 import assert from "node:assert/strict";
+import { rmSync } from "node:fs";
 import { test } from "node:test";
 import type { Page } from "playwright-core";
 import { assertAccessible, launchBrowser, openPage, screenshot } from "../browser.ts";
+import { Workspace } from "../operations/render-workspace.ts";
 import { type Office, startOffice } from "./office.ts";
 import { passwordOf, requestingTeam } from "./team.ts";
 import { button, confirm, dialog, field, link, press, retype, sees } from "./test-console.ts";
@@ -74,6 +76,8 @@ async function renews({ developer, releaser, url, write, state }: Scene): Promis
   await press(button(developer, "Request again"));
   await sees(dialog(developer).locator(".removed"), "15");
   await confirm(developer, "Request");
+  await button(developer, "Request again").waitFor({ state: "detached" });
+  assert.equal(await button(developer, "Review again").count(), 0);
   await releaser.reload();
   await press(button(releaser, "Review again"));
   await button(releaser, "Approve").waitFor();
@@ -169,6 +173,39 @@ async function offers({ url, write }: Scene, page: Page): Promise<void> {
   await button(page, "Withdraw").waitFor();
 }
 
+async function outlastsHistory(scene: Scene): Promise<void> {
+  const { releaser, url, root, server, write } = scene;
+  const approve = async (key: string): Promise<void> => {
+    const changes = [{ key, replaces: 0, value: "1" }];
+    const request = { version: 1, by: "developer", time: "2027-01-01T00:00:00Z", reason, changes };
+    await write({ [`_quorate/requests/${key}`]: JSON.stringify(request) });
+    await releaser.goto(`${url}#requests?id=${key}`);
+    await press(button(releaser, "Approve"));
+    await confirm(releaser, "Approve");
+    await sees(releaser, "reports on these keys");
+    assert.equal(await button(releaser, "Undo").count(), 1);
+  };
+  await approve("prod/compacted");
+  const revision = await scene.revision();
+  await root.compact(await write({ other: "" }));
+  await press(button(releaser, "Refresh"));
+  await sees(releaser, `stored in revision ${revision}.`);
+  assert.equal(await button(releaser, "Undo").count(), 0);
+  await inspect(releaser);
+  await press(link(releaser, "Delivery"));
+  await link(releaser, "prod/compacted").waitFor();
+
+  await using space = new Workspace(server.endpoint);
+  await space.run(`etcdctl --user "root:${passwordOf("root")}" snapshot save saved.db`);
+  await approve("prod/lost");
+  await server.kill();
+  rmSync(server.dataDirectory, { recursive: true });
+  await space.run(`etcdutl snapshot restore saved.db --data-dir ${server.dataDirectory}`);
+  await server.restart();
+  await sees(releaser, "does not exist. The cluster may have been restored");
+  assert.equal(await button(releaser, "Undo").count(), 0);
+}
+
 const runs = [
   { kind: "quorate", width: 1200 },
   { kind: "etcd", width: 400 },
@@ -217,6 +254,9 @@ for (const { kind, width } of runs)
       );
       await t.test("a change is offered only if the roles cover its target", async () =>
         offers(scene, await signIn("shop")),
+      );
+      await t.test("Undo is not offered after a compaction or a restore", () =>
+        outlastsHistory(scene),
       );
     }
     assert.deepEqual(problems.flat(), []);

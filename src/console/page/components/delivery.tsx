@@ -1,4 +1,5 @@
 // Says how many machines have a change, and names the others with their reasons.
+import type { ComponentChildren } from "preact";
 import { useRef, useState } from "preact/hooks";
 import { errorText } from "../../../base/index.ts";
 import type { DeliveryRow, DeliverySummary, Selection } from "../../server/index.ts";
@@ -288,25 +289,35 @@ function Headline({ answer }: { answer: Answer<"delivery"> | undefined }) {
   );
 }
 
+interface DeliveryProps extends Change {
+  readonly isDetailed?: boolean;
+  /** Shown above the delivery, unless a restore has taken the change back. */
+  readonly children?: ComponentChildren;
+}
+
 /** Follows one change. The caller must give it a new `key` for another change. */
-export function Delivery({ isDetailed = false, ...change }: Change & { isDetailed?: boolean }) {
+export function Delivery({ isDetailed = false, children, ...change }: DeliveryProps) {
   const answer = useDelivery(change);
   const summary = answer !== undefined && "counts" in answer ? answer : undefined;
   const hasRows = summary !== undefined && summary.exceptions.count + summary.delivered.count > 0;
+  const isLost = answer !== undefined && "whyUnknown" in answer && answer.isLost === true;
   return (
-    <section class="card stack delivery" aria-label="Delivery">
-      <div class="row spread">
-        <p aria-live="polite">
-          <Headline answer={answer} />
-        </p>
-        {hasRows && !isDetailed && (
-          <a href={linkTo("delivery", { ...change.selection, revision: change.revision })}>
-            All machines
-          </a>
-        )}
-      </div>
-      {summary && <Replacement summary={summary} selection={change.selection} />}
-      {summary && <Summary summary={summary} isDetailed={isDetailed} />}
-    </section>
+    <>
+      {!isLost && children}
+      <section class="card stack delivery" aria-label="Delivery">
+        <div class="row spread">
+          <p aria-live="polite">
+            <Headline answer={answer} />
+          </p>
+          {hasRows && !isDetailed && (
+            <a href={linkTo("delivery", { ...change.selection, revision: change.revision })}>
+              All machines
+            </a>
+          )}
+        </div>
+        {summary && <Replacement summary={summary} selection={change.selection} />}
+        {summary && <Summary summary={summary} isDetailed={isDetailed} />}
+      </section>
+    </>
   );
 }

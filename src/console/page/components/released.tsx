@@ -12,7 +12,7 @@ export function Released(props: {
   const { verb, prefix, revision, onUndone } = props;
   const selection = { prefix };
   return (
-    <>
+    <Delivery key={revision} selection={selection} revision={revision}>
       <p class="notice good row">
         <span class="grow">
           {verb} in revision {revision}.
@@ -27,7 +27,6 @@ export function Released(props: {
           Undo
         </Action>
       </p>
-      <Delivery key={revision} selection={selection} revision={revision} />
-    </>
+    </Delivery>
   );
 }

@@ -5,6 +5,7 @@ import type { RequestSummary } from "../../server/index.ts";
 import type { Answer, Arguments } from "../api.ts";
 import { Action } from "../components/action-dialog.tsx";
 import { Heading, More, Pending } from "../components/basics.tsx";
+import { DeliveryLink } from "../components/delivery.tsx";
 import { EditTitle, SideBySide } from "../components/edits.tsx";
 import { optionalReasonField, reasonField } from "../components/reason-field.tsx";
 import { Reasons } from "../components/reasons.tsx";
@@ -115,15 +116,21 @@ function SummaryCard({
  * Remembers the digest that was shown first, until the user asks for a new review. It is kept in the
  * browser's history entry, so that it also outlasts a reload, a new sign-in and the back button.
  */
-function useReviewed(id: string, digest: string | undefined) {
+function useReviewed(id: string, open: Open | undefined) {
+  const digest = open?.digest;
   const saved = history.state as { id: string; reviewed: string | undefined } | null;
   const [reviewed, setReviewed] = useState(saved?.id === id ? saved.reviewed : undefined);
+  // The user has seen their own renewal in its preview.
+  const [renewedAt, setRenewedAt] = useState<number>();
+  const isOwn = open !== undefined && open.revision === renewedAt;
   useLayoutEffect(() => {
-    if (reviewed === undefined) setReviewed(digest);
+    if (isOwn) setRenewedAt(undefined);
+    if (reviewed === undefined || isOwn) setReviewed(digest);
     else history.replaceState({ id, reviewed }, "");
-  }, [reviewed, digest]);
+  }, [reviewed, digest, isOwn]);
   return {
-    hasChanged: digest !== undefined && reviewed !== undefined && digest !== reviewed,
+    setRenewedAt,
+    hasChanged: !isOwn && digest !== undefined && reviewed !== undefined && digest !== reviewed,
     reviewAgain: (): void => setReviewed(digest),
   };
 }
@@ -141,12 +148,12 @@ function OneRequest({ id }: { id: string }) {
   const [showsSecrets, setShowsSecrets] = useState(false);
   const [isUndone, setUndone] = useState(false);
   const loaded = useCall("changeRequest", { id, showsSecrets });
-  const { hasChanged, reviewAgain } = useReviewed(id, loaded.data?.open?.digest);
+  const { hasChanged, reviewAgain, setRenewedAt } = useReviewed(id, loaded.data?.open);
   if (hasChanged) return <ChangedNotice onReview={reviewAgain} />;
   if (loaded.data === undefined) return <Pending {...loaded} />;
   if (loaded.data === null)
     return <p class="card empty">This request was withdrawn, or its record no longer exists.</p>;
-  const { summary, open, revision } = loaded.data;
+  const { summary, open, revision, uncheckedRevision } = loaded.data;
   return (
     <div class="stack" aria-busy={loaded.isLoading}>
       <SummaryCard summary={summary} />
@@ -158,13 +165,22 @@ function OneRequest({ id }: { id: string }) {
           onUndone={() => setUndone(true)}
         />
       )}
+      {uncheckedRevision !== undefined && (
+        <p class="notice accent row">
+          <span class="grow">
+            This decision was stored in revision {uncheckedRevision}. It cannot be checked or undone
+            here, because that history is compacted or you may not read it.
+          </span>
+          <DeliveryLink selection={{ prefix: summary.target }} revision={uncheckedRevision} />
+        </p>
+      )}
       {isUndone && <p class="notice accent">You have undone this change. Its decision is kept.</p>}
       {open?.forbidden.approve && summary.problem === undefined && (
         <p class={open.isRefused ? "notice bad" : "muted"}>{open.forbidden.approve}</p>
       )}
       {open && (
         <div class="row">
-          <Buttons id={id} open={open} showsSecrets={showsSecrets} />
+          <Buttons id={id} open={open} showsSecrets={showsSecrets} onRenewed={setRenewedAt} />
           {open.edits.some(({ isSecret }) => isSecret) && (
             <button class="quiet" onClick={() => setShowsSecrets(!showsSecrets)}>
               {showsSecrets ? "Hide secrets" : "Show secrets"}
@@ -177,7 +193,14 @@ function OneRequest({ id }: { id: string }) {
   );
 }
 
-function Buttons({ id, open, showsSecrets }: { id: string; open: Open; showsSecrets: boolean }) {
+interface ButtonsProps {
+  readonly id: string;
+  readonly open: Open;
+  readonly showsSecrets: boolean;
+  readonly onRenewed: (revision: number | undefined) => void;
+}
+
+function Buttons({ id, open, showsSecrets, onRenewed }: ButtonsProps) {
   const { digest, forbidden, reason, isOutdated } = open;
   const args = { id, digest, showsSecrets, reason: "" };
   return (
@@ -200,6 +223,7 @@ function Buttons({ id, open, showsSecrets }: { id: string; open: Open; showsSecr
           action="renewRequest"
           args={{ ...args, reason }}
           title="Request again"
+          onDone={(_, { revision }) => onRenewed(revision)}
           fields={[reasonField]}
           needsPreview
           onCancel={refresh}

@@ -100,8 +100,10 @@ async function renewRequest(context: Context, args: RequestArguments): Promise<P
       "You become the requester. Check that the values do not take back a newer change that should stay.",
       ...jsonWarningsOf(review),
     ],
-    run: async () =>
-      commit(context.etcd, planRenewal(review, await statementOf(context, args.reason))),
+    async *run() {
+      const renewal = planRenewal(review, await statementOf(context, args.reason));
+      yield { revision: await commit(context.etcd, renewal) };
+    },
   };
 }
 

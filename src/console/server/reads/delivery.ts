@@ -58,15 +58,26 @@ interface Change {
   readonly remaining: RemainingKeys;
 }
 
+interface Unknown {
+  readonly whyUnknown: string;
+  /** The revision no longer stands for the change, so it must not be undone. */
+  readonly isLost?: boolean;
+}
+
+const lost = (fact: string): Unknown => ({
+  whyUnknown: `${fact} The cluster may have been restored from a backup.`,
+  isLost: true,
+});
+
 /** Returns the change, or the reason why it is not known. */
-async function readChange(context: Context, request: Request): Promise<Change | string> {
+async function readChange(context: Context, request: Request): Promise<Change | Unknown> {
   const { etcd, signal } = context;
   const { revision } = request;
-  if (!Number.isSafeInteger(revision) || revision < 1) return "That is not a revision.";
+  if (!Number.isSafeInteger(revision) || revision < 1)
+    return { whyUnknown: "That is not a revision." };
   const ranges = await readableRanges(context, request.selection);
   const now = await currentRevision(context, ranges[0]!);
-  if (revision > now)
-    return `Revision ${revision} does not exist. The cluster may have been restored from a backup.`;
+  if (revision > now) return lost(`Revision ${revision} does not exist.`);
   const keys: Uint8Array[] = [];
   const hash = createHash("sha256");
   const changeOf = (digest: string | undefined, unchangedAt: number): Change => {
@@ -85,12 +96,15 @@ async function readChange(context: Context, request: Request): Promise<Change | 
     for await (const { keyBytes } of listRanges(etcd, ranges, filter))
       if (!isRecordKey(keyBytes)) keys.push(keyBytes);
     if (keys.length > 0) return changeOf(undefined, now);
-    return `Revision ${revision} has been compacted, so its keys are no longer known.`;
+    return {
+      whyUnknown: `Revision ${revision} has been compacted, so its keys are no longer known.`,
+    };
   }
   const digest = hash.digest("hex");
   if (request.digest !== undefined && request.digest !== digest)
-    return `Revision ${revision} is now a different change. The cluster may have been restored from a backup.`;
-  if (keys.length === 0) return `Revision ${revision} changed no key here that you may read.`;
+    return lost(`Revision ${revision} is now a different change.`);
+  if (keys.length === 0)
+    return { whyUnknown: `Revision ${revision} changed no key here that you may read.` };
   return changeOf(digest, revision);
 }
 
@@ -254,9 +268,9 @@ export type DeliverySummary =
 export async function* delivery(
   context: Context,
   request: Request,
-): AsyncGenerator<DeliverySummary | { whyUnknown: string }> {
+): AsyncGenerator<DeliverySummary | Unknown> {
   const change = await readChange(context, request);
-  if (typeof change === "string") return yield { whyUnknown: change };
+  if ("whyUnknown" in change) return yield change;
   const ranges = await readableRanges(context, { prefix: reportsPrefix });
   if (!(await mayRead(context.etcd, ranges[0]!)))
     return yield { whyUnknown: `Your roles do not let you read the reports in ${reportsPrefix}.` };

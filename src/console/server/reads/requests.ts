@@ -193,7 +193,13 @@ async function decidedRequest(
   const summary = decisionSummary(checked);
   // Undo must not be offered for a revision that only imported or edited the record.
   const isUndoable = summary.state === "applied" && checked.evidence === "confirmed";
-  return { summary, open: undefined, revision: isUndoable ? checked.revision : undefined };
+  const isUnchecked = summary.state === "applied" && checked.evidence === "unknown";
+  return {
+    summary,
+    open: undefined,
+    revision: isUndoable ? checked.revision : undefined,
+    uncheckedRevision: isUnchecked ? checked.revision : undefined,
+  };
 }
 
 /** An open request with its differences from the current values, or else its decision. Null if there is neither. */
@@ -217,13 +223,19 @@ export async function changeRequest(
   const reason = "reason" in review.request ? review.request.reason : "";
   const open = {
     digest,
+    revision: review.revision,
     forbidden,
     edits,
     reason,
     isOutdated: review.isOutdated,
     isRefused: review.refusal !== undefined,
   };
-  return { summary: requestSummary(review), open, revision: undefined };
+  return {
+    summary: requestSummary(review),
+    open,
+    revision: undefined,
+    uncheckedRevision: undefined,
+  };
 }
 
 /** Who asked for each change, who approved it and why, as far as the user may read the decisions. */
