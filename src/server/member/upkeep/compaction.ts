@@ -152,7 +152,10 @@ export class CompactionRunner {
       if (commits?.isDue === true) budget.left = 0;
     };
     const sortedMax = thresholds?.compactionSortedRecordsMax;
-    if (store.index.superseded.countBelow(store.nextCompactionRevision) > (sortedMax ?? Infinity))
+    if (
+      sortedMax !== undefined &&
+      store.index.superseded.countBelow(store.nextCompactionRevision) > sortedMax
+    )
       thresholds?.crossed("a compaction sorts in several batches");
     const job = store.compacting(budget, onDeleted, sortedMax);
     for (;;) {
