@@ -1,26 +1,37 @@
-// Random copies, reverts and restarts of one cluster, in which every writer has an arbitrary clock.
+// Random copies, reverts, restores and restarts of one cluster, in which every writer has an arbitrary clock.
 // The model knows which machine is production and which writes it has lost. The backup does not.
 //
 // The steps stay clear of the losses that docs/copies.md lists as unreported: every write is uploaded,
 // nothing is compacted, a copy never replaces production, and production uploads after an acknowledgement.
+import { isDeepStrictEqual } from "node:util";
 import { readLossRecords } from "../../src/backup/archive/data-loss.ts";
 import { acknowledgeDataLoss, readDataLosses } from "../../src/backup/index.ts";
 import { hold } from "../judge/violation.ts";
 import { restoreContext } from "./restore-checks.ts";
+import type { Restored } from "./restored-state.ts";
 import { Script } from "./script.ts";
+import { restoreUnderNewId } from "./sequence-steps.ts";
 import type { Cluster } from "./site.ts";
 
 export const lossReported = "every loss that the comparison of data detects is reported";
 export const noFalseAlarm = "neither a restart nor an outdated copy raises an alarm";
 
 const steps = 12;
+const restoreStep = "production is restored under a new ID";
 const clockOffsetsMs = [0, 0, 20_000, -20_000, 3_600_000, -3_600_000, 4e10, -4e10];
 /** Long enough for a writer to start, store a snapshot and count its losses. */
 const startMs = 7000;
 /** Long enough for an idle writer to upload, and to review its timeline. */
 const reviewMs = 66_000;
 
+/** What a cluster with a new ID began with. */
+interface Origin {
+  readonly restored: Restored;
+  readonly values: readonly string[];
+}
+
 interface Machine {
+  readonly origin: Origin | undefined;
   readonly cluster: Cluster;
   readonly values: string[];
 }
@@ -28,20 +39,22 @@ interface Machine {
 class Losses extends Script {
   readonly story: string[] = [];
   #production!: Machine;
-  /** The state that production had before its last revert. */
-  #abandoned: Machine | undefined;
+  /** The states that production had before its reverts. The latest comes first. */
+  readonly #abandoned: Machine[] = [];
   readonly #copies: Machine[] = [];
   /** The machines whose writes production has lost, until that is acknowledged. The latest comes first. */
   #lost: Machine[] = [];
   #hasReverted = false;
   #hasCurrentCopy = false;
+  #hasLost = false;
   #values = 0;
+  readonly #valuesOfCopies = new Set<string>();
 
-  async play(): Promise<void> {
-    this.#production = await this.#machineWith([]);
+  async play(changesId: boolean): Promise<void> {
+    this.#production = await this.#machineWith([], undefined);
     await this.#start(this.#production);
     for (let count = 0; count < 3; count++) await this.#write(this.#production);
-    const actions = Object.entries(this.#actions());
+    const actions = Object.entries({ ...this.#actions(), ...(changesId && this.#changesOfId()) });
     for (let count = 0; count < steps; count++) {
       const [name, action] = this.#pick(actions)!;
       this.story.push(name);
@@ -55,11 +68,11 @@ class Losses extends Script {
       "production writes": () => this.#write(this.#production),
       "production restarts": () => this.#start(this.#production),
       "production is reverted": async () => {
-        await this.#replaceProduction(await this.#machineWith(this.#olderValues()));
+        await this.#replaceProduction(await this.#olderImageOf(this.#production));
         if (this.random.below(2) === 0) await this.#write(this.#production);
       },
       "the revert is undone": async () => {
-        if (this.#abandoned !== undefined) await this.#replaceProduction(this.#abandoned);
+        if (this.#abandoned.length > 0) await this.#replaceProduction(this.#abandoned[0]!);
       },
       "a copy starts": () => this.#startCopy(),
       "a copy writes": async () => {
@@ -74,13 +87,50 @@ class Losses extends Script {
     };
   }
 
+  #changesOfId(): Record<string, () => Promise<void>> {
+    return {
+      "production starts empty under a new ID": async () => {
+        const origin = { restored: await restoreUnderNewId(this, 1), values: [] };
+        await this.#replaceProduction(await this.#machineWith([], origin));
+        await this.#write(this.#production);
+      },
+      [restoreStep]: async () => {
+        await this.#write(this.#production);
+        const { cluster, values } = this.#production;
+        const last = cluster.history.at(-1)!;
+        const restored = await restoreUnderNewId(this, last.revision, ({ keys }) =>
+          isDeepStrictEqual(keys, last.keys),
+        );
+        await this.#replaceProduction(
+          await this.#machineWith(values, { restored, values: [...values] }),
+        );
+        // The operator has chosen this data.
+        this.#lost = [];
+      },
+      "an earlier volume returns": async () => {
+        const earlier = this.#pick(this.#abandoned);
+        if (earlier !== undefined) await this.#replaceProduction(earlier);
+        await this.#write(this.#production);
+      },
+      "an older image of an earlier volume returns": async () => {
+        const earlier = this.#pick(this.#abandoned);
+        if (earlier !== undefined) await this.#replaceProduction(await this.#olderImageOf(earlier));
+      },
+    };
+  }
+
   async #judge(): Promise<void> {
     const { dataLosses } = this.#production.cluster.writers[0]!.status;
     if (this.#lost.length === 0) {
+      // A restore compacts and acknowledges nothing, so the volumes before it can report an old loss.
+      const mayRecall =
+        this.#hasLost && this.story.includes(restoreStep) && this.story.at(-2) !== restoreStep;
       // After a revert, a copy may have writes that production once had.
-      const mayAlarm = this.#hasCurrentCopy || (this.#hasReverted && this.#copies.length > 0);
+      const mayAlarm =
+        mayRecall || this.#hasCurrentCopy || (this.#hasReverted && this.#copies.length > 0);
       return hold(mayAlarm || dataLosses === 0, noFalseAlarm, () => `${dataLosses} losses`);
     }
+    this.#hasLost = true;
     hold(dataLosses > 0, lossReported, () => "production counts no loss");
     const written = this.holdings.timelinesOf(this.#lost[0]!.cluster);
     const marked = await readDataLosses(restoreContext(this, this.store).archive);
@@ -96,16 +146,22 @@ class Losses extends Script {
     const lacksWritesOf = (other: Machine): boolean =>
       other.values.some((value) => !next.values.includes(value));
     this.killWriters(last.cluster);
+    // A machine that has all writes of a running copy would later take its place.
+    if (next.origin !== last.origin)
+      for (const { cluster, values } of this.#copies)
+        if (!values.some((value) => this.#valuesOfCopies.has(value))) this.killWriters(cluster);
     this.#lost = [last, ...this.#lost].filter(lacksWritesOf);
-    this.#abandoned = last;
+    this.#abandoned.unshift(last);
     this.#production = next;
     this.#hasReverted = true;
     await this.#start(next);
   }
 
   async #startCopy(): Promise<void> {
-    const { values } = this.#production;
-    const copy = await this.#machineWith(this.random.below(3) === 0 ? values : this.#olderValues());
+    const { values, origin } = this.#production;
+    const copy = await (this.random.below(3) === 0
+      ? this.#machineWith(values, origin)
+      : this.#olderImageOf(this.#production));
     this.#hasCurrentCopy ||= copy.values.length === values.length;
     this.#copies.push(copy);
     await this.#start(copy);
@@ -114,8 +170,11 @@ class Losses extends Script {
 
   async #acknowledge(): Promise<void> {
     const { archive } = restoreContext(this, this.store);
-    for (const { timeline, owner } of (await readLossRecords(archive)).alarms)
-      await acknowledgeDataLoss(archive, timeline, [owner]);
+    const { alarms } = await readLossRecords(archive);
+    for (const id of new Set(alarms.map(({ timeline }) => timeline))) {
+      const owners = alarms.filter(({ timeline }) => timeline === id).map(({ owner }) => owner);
+      await acknowledgeDataLoss(archive, id, owners);
+    }
     this.#lost = [];
     await this.run(startMs);
     await this.#upload();
@@ -139,20 +198,24 @@ class Losses extends Script {
   async #write({ cluster, values }: Machine): Promise<void> {
     const value = `w${++this.#values}`;
     values.push(value);
+    if (cluster !== this.#production.cluster) this.#valuesOfCopies.add(value);
     await this.put(cluster, { key: "a", value });
     await this.uploaded(cluster);
   }
 
-  /** All clusters have the same ID, so one that gets the same writes stands for a disk image. */
-  async #machineWith(values: readonly string[]): Promise<Machine> {
-    const cluster = await this.found();
-    for (const value of values) await this.put(cluster, { key: "a", value });
-    return { cluster, values: [...values] };
+  /** Clusters of one origin have the same ID, so one that gets the same writes stands for a disk image. */
+  async #machineWith(values: readonly string[], origin: Origin | undefined): Promise<Machine> {
+    const cluster = await (origin === undefined
+      ? this.found()
+      : this.foundFrom(origin.restored, [origin.restored.state]));
+    for (const value of values.slice(origin?.values.length))
+      await this.put(cluster, { key: "a", value });
+    return { cluster, origin, values: [...values] };
   }
 
-  #olderValues(): string[] {
-    const { values } = this.#production;
-    return values.slice(0, this.random.below(values.length || 1));
+  #olderImageOf({ values, origin }: Machine): Promise<Machine> {
+    const count = Math.max(origin?.values.length ?? 0, this.random.below(values.length || 1));
+    return this.#machineWith(values.slice(0, count), origin);
   }
 
   #pick<Item>(items: readonly Item[]): Item | undefined {
@@ -160,10 +223,10 @@ class Losses extends Script {
   }
 }
 
-export async function runLosses(seed: number): Promise<void> {
+export async function runLosses(seed: number, { changesId = false } = {}): Promise<void> {
   const losses = new Losses(seed);
   try {
-    await losses.play();
+    await losses.play(changesId);
   } catch (error) {
     if (error instanceof Error)
       error.message += `\nlosses of seed ${seed}:\n${[...losses.story, ...losses.lines].join("\n")}`;

@@ -1,15 +1,20 @@
 // Written sequences about whose loss it is: across cluster IDs, in acknowledgements and in the doctor's advice.
 import assert from "node:assert/strict";
-import { readLossRecords } from "../../src/backup/archive/data-loss.ts";
+import { forgetTimelines, readLossRecords } from "../../src/backup/archive/data-loss.ts";
+import { giveUp, recordWaiting } from "../../src/backup/archive/predecessor.ts";
 import { acknowledgeDataLoss, candidatesOf, lossText } from "../../src/backup/index.ts";
 import { relateByComparing } from "../../src/backup/own-timeline.ts";
 import { judgeStore } from "../../src/operations/doctor/store-findings.ts";
-import { clusterNames } from "../member/settings.ts";
 import { leaveGap } from "./copy-sequences.ts";
 import { restoreContext } from "./restore-checks.ts";
-import { restoreState } from "./restored-state.ts";
 import type { Script } from "./script.ts";
-import { backedUp, reportsOf, restartWriter, type Sequence } from "./sequence-steps.ts";
+import {
+  backedUp,
+  reportsOf,
+  restartWriter,
+  restoreUnderNewId,
+  type Sequence,
+} from "./sequence-steps.ts";
 import type { Cluster } from "./site.ts";
 
 const timelineOf = (script: Script, cluster: Cluster): string =>
@@ -23,17 +28,13 @@ async function write(script: Script, cluster: Cluster, count = 2): Promise<Clust
 const withWrites = async (script: Script): Promise<Cluster> =>
   await write(script, await backedUp(script));
 
-/** Starts the same member under a new cluster ID. Revision 1 stands for a bootstrap under the autopilot. */
+/** Starts the same member under a new cluster ID. */
 async function withNewId(
   script: Script,
   { history }: Cluster,
   { revision = 1, wallOffsetMs = 0 } = {},
 ): Promise<Cluster> {
-  const { name, initialCluster, peerUrls } = clusterNames(1, 0);
-  const members = [{ name, peerUrls, dataDirectory: "/data" }];
-  const token = `token${script.clusters.length}`;
-  const cluster = { initialCluster, token, members, revisionBump: revision === 1 ? 0 : 1000 };
-  const restored = (await restoreState(script, { revision }, { cluster, isWanted: () => true }))!;
+  const restored = await restoreUnderNewId(script, revision);
   const before = history.filter((state) => state.revision <= revision);
   const next = await script.foundFrom(restored, [...before, restored.state]);
   script.startWriter(next, { wallOffsetMs });
@@ -92,7 +93,57 @@ const volumeReturns =
     assert.equal(await lossCount(script, second), Number(revision === 1));
   };
 
+/** The image has compacted all revisions of the cluster that ran in between, so only the facts show the loss. */
+const compactedImageReturns =
+  ({ changesId = false, hasGuard = false }): Sequence =>
+  async (script) => {
+    const first = await backedUp(script);
+    const image = await script.found();
+    for (const cluster of [first, image])
+      for (const value of "abcdef") await script.put(cluster, { key: "a", value });
+    await script.compact(image, 6);
+    script.killWriters(await write(script, first));
+    const { archive } = restoreContext(script, script.store);
+    if (hasGuard) await recordWaiting(archive, timelineOf(script, first));
+    await giveUp(archive, timelineOf(script, first));
+    const empty = await write(
+      script,
+      await (changesId ? withNewId(script, first) : backedUp(script)),
+    );
+    assert.equal(await acknowledge(script, first), !hasGuard);
+    script.killWriters(empty);
+    await restartWriter(script, image);
+    assert.equal(await lossCount(script, image), 1);
+    await acknowledge(script, empty).then(() => leaveGap(script, image));
+    assert.equal(await lossCount(script, image), 0);
+  };
+
 export const ownerSequences: Readonly<Record<string, Sequence>> = {
+  "an older, compacted image returns after an empty start": compactedImageReturns({}),
+  "such an image returns after a bootstrap under a new ID": compactedImageReturns({
+    changesId: true,
+  }),
+  "such an image returns after the bootstrap guard was passed": compactedImageReturns({
+    changesId: true,
+    hasGuard: true,
+  }),
+  "two losses in a row are acknowledged, and a gap follows": async (script) => {
+    const first = await withWrites(script);
+    script.killWriters(first);
+    const second = await withWrites(script);
+    script.killWriters(second);
+    const third = await withWrites(script);
+    const command = `acknowledge ${timelineOf(script, first)} --for ${timelineOf(script, third)}`;
+    assert.match(await doctorText(script, third), new RegExp(command));
+    await acknowledge(script, first, third).then(() => acknowledge(script, second));
+    await leaveGap(script, third);
+    assert.equal(await lossCount(script, third), 0);
+    await forgetTimelines(restoreContext(script, script.store).archive, [
+      timelineOf(script, second),
+    ]);
+    await restartWriter(script, third);
+    assert.equal(await lossCount(script, third), 0);
+  },
   "production starts empty under a new ID, after its copy has uploaded last": async (script) => {
     const production = await withWrites(script);
     const copy = await withWrites(script);

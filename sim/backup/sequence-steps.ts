@@ -1,6 +1,8 @@
 // The steps that several written sequences share.
 import { inspectStore } from "../../src/backup/index.ts";
+import { clusterNames } from "../member/settings.ts";
 import { restoreContext } from "./restore-checks.ts";
+import { type Restored, restoreState } from "./restored-state.ts";
 import type { Script } from "./script.ts";
 import type { Cluster, WriterOptions } from "./site.ts";
 
@@ -12,6 +14,19 @@ export async function backedUp(script: Script, options?: WriterOptions): Promise
   script.startWriter(cluster, options);
   await script.rest(cluster);
   return cluster;
+}
+
+/** Restores the member under a new cluster ID. Revision 1 stands for a bootstrap under the autopilot. */
+export async function restoreUnderNewId(
+  script: Script,
+  revision: number,
+  isWanted: (state: Restored["state"]) => boolean = () => true,
+): Promise<Restored> {
+  const { name, initialCluster, peerUrls } = clusterNames(1, 0);
+  const members = [{ name, peerUrls, dataDirectory: "/data" }];
+  const token = `token${script.clusters.length}`;
+  const cluster = { initialCluster, token, members, revisionBump: revision === 1 ? 0 : 1000 };
+  return (await restoreState(script, { revision }, { cluster, isWanted }))!;
 }
 
 export const reportsOf = (script: Script) =>

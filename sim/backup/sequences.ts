@@ -246,6 +246,7 @@ export async function runSequences(
       for (const sequence of Object.values(sequences)) compared += await runSequence(1, sequence);
     for (; seed < from + seeds; seed++) {
       await runLosses(seed);
+      await runLosses(seed, { changesId: true });
       compared += await runSequence(seed);
       tallies.push(await runLife(seed));
     }

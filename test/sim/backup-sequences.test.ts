@@ -15,3 +15,7 @@ for (const seed of [1, 21])
 for (const seed of [2, 9, 20])
   test(`losses are reported despite the copies and wrong clocks of seed ${seed}`, () =>
     runLosses(seed));
+
+for (const seed of [16, 17, 36])
+  test(`losses are reported across the cluster IDs of seed ${seed}`, () =>
+    runLosses(seed, { changesId: true }));

@@ -1,7 +1,7 @@
 // Reads and writes the empty objects that record which timeline lacks the writes of which. The rules that
 // use them are in ../loss-rules.ts, and docs/internals/backup.md explains both.
 import type { Archive } from "./archive.ts";
-import type { RunEnd } from "./run-ends.ts";
+import { byProgress, type RunEnd } from "./run-ends.ts";
 
 /**
  * A marker: some cluster with this ID lacks writes of the timeline. Every release reads it. It protects
@@ -104,7 +104,18 @@ export async function forgetTimelines(archive: Archive, ids: readonly string[]):
   const isAboutThem = ({ timeline }: DataLoss | Fact): boolean => ids.includes(timeline);
   const alarms = records.alarms.filter((alarm) => isAboutThem(alarm) || ids.includes(alarm.owner));
   const facts = records.facts.filter((fact) => isAboutThem(fact) || hasAlarm(alarms, fact));
-  await removeLossRecords(archive, { facts, alarms, markers: records.markers.filter(isAboutThem) });
+  // A marker that loses its last owner would apply again to a cluster that has acknowledged it.
+  const isSettled = ({ timeline }: DataLoss): boolean => {
+    const owners = records.alarms.filter((alarm) => alarm.timeline === timeline);
+    const about = records.facts.filter((fact) => fact.timeline === timeline);
+    const waivesAll = ({ kind, end }: Fact): boolean =>
+      kind === "waives" && about.every((fact) => byProgress(end, fact.end) >= 0);
+    return (
+      owners.length > 0 && owners.every((one) => alarms.includes(one)) && about.some(waivesAll)
+    );
+  };
+  const markers = records.markers.filter((marker) => isAboutThem(marker) || isSettled(marker));
+  await removeLossRecords(archive, { facts, alarms, markers });
 }
 
 export const hasAlarm = (

@@ -9,8 +9,8 @@ import { byProgress, endOf } from "../archive/run-ends.ts";
 import {
   currentFacts,
   isAcknowledged,
-  lackedEnd,
   lossesOf,
+  ownersOf,
   startedBeside,
   type TimelineState,
 } from "../loss-rules.ts";
@@ -19,6 +19,8 @@ import { comparedTimelinesMax, type Verdict } from "./comparison.ts";
 export interface ComparedTimeline extends TimelineState {
   /** How the cluster's data compares with the timeline's end. */
   readonly is: Verdict["is"];
+  /** Set if it was written from the cluster's address under another cluster ID. */
+  readonly otherClusterId?: string | undefined;
   readonly startRevision: number;
   readonly lastRevision: number;
   /** The newest revision that can be restored: 0 without a snapshot, and 1 without a key. */
@@ -33,11 +35,13 @@ export interface Observation {
   readonly newId: string;
   /** All timelines in the storage. */
   readonly ids: readonly string[];
-  /** The timelines that have the cluster's ID or cannot be read, with the last written one first. */
+  /** The timelines that have the cluster's ID or address, or cannot be read, with the last written one first. */
   readonly compared: readonly ComparedTimeline[];
-  /** The timelines of the same members under other cluster IDs, whose writes the cluster lacks. */
-  readonly lostUnderOtherIds?: readonly TimelineState[];
-  /** If the cluster's ID is new, the timelines that were written from its address until now. */
+  /** See lost-predecessor.ts. Only `givenUp` excuses its loss. */
+  readonly lostPredecessor?: TimelineState | undefined;
+  /** The timelines that differ from the cluster, but only after its last compaction. */
+  readonly sharingHistory?: readonly string[];
+  /** If the cluster was restored under a new ID, the timelines that were written from its address until now. */
   readonly succeeded?: readonly TimelineState[];
   /** The timelines that an operator has given up at the bootstrap guard. */
   readonly givenUp: readonly string[];
@@ -56,7 +60,7 @@ export interface Choice {
 }
 
 export function chooseTimeline(seen: Observation): Choice {
-  const { clusterId, compared, lostUnderOtherIds = [], records } = seen;
+  const { clusterId, compared, lostPredecessor, records } = seen;
   // A new timeline does not know which one it follows, so it takes over every marker of its cluster ID.
   const own: TimelineState = longestMatch(compared) ?? { id: seen.newId, recordsOwners: false };
   const regained = compared.filter(hasAllWrites).map(({ id }) => id);
@@ -66,10 +70,16 @@ export function chooseTimeline(seen: Observation): Choice {
   const lost = seen.ids.filter(
     (id) =>
       detected.some((other) => other.id === id) ||
-      (lostUnderOtherIds.some((other) => other.id === id) && !seen.givenUp.includes(id)),
+      (id === lostPredecessor?.id && !seen.givenUp.includes(id)),
   );
   for (const id of lossesOf(own, clusterId, records))
-    if (seen.ids.includes(id) && !regained.includes(id) && !lost.includes(id)) lost.push(id);
+    if (
+      seen.ids.includes(id) &&
+      !regained.includes(id) &&
+      !lost.includes(id) &&
+      !isLeftToAbandonedOwners(id, own, seen)
+    )
+      lost.push(id);
 
   const markers = lost.map((timeline) => ({ clusterId, timeline }));
   const alarms = markers.map((marker) => ({ ...marker, owner: own.id }));
@@ -94,19 +104,46 @@ const longestMatch = (compared: readonly ComparedTimeline[]): ComparedTimeline |
 
 const hasAllWrites = ({ is }: ComparedTimeline): boolean => is === "same" || is === "restored";
 
-function lacksWrites(
-  other: ComparedTimeline,
-  own: TimelineState,
-  { records }: Observation,
-): boolean {
+function lacksWrites(other: ComparedTimeline, own: TimelineState, seen: Observation): boolean {
   if (other.restorableRevision <= 1) return false;
-  if (other.is !== "unknown") return other.is === "different";
-  // The revisions to compare are compacted, but the other writer may have recorded that the two diverged.
-  const hasDiverged = lackedEnd(records, { owner: other.id, timeline: own.id }) !== undefined;
-  return hasDiverged && other.lastRevision > other.startRevision;
+  return other.is === "unknown" ? hasDiverged(other, own, seen) : other.is === "different";
 }
 
-type Excuse = "copy" | "acknowledged" | "continued" | "judged by an older release";
+/** The revisions to compare are compacted, but the facts may show that `other` left the cluster's history. */
+function hasDiverged(other: ComparedTimeline, own: TimelineState, seen: Observation): boolean {
+  const { compared, sharingHistory = [], records } = seen;
+  if (other.otherClusterId !== undefined) {
+    const withOwnId = compared.filter((one) => isReadable(one) && one.otherClusterId === undefined);
+    return withLaterOnes(
+      withOwnId.map(({ id }) => id),
+      records.facts,
+    ).has(other.id);
+  }
+  const history = [own.id, ...sharingHistory];
+  const isGap = ({ kind }: Fact): boolean => kind === "follows";
+  const away = records.facts.filter((fact) => !isGap(fact) || !history.includes(fact.timeline));
+  const hasWrites =
+    other.lastRevision > other.startRevision ||
+    away.some((fact) => isGap(fact) && fact.owner === other.id);
+  return hasWrites && withLaterOnes(history, away).has(other.id);
+}
+
+/** Returns these timelines, those whose writers found one of them in the storage, and so on. */
+function withLaterOnes(ids: readonly string[], facts: readonly Fact[]): Set<string> {
+  const found = new Set(ids);
+  for (const id of found)
+    for (const { owner, timeline } of facts) if (timeline === id) found.add(owner);
+  return found;
+}
+
+const isReadable = ({ is }: ComparedTimeline): boolean => is !== "damaged" && is !== "locked";
+
+type Excuse =
+  | "copy"
+  | "acknowledged"
+  | "continued"
+  | "unchanged since a restore"
+  | "judged by an older release";
 
 /** Says why the cluster has not lost `other`, although it lacks its writes. */
 function excuseFor(
@@ -118,6 +155,7 @@ function excuseFor(
   if (isAcknowledged(other, own.id, seen.records) || seen.givenUp.includes(other.id))
     return "acknowledged";
   if (isContinued(other, seen)) return "continued";
+  if (isUnchangedSinceRestore(other, own, seen)) return "unchanged since a restore";
   if (wasJudgedByOlderRelease(other, seen)) return "judged by an older release";
   return undefined;
 }
@@ -134,24 +172,73 @@ function isContinued(other: ComparedTimeline, { ids, compared, records }: Observ
   );
 }
 
+/** One of the two timelines was restored in the other's place, and `other` has had no write since. */
+function isUnchangedSinceRestore(
+  other: ComparedTimeline,
+  own: TimelineState,
+  { compared, records }: Observation,
+): boolean {
+  const succeededBy = ({ id }: TimelineState): Fact[] =>
+    records.facts.filter(({ kind, owner }) => kind === "succeeds" && owner === id);
+  if (
+    compared
+      .filter(hasAllWrites)
+      .flatMap(succeededBy)
+      .some(({ timeline, end }) => timeline === other.id && end.revision === other.lastRevision)
+  )
+    return true;
+  // It also stands for the other timelines that it has replaced.
+  const replaced = succeededBy(other).filter(
+    ({ timeline }) => !startedBeside(timeline, own, records),
+  );
+  return (
+    other.lastRevision === other.startRevision &&
+    replaced.length === 1 &&
+    replaced[0]!.timeline === own.id
+  );
+}
+
+/**
+ * After two reverts, the timeline between them keeps its alarm, although nobody writes it any more. That
+ * alarm is not taken over if the loss of both timelines has been acknowledged.
+ */
+function isLeftToAbandonedOwners(id: string, own: TimelineState, seen: Observation): boolean {
+  const { clusterId, compared, records } = seen;
+  const isGivenUp = (timeline: string): boolean => {
+    const state = compared.find((one) => one.id === timeline);
+    if (state !== undefined) return timeline !== own.id && isAcknowledged(state, own.id, records);
+    return records.facts.some((fact) => fact.kind === "waives" && fact.timeline === timeline);
+  };
+  const owners = ownersOf({ clusterId, timeline: id }, records);
+  return owners.length > 0 && [id, ...owners].every(isGivenUp);
+}
+
 /**
  * Releases up to 0.7 left no trace of a gap or an acknowledgement. If one of them wrote last, its markers
  * stand for the timelines before its own. This is the only use of the order of `compared`, which comes from
  * timestamps. It is needed once, because the result is stored as a fact.
  */
-function wasJudgedByOlderRelease(other: ComparedTimeline, { compared }: Observation): boolean {
-  const readable = compared.filter(({ is }) => is !== "damaged" && is !== "locked");
+function wasJudgedByOlderRelease(
+  other: ComparedTimeline,
+  { compared, records }: Observation,
+): boolean {
+  const readable = compared
+    .filter(isReadable)
+    .filter((one) => one.otherClusterId === undefined || other.otherClusterId !== undefined);
   const last = longestMatch(compared) ?? readable.find((one) => one.restorableRevision > 0)!;
   if (last.recordsOwners === true || other.knownCopies?.includes(last.id) === true) return false;
-  return compared.indexOf(last) < compared.indexOf(other);
+  const isMarked = records.markers.some(
+    ({ clusterId, timeline }) => clusterId === last.otherClusterId && timeline === other.id,
+  );
+  return !isMarked && compared.indexOf(last) < compared.indexOf(other);
 }
 
 /** Returns what the writer has learnt about the other timelines, so that later writers need not judge them again. */
 function factsOf(own: TimelineState, lost: readonly string[], seen: Observation): Fact[] {
-  const { compared, lostUnderOtherIds = [], succeeded = [], records } = seen;
-  const known = [...compared, ...lostUnderOtherIds, ...succeeded];
+  const { compared, lostPredecessor, succeeded = [], records } = seen;
+  const known = [...compared, lostPredecessor, ...succeeded];
   const fact = (kind: Fact["kind"], timeline: string): Fact => {
-    const ends = known.find((one) => one.id === timeline)?.ends ?? [];
+    const ends = known.find((one) => one?.id === timeline)?.ends ?? [];
     return { kind, owner: own.id, timeline, end: endOf(ends) };
   };
   const facts = lost.map((id) => fact("lacks", id));

@@ -77,6 +77,27 @@ export async function compare(
   return { is: verdict.is === "same" && hasUsers ? "restored" : "different" };
 }
 
+/** A cluster can have the writes of another cluster ID only through a restore. */
+export async function compareAcrossIds(
+  context: ComparisonContext,
+  stored: Stored,
+  live: Mark,
+): Promise<Verdict> {
+  if (live.revision < stored.timeline.newest.revision) return { is: "different" };
+  const verdict = await compareData(context, stored, live);
+  return verdict.is === "same" ? { is: "restored" } : verdict;
+}
+
+/** Returns true if the timeline has the oldest change that the cluster has not compacted. */
+export async function sharesCompactedHistory(
+  context: ComparisonContext,
+  timeline: Timeline,
+  live: Mark,
+): Promise<boolean> {
+  const revision = Math.min((await context.source.compacted(0)) + 1, live.revision);
+  return (await compareChanges(context, timeline, revision)) === "same";
+}
+
 async function compareData(
   context: ComparisonContext,
   stored: Stored,

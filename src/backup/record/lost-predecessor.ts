@@ -1,11 +1,10 @@
 // Detects the loss of a timeline that has another cluster ID. A new bootstrap can change the ID, because
 // the autopilot picks a new one each time and because new addresses also give one.
 import type { Mark } from "../archive/batch.ts";
-import type { LossRecords } from "../archive/data-loss.ts";
 import { runEndsOf } from "../archive/run-ends.ts";
 import type { Timeline } from "../archive/timeline.ts";
 import { isBeingWritten } from "../inspect.ts";
-import { isAcknowledged, isReplaced, type TimelineState } from "../loss-rules.ts";
+import type { TimelineState } from "../loss-rules.ts";
 import {
   compareChanges,
   compareHash,
@@ -25,19 +24,15 @@ const hasKeys = (timeline: Timeline): boolean => (timeline.newestRestorable()?.r
 export class Predecessors {
   readonly #context: Context;
   readonly #own: Members;
-  readonly #records: LossRecords;
-  /** Those that no other timeline has replaced, including empty ones. */
-  readonly #current: Stored[] = [];
   #last: Stored | undefined;
   /** The last one that shares a member name with this cluster. */
   #namesake: Stored | undefined;
   /** The last one that also shares a peer URL, which a copy on other machines would not. */
   #sameAddress: Stored | undefined;
   /** The last one that shares a member name and is ahead of this cluster. */
-  #ahead: Timeline | undefined;
+  #ahead: Stored | undefined;
 
-  constructor(context: Context, own: Members, records: LossRecords) {
-    this.#records = records;
+  constructor(context: Context, own: Members) {
     this.#context = context;
     this.#own = own;
   }
@@ -50,54 +45,13 @@ export class Predecessors {
   add(stored: Stored, live: Mark): void {
     const { timeline, manifest } = stored;
     const { members } = this.#own;
-    if (!isReplaced(stateOf(timeline), this.#records)) this.#current.push(stored);
     if (!hasKeys(timeline)) return;
     this.#last ??= stored;
     // One shared name is enough: members change, and the manifest is only updated at the next review.
     if (manifest?.members.some((name) => members.includes(name)) !== true) return;
     if (this.#hasOwnAddress(stored)) this.#sameAddress ??= stored;
     this.#namesake ??= stored;
-    if (timeline.newest.revision > live.revision) this.#ahead ??= timeline;
-  }
-
-  /** The timelines whose place a cluster with a new ID takes. */
-  get atOwnAddress(): TimelineState[] {
-    return this.#current
-      .filter((one) => this.#hasOwnAddress(one))
-      .map(({ timeline }) => stateOf(timeline));
-  }
-
-  /**
-   * Returns what else a bootstrapped cluster has lost. Its predecessor was chosen by timestamps, so it may
-   * be a copy's timeline.
-   */
-  get rivals(): Timeline[] {
-    const records = this.#records;
-    const chosen = this.#chosen;
-    const clusterId = chosen?.manifest?.mark.clusterId;
-    const isLost = (stored: Stored): boolean => {
-      const { timeline, manifest } = stored;
-      if (
-        records.markers.some((one) => one.timeline === timeline.id && one.clusterId === clusterId)
-      )
-        return true;
-      if (manifest?.mark.clusterId !== clusterId && !this.#hasOwnAddress(stored)) return false;
-      // Releases up to 0.7 left no trace of a gap, a restore or an acknowledgement.
-      if (manifest?.recordsOwners !== true)
-        return manifest?.knownCopies?.includes(chosen!.timeline.id) === true;
-      return !isAcknowledged(
-        { ...stateOf(timeline), knownCopies: manifest.knownCopies },
-        undefined,
-        records,
-      );
-    };
-    return this.#current
-      .filter((one) => one !== chosen && hasKeys(one.timeline) && isLost(one))
-      .map(({ timeline }) => timeline);
-  }
-
-  get #chosen(): Stored | undefined {
-    return this.#sameAddress ?? this.#namesake ?? this.#last;
+    if (timeline.newest.revision > live.revision) this.#ahead ??= stored;
   }
 
   #hasOwnAddress({ manifest }: Stored): boolean {
@@ -107,19 +61,19 @@ export class Predecessors {
   /** `newest` is the timeline that the cluster matches, or else the last written one with its ID. */
   async findLost(
     newest: (Omit<Stored, "marks"> & { verdict: Verdict }) | undefined,
-  ): Promise<Timeline | undefined> {
+  ): Promise<Stored | undefined> {
     if (newest === undefined) return await this.#lostByNewCluster();
     // Restored members get another cluster ID, and return to the original ID when they start on empty disks.
     const { timeline, manifest, verdict } = newest;
     if (verdict.is === "different") return this.#ahead;
-    const isNeighbour = manifest?.beside?.some((id) => id === this.#ahead?.id) === true;
+    const isNeighbour = manifest?.beside?.some((id) => id === this.#ahead?.timeline.id) === true;
     return timeline.newest.revision === 1 && !isNeighbour ? this.#ahead : undefined;
   }
 
   /** A cluster that was bootstrapped instead of restored has lost its predecessor's data. */
-  async #lostByNewCluster(): Promise<Timeline | undefined> {
+  async #lostByNewCluster(): Promise<Stored | undefined> {
     const context = this.#context;
-    const stored = this.#chosen;
+    const stored = this.#sameAddress ?? this.#namesake ?? this.#last;
     if (stored === undefined) return undefined;
     const { timeline, manifest } = stored;
     const written = { lastWriteMs: timeline.lastWrite.timeMs, intervalMs: manifest?.intervalMs };
@@ -131,7 +85,7 @@ export class Predecessors {
     if (live.revision > live.raftIndex!) return undefined;
     const origin = await compareOrigin(context, stored, live);
     const isBehind = timeline.newest.revision > live.revision;
-    return origin === "different" || (origin === "unknown" && isBehind) ? timeline : undefined;
+    return origin === "different" || (origin === "unknown" && isBehind) ? stored : undefined;
   }
 }
 

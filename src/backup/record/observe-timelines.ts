@@ -1,24 +1,31 @@
 // Compares a starting writer's cluster with the stored timelines. It writes nothing, but it selects what
 // choose-timeline.ts gets to see, so a timeline that is left out here cannot be reported as lost:
-// - `mayMatter` skips those that have another cluster ID, or were continued or acknowledged.
-// - `isNewerThanOwn` selects the possible predecessors by their timestamps.
-// Timelines with another cluster ID are judged in lost-predecessor.ts and lost-successors.ts.
+// - `mayMatter` and `findUnderOtherIds` skip those that were replaced or acknowledged, and those of
+//   other clusters at other addresses.
+// - `isNewerThanOwn` selects the possible predecessors by their timestamps, for lost-predecessor.ts.
 import { heartbeatMs, type Mark } from "../archive/batch.ts";
 import { type LossRecords, readLossRecords } from "../archive/data-loss.ts";
 import type { KeyError } from "../archive/envelope.ts";
 import { knownCopiesIn, readManifestOfRun } from "../archive/manifest.ts";
 import { newTimeline, timelineStartMs } from "../archive/names.ts";
 import { isGivenUp } from "../archive/predecessor.ts";
-import { listHeads, runEndsOf } from "../archive/run-ends.ts";
+import { endOf, listHeads, runEndsOf } from "../archive/run-ends.ts";
 import type { Timeline } from "../archive/timeline.ts";
-import { currentFacts, isAcknowledged } from "../loss-rules.ts";
+import { currentFacts, isAcknowledged, isReplaced, type TimelineState } from "../loss-rules.ts";
 import type { ComparedTimeline, Observation } from "./choose-timeline.ts";
 import { compareTimeline } from "./compare-timeline.ts";
-import { comparedTimelinesMax, liveMarkOf, type Stored, type Verdict } from "./comparison.ts";
+import {
+  compareAcrossIds,
+  comparedTimelinesMax,
+  liveMarkOf,
+  sharesCompactedHistory,
+  type Stored,
+  type Verdict,
+} from "./comparison.ts";
 import type { Context } from "./context.ts";
 import { type Instant, instantOf } from "./lag-tracker.ts";
 import { Predecessors, stateOf } from "./lost-predecessor.ts";
-import { findLostSuccessors } from "./lost-successors.ts";
+import { findUnderOtherIds } from "./other-cluster-ids.ts";
 import type { Members } from "./source.ts";
 
 /** Once the search for the cluster's own timeline is over, a loss is looked for among this many timelines. */
@@ -47,13 +54,67 @@ export async function observeTimelines(
   const { archive, host, source } = context;
   const { clusterId } = await source.position();
   const records = await readLossRecords(archive);
-  const predecessors = new Predecessors(context, members, records);
+  const predecessors = new Predecessors(context, members);
+  const comparisons = await compareUnderOwnId(context, { ids, clusterId, records }, predecessors);
+  const newest = longestMatch(comparisons) ?? comparisons.find(({ timeline }) => hasData(timeline));
+  const predecessor = await predecessors.findLost(newest);
+
+  // Clusters in separate networks can have the same peer URLs.
+  const neighbours = newest?.verdict.is === "different" ? [] : (newest?.manifest?.beside ?? []);
+  const skipped = new Set([...neighbours, ...comparisons.map(({ timeline }) => timeline.id)]);
+  const underOtherIds = await findUnderOtherIds(
+    context,
+    ids.slice(0, checkedTimelinesMax).filter((id) => !skipped.has(id)),
+    { clusterId, peerUrls: [...members.peerUrls, ...(predecessor?.manifest?.peerUrls ?? [])] },
+    records,
+  );
+  // Whoever restores a cluster under a new ID has chosen its data.
+  const isRestored = newest === undefined && predecessor === undefined;
+  const others = isRestored ? [] : await compareUnderOtherIds(context, underOtherIds);
+  const all = [...comparisons, ...others].toSorted(
+    (a, b) => ids.indexOf(a.timeline.id) - ids.indexOf(b.timeline.id),
+  );
+  const different = all.filter(({ verdict }) => verdict.is === "different");
+  const givenUp: string[] = [];
+  for (const { timeline } of predecessor === undefined ? different : [...different, predecessor])
+    if (await isGivenUp(archive, timeline)) givenUp.push(timeline.id);
+  const sharingHistory: string[] = [];
+  if (newest?.verdict.is !== "same" && all.some(({ verdict }) => verdict.is === "unknown"))
+    for (const { timeline, live } of different)
+      if (await sharesCompactedHistory(context, timeline, live)) sharingHistory.push(timeline.id);
+  const seen = {
+    clusterId,
+    newId: newTimeline(host.clock.wallMs(), host.random),
+    ids,
+    compared: all.map((one) => ({
+      ...summaryOf(one),
+      isInPredecessor: comparisons.includes(one) && isInPredecessor(one, predecessor, records),
+    })),
+    lostPredecessor: predecessor && stateOf(predecessor.timeline),
+    succeeded: isRestored ? underOtherIds : [],
+    sharingHistory,
+    givenUp,
+    // The comparisons can take long, and a loss that was acknowledged meanwhile must not be recorded again.
+    records: records.markers.length === 0 ? records : await readLossRecords(archive),
+  };
+  return { seen, comparisons };
+}
+
+/** The result includes unreadable timelines. Those with other cluster IDs are added to `predecessors`. */
+async function compareUnderOwnId(
+  context: Context,
+  { ids, clusterId, records }: Pick<Observation, "ids" | "clusterId" | "records">,
+  predecessors: Predecessors,
+): Promise<Compared[]> {
   const comparisons: Compared[] = [];
   const refused: { timeline: Timeline; error: KeyError }[] = [];
   for (const [at, id] of ids.entries()) {
     const isMarked = records.markers.some(({ timeline }) => timeline === id);
     if (!isMarked && isSearchOver(comparisons))
-      if (at >= checkedTimelinesMax || !(await mayMatter(context, id, clusterId, records)))
+      if (
+        at >= checkedTimelinesMax ||
+        !(await mayMatter(context, id, { clusterId, records }, longestMatch(comparisons)))
+      )
         continue;
     const compared = await compareWith(context, id);
     if (compared === undefined) continue;
@@ -70,36 +131,27 @@ export async function observeTimelines(
   }
   for (const { timeline, error } of refused)
     if (!isOfOtherCluster(timeline, comparisons[0])) throw error;
-
-  const newest =
-    comparisons.find(({ verdict }) => verdict.is === "same") ??
-    comparisons.find(({ timeline }) => hasData(timeline));
-  const predecessor = await predecessors.findLost(newest);
-  const lost = predecessor === undefined ? [] : [predecessor];
-  if (predecessor !== undefined && newest === undefined) lost.push(...predecessors.rivals);
-  const lostUnderOtherIds = lost.map(stateOf);
-  if (newest?.verdict.is === "same" || newest?.verdict.is === "unknown") {
-    const own = summaryOf(newest, undefined);
-    const cluster = { ...members, clusterId };
-    lostUnderOtherIds.push(...(await findLostSuccessors(archive, own, cluster, records)));
-  }
-  const different = comparisons.filter(({ verdict }) => verdict.is === "different");
-  const givenUp: string[] = [];
-  for (const timeline of [...different.map((one) => one.timeline), ...lost])
-    if (await isGivenUp(archive, timeline)) givenUp.push(timeline.id);
-  const seen = {
-    clusterId,
-    newId: newTimeline(host.clock.wallMs(), host.random),
-    ids,
-    compared: comparisons.map((one) => summaryOf(one, predecessor)),
-    lostUnderOtherIds,
-    succeeded: newest === undefined ? predecessors.atOwnAddress : [],
-    givenUp,
-    // The comparisons can take long, and a loss that was acknowledged meanwhile must not be recorded again.
-    records: records.markers.length === 0 ? records : await readLossRecords(archive),
-  };
-  return { seen, comparisons };
+  return comparisons;
 }
+
+async function compareUnderOtherIds(
+  context: Context,
+  timelines: readonly TimelineState[],
+): Promise<Compared[]> {
+  const comparisons: Compared[] = [];
+  for (const { id } of timelines) {
+    const compared = await compareWith(context, id);
+    if (compared?.verdict.is !== "another cluster") continue;
+    const verdict = await compareAcrossIds(context, compared.verdict.stored, compared.live);
+    comparisons.push({ ...compared, verdict });
+  }
+  return comparisons;
+}
+
+const longestMatch = (comparisons: readonly Compared[]): Compared | undefined =>
+  comparisons
+    .filter(({ verdict }) => verdict.is === "same")
+    .toSorted((a, b) => b.timeline.newest.revision - a.timeline.newest.revision)[0];
 
 const isSearchOver = (comparisons: readonly Compared[]): boolean =>
   comparisons.length >= comparedTimelinesMax ||
@@ -107,18 +159,23 @@ const isSearchOver = (comparisons: readonly Compared[]): boolean =>
 
 /**
  * Listing a whole timeline can take minutes. Its heads and one manifest show whether it has the cluster's
- * ID, and has been written since a writer last judged it.
+ * ID, and either may be a longer match or has been written since a writer last judged it.
  */
 async function mayMatter(
   { archive }: Context,
   id: string,
-  clusterId: string,
-  records: LossRecords,
+  { clusterId, records }: Pick<Observation, "clusterId" | "records">,
+  match: Compared | undefined,
 ): Promise<boolean> {
   const heads = await listHeads(archive, id);
   const state = { id, ends: runEndsOf(heads) };
   const isFollowed = currentFacts(state, records).some(({ kind }) => kind === "follows");
-  if (isFollowed || isAcknowledged(state, undefined, records)) return false;
+  const { revision } = endOf(state.ends);
+  const mayMatchLonger =
+    match !== undefined &&
+    revision > match.timeline.newest.revision &&
+    revision <= match.live.revision;
+  if (!mayMatchLonger && (isFollowed || isAcknowledged(state, undefined, records))) return false;
   if (heads.length === 0) return true;
   return (await readManifestOfRun(archive, heads.at(-1)!.run))?.mark.clusterId === clusterId;
 }
@@ -146,20 +203,29 @@ function isOfOtherCluster(locked: Timeline, own: Compared | undefined): boolean 
   );
 }
 
-const summaryOf = (
-  { timeline, manifest, verdict }: Compared,
-  predecessor: Timeline | undefined,
-): ComparedTimeline => ({
+const summaryOf = ({ timeline, manifest, verdict, live }: Compared): ComparedTimeline => ({
   id: timeline.id,
   is: verdict.is,
+  otherClusterId:
+    manifest?.mark.clusterId === live.clusterId ? undefined : manifest?.mark.clusterId,
   ends: runEndsOf(timeline.heads),
   knownCopies: knownCopiesIn(manifest, timeline),
   recordsOwners: manifest?.recordsOwners,
   startRevision: manifest?.startRevision ?? 0,
   lastRevision: timeline.newest.revision,
   restorableRevision: timeline.newestRestorable()?.revision ?? 0,
-  isInPredecessor:
-    predecessor !== undefined &&
-    predecessor.objects[0]!.revision >= timeline.newest.revision &&
-    manifest?.beside?.includes(predecessor.id) !== true,
 });
+
+function isInPredecessor(
+  { timeline, manifest }: Compared,
+  predecessor: Stored | undefined,
+  records: LossRecords,
+): boolean {
+  if (predecessor === undefined) return false;
+  if (predecessor.manifest?.recordsOwners === true) return isReplaced(stateOf(timeline), records);
+  // Releases up to 0.7 left no trace of a restore.
+  const { id, objects } = predecessor.timeline;
+  return (
+    objects[0]!.revision >= timeline.newest.revision && manifest?.beside?.includes(id) !== true
+  );
+}

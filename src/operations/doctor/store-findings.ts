@@ -291,7 +291,12 @@ function adviceOnLoss(
   timelines: readonly TimelineReport[],
   current?: TimelineReport,
 ): string {
-  const advice = lossAdvice.replace("TIMELINE", timeline.id);
+  const { lossOwners = [] } = timeline;
+  const isShared = lossOwners.length > 1 && current?.isOwn && lossOwners.includes(current.id);
+  const advice = lossAdvice.replace(
+    "TIMELINE",
+    isShared ? `${timeline.id} --for ${current.id}` : timeline.id,
+  );
   const rivals = timelines
     .filter((other) => other !== timeline && other.clusterId === timeline.clusterId)
     .filter((other) => wereWrittenConcurrently(other, timeline))
@@ -299,7 +304,7 @@ function adviceOnLoss(
     .map(({ id }) => id);
   if (rivals.length === 0) return advice;
   const isKnown = current !== undefined && current !== timeline;
-  const owners = timeline.lossOwners?.slice(-namedRivalsMax) ?? [];
+  const owners = lossOwners.slice(-namedRivalsMax);
   const others = isKnown ? [current.id] : [...new Set([...rivals, ...owners])];
   const compare = `Do not restore it before you have compared its keys with those of timeline ${others.join(", ")}`;
   if (isKnown && (current.startRevision ?? 0) >= timeline.lastRevision)
