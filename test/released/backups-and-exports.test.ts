@@ -13,9 +13,9 @@ import {
   hashOf,
   keysOf,
   type Release,
+  releasesSince,
   startOn,
   unpack,
-  withAuthors,
   withAutopilot,
   withFirstBackups,
 } from "./released-data.ts";
@@ -124,7 +124,7 @@ for (const release of withAutopilot) {
   });
 }
 
-for (const release of withAuthors) {
+for (const release of releasesSince("0.7.0")) {
   test(`a directory of ${release.commit} keeps the authors of its changes`, async () => {
     await using server = await startOn(release.path("authors.tar.gz"));
     const history = await quorate("history", "key", "--user=ann:pw", ...at(server));

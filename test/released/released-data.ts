@@ -34,10 +34,10 @@ export const withAutopilot = [...Object.values(releases), "602dc4df", "b9a033df"
   (commit) => new Release(folderOf(commit)),
 );
 
-/** The releases that record authors. */
-export const withAuthors = Object.entries(releases)
-  .filter(([version]) => version.localeCompare("0.7.0", "en", { numeric: true }) >= 0)
-  .map(([, commit]) => new Release(folderOf(commit)));
+export const releasesSince = (first: string): Release[] =>
+  Object.entries(releases)
+    .filter(([version]) => version.localeCompare(first, "en", { numeric: true }) >= 0)
+    .map(([, commit]) => new Release(folderOf(commit)));
 
 /** Unpacks the contents of an archive's one folder, or of the folder `only`. */
 export async function unpack(archive: string, folder: string, only?: string): Promise<void> {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync } from "node:fs";
-import { join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { connect } from "../../src/client/index.ts";
 import { ServerProcess } from "../../test/e2e/server-process.ts";
 
@@ -15,6 +15,25 @@ export interface Built {
 
 export const output = (program: string, args: readonly string[], cwd?: string): string =>
   execFileSync(program, args, { cwd, encoding: "utf8", env: { ...process.env, TZ: "UTC" } });
+
+/** Starts the installed package as the only member, `r`, of a new cluster. */
+export const startInstalled = (
+  installed: string,
+  [client = 0, peer = 0]: readonly number[],
+  flags: string[] = [],
+): Promise<ServerProcess> =>
+  ServerProcess.start({
+    kind: "quorate",
+    program: join(installed, "bin/etcd"),
+    address: { name: "r", ports: [client, peer], initialCluster: `r=http://127.0.0.1:${peer}` },
+    flags,
+  });
+
+export const tarFlags = ["--owner=0", "--group=0", "--numeric-owner", "--sparse", "-czf"];
+
+export function packFolder(folder: string, archive: string): void {
+  output("tar", [...tarFlags, archive, basename(folder)], dirname(folder));
+}
 
 async function checkPrograms(bin: string, { version, commit }: Built): Promise<void> {
   const reported = JSON.parse(output(join(bin, "quorate"), ["version", "--json"])) as {

@@ -1,21 +1,16 @@
 // Records a data directory with auth on, and the authors that the release reports for it.
 // test/released/README.md describes the files.
 import { writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { longTimeouts } from "../../test/e2e/command.ts";
-import { freePorts, ServerProcess } from "../../test/e2e/server-process.ts";
-import { output } from "./installed.ts";
+import { freePorts } from "../../test/e2e/server-process.ts";
+import { output, packFolder, startInstalled } from "./installed.ts";
 
 export async function recordAuthors({
   installed,
   folder,
 }: Record<"installed" | "folder", string>): Promise<void> {
-  const [client = 0, peer = 0] = await freePorts(2);
-  await using server = await ServerProcess.start({
-    kind: "quorate",
-    program: join(installed, "bin/etcd"),
-    address: { name: "r", ports: [client, peer], initialCluster: `r=http://127.0.0.1:${peer}` },
-  });
+  await using server = await startInstalled(installed, await freePorts(2));
   const at = [`--endpoints=${server.endpoint}`, ...longTimeouts];
   const ctl = (...args: string[]): string =>
     output(join(installed, "bin/etcdctl"), [...at, ...args]);
@@ -36,6 +31,5 @@ export async function recordAuthors({
   const history = ["history", "key", "--user=ann:pw", ...at];
   writeFileSync(join(folder, "authors.history"), output(join(installed, "bin/quorate"), history));
   await server.end("SIGTERM");
-  const tar = ["--owner=0", "--group=0", "--numeric-owner", "--sparse", "-czf"];
-  output("tar", [...tar, join(folder, "authors.tar.gz"), "data"], dirname(server.dataDirectory));
+  packFolder(server.dataDirectory, join(folder, "authors.tar.gz"));
 }

@@ -1,4 +1,4 @@
-// Records what a release's programs store: data directories, four backups, the exports and a setup.
+// Records what a release's programs store: data directories, backups, the exports and a setup.
 // test/released/README.md describes the files.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
@@ -7,10 +7,12 @@ import { copyFileSync, cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { longTimeouts, run } from "../../test/e2e/command.ts";
-import { freePorts, ServerProcess } from "../../test/e2e/server-process.ts";
+import { freePorts, type ServerProcess } from "../../test/e2e/server-process.ts";
 import { untilTrue } from "../../test/until.ts";
-import { output } from "./installed.ts";
+import { output, packFolder, startInstalled, tarFlags } from "./installed.ts";
 import { recordAuthors } from "./record-authors.ts";
+import { recordLosses } from "./record-losses.ts";
+import { recordRequests } from "./record-requests.ts";
 import { recordSetup } from "./record-setup.ts";
 
 interface Folders {
@@ -108,18 +110,12 @@ export async function recordData(folders: Folders): Promise<void> {
   for (const file of carriedOver) copyFileSync(join(previous, file), join(folder, file));
   const stores = join(scratch, "stores");
   mkdirSync(stores);
-  const [client = 0, peer = 0] = await freePorts(2);
-  await using server = await ServerProcess.start({
-    kind: "quorate",
-    program: join(installed, "bin/etcd"),
-    address: { name: "r", ports: [client, peer], initialCluster: `r=http://127.0.0.1:${peer}` },
-    flags: [
-      "--quorate-autopilot",
-      `--quorate-limits-file=${join(folder, "limits.yaml")}`,
-      `--quorate-backup-dir=${join(stores, "encrypted")}`,
-      `--quorate-backup-encryption-key-file=${join(folder, "backup.key")}`,
-    ],
-  });
+  await using server = await startInstalled(installed, await freePorts(2), [
+    "--quorate-autopilot",
+    `--quorate-limits-file=${join(folder, "limits.yaml")}`,
+    `--quorate-backup-dir=${join(stores, "encrypted")}`,
+    `--quorate-backup-encryption-key-file=${join(folder, "backup.key")}`,
+  ]);
   const commands = commandsFor(folders, server);
   const { ctl, quorate } = commands;
   await writeHistory(commands, save, server);
@@ -143,13 +139,14 @@ export async function recordData(folders: Folders): Promise<void> {
   const database = join(server.dataDirectory, "member/snap/db");
   cpSync(server.dataDirectory, join(scratch, "piloted"), { recursive: true });
   save("hashkv.json", output(join(installed, "bin/etcdutl"), ["hashkv", database, "-w", "json"]));
-  const tar = ["--owner=0", "--group=0", "--numeric-owner", "--sparse", "-czf"];
-  output("tar", [...tar, join(folder, "piloted.tar.gz"), "piloted"], scratch);
+  packFolder(join(scratch, "piloted"), join(folder, "piloted.tar.gz"));
   output(
     "tar",
-    [...tar, join(folder, "backups.tar.gz"), "encrypted", "compressed", "plain", "saved"],
+    [...tarFlags, join(folder, "backups.tar.gz"), "encrypted", "compressed", "plain", "saved"],
     stores,
   );
   await recordAuthors(folders);
+  await recordRequests(folders);
+  await recordLosses(folders);
   await recordSetup(folders);
 }

@@ -1,0 +1,53 @@
+// The change requests, decisions and records of lost data that a release stored keep their meaning.
+import assert from "node:assert/strict";
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { connect } from "../../src/client/index.ts";
+import {
+  commit,
+  planApproval,
+  readRequest,
+  reviewOf,
+} from "../../src/operations/requests/index.ts";
+import { longTimeouts, run } from "../e2e/command.ts";
+import { projectRoot } from "../project-root.ts";
+import { untilTrue } from "../until.ts";
+import { ctl, releasesSince, startOn, unpack } from "./released-data.ts";
+
+const requestsPrefix = "_quorate/requests/";
+
+for (const release of releasesSince("0.8.0")) {
+  test(`a reason of ${release.commit} is shown, and its request can be approved`, async () => {
+    await using server = await startOn(release.path("requests.tar.gz"));
+    const args = [
+      "history",
+      "prod/pool",
+      "--reasons",
+      `--endpoints=${server.endpoint}`,
+      ...longTimeouts,
+    ];
+    const { stdout } = await run(join(projectRoot, "bin/quorate"), args, {
+      environment: { TZ: "UTC" },
+    });
+    assert.match(stdout, /the first release/);
+    assert.equal(stdout, release.text("requests.history"));
+    await using etcd = connect(server.endpoint);
+    const key = (await ctl(server, "get", "--prefix", "--keys-only", requestsPrefix)).trim();
+    const request = await readRequest(etcd, Buffer.from(key.slice(requestsPrefix.length)), {});
+    const statement = { by: "", time: new Date().toISOString(), reason: "" };
+    await commit(etcd, planApproval(reviewOf(request!), statement));
+    assert.equal((await etcd.get("prod/pool"))?.text, "20");
+  });
+
+  test(`of two losses that ${release.commit} recorded, only the unacknowledged one is reported`, async () => {
+    await using server = await startOn(release.path("losses.tar.gz"));
+    const store = join(server.dataDirectory, "../backups");
+    await unpack(release.path("losses.backups.tar.gz"), store);
+    await server.end("SIGTERM");
+    await server.restart(`--quorate-backup-dir=${store}`);
+    await untilTrue("the backup continues", () => server.log.includes("backup continues"));
+    const reported = server.log.match(/(?<=backup acknowledge )[\w-]+/g);
+    assert.deepEqual(reported, [readdirSync(store).toSorted()[1]]);
+  });
+}

@@ -1,0 +1,49 @@
+// Records a member that has started empty twice, and its backups. Only the first loss is acknowledged.
+// test/released/README.md describes the files.
+import { mkdirSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { longTimeouts, run } from "../../test/e2e/command.ts";
+import { freePorts } from "../../test/e2e/server-process.ts";
+import { untilTrue } from "../../test/until.ts";
+import { output, packFolder, startInstalled } from "./installed.ts";
+
+export async function recordLosses({
+  installed,
+  folder,
+  scratch,
+}: Record<"installed" | "folder" | "scratch", string>): Promise<void> {
+  const quorate = join(installed, "bin/quorate");
+  const store = join(scratch, "losses");
+  mkdirSync(store);
+  const timelines = (): string[] =>
+    readdirSync(store)
+      .filter((name) => /^\d/.test(name))
+      .toSorted();
+  const ports = await freePorts(2);
+  for (const [at, value] of ["acknowledged", "lost", "current"].entries()) {
+    await using server = await startInstalled(installed, ports, [`--quorate-backup-dir=${store}`]);
+    output(quorate, [
+      "ctl",
+      "put",
+      "key",
+      value,
+      `--endpoints=${server.endpoint}`,
+      ...longTimeouts,
+    ]);
+    await untilTrue("the write is backed up", async () => {
+      const args = [
+        "backup",
+        "verify",
+        "--at=2",
+        `--dir=${store}`,
+        `--timeline=${timelines()[at]}`,
+      ];
+      return /revision 2\b/.test((await run(quorate, args)).stdout);
+    });
+    await server.end("SIGTERM");
+    if (value === "lost")
+      output(quorate, ["backup", "acknowledge", timelines()[0]!, `--dir=${store}`]);
+    if (value === "current") packFolder(server.dataDirectory, join(folder, "losses.tar.gz"));
+  }
+  packFolder(store, join(folder, "losses.backups.tar.gz"));
+}
