@@ -43,7 +43,7 @@ function maskLines(lines: readonly string[]): string[] {
     // YAML need not indent the items of a list.
     const isInside = indent > secretIndent || (indent === secretIndent && line[indent] === "-");
     const header = line
-      .replace(/\\r$/, "")
+      .replaceAll(/^\\u\{feff\}|\\r$/g, "")
       .replace(/\][ \t]*[#;].*/, "]")
       .trim();
     const opensSecretSection = /^(?:\[.*\]|<.*>|[\w ."-]+\{)$/.test(header) && isSecretName(header);

@@ -52,11 +52,11 @@ function isSecretKey(key: string): boolean {
 
 /** A name that is given a value in JSON, YAML, properties or the query of a URL, or a quoted one as in nginx. */
 const assignedName =
-  /(?<![\w.-])([\w.-]+)(?:(?:\[\d*\])?\\?(?:["']\]?)?[ \t]*[:=]|[ \t]+\\?["']\w)/g;
+  /(?<![\w.-])([\w.-]+)(?:(?:\[[\w.-]*\])?\\?["']?\]?[ \t]*[:=]|[ \t]+\\?["']\w)/g;
 /** A name whose value is the next argument: `--password pw` or `define('PASSWORD', 'pw')`. */
 const argumentName = /(?:(?<![\w.-])--|\(\s*["'](?=[\w.-]+["']\s*,))([\w.-]+)(?![\w.-]| +--)/g;
-/** A section of a TOML or INI file, which counts like a folder. */
-const sectionName = /^[ \t]*\[\[?([\w.-]+)\]/gm;
+/** A section of a TOML or INI file, which counts like a folder. It may follow a byte order mark. */
+const sectionName = /^(?:\xEF\xBB\xBF)?[ \t]*\[\[?([\w .-]+)\]/gm;
 /** An XML element that contains text. */
 const elementName = /<([\w.:-]+)>\s*(?:[^<\s]|<!\[CDATA\[)/g;
 /** A name that is followed by a field called "value", as in a container's variables or Spring's XML. */
@@ -90,7 +90,8 @@ const secretForms = [
 /** A whole file or a URL can contain a secret, although the name of its key is harmless. */
 export function containsSecret(text: string): boolean {
   if (secretForms.some((form) => form.test(text))) return true;
-  for (const [, name] of text.matchAll(sectionName)) if (isSecretFolder(name!)) return true;
+  for (const [, name] of text.matchAll(sectionName))
+    if (name!.split(".").some(isSecretFolder)) return true;
   const names = new Set<string>();
   const withoutEntryKeys = text.replaceAll(entryKey, "name");
   for (const pattern of [assignedName, argumentName, elementName, pairedName])
