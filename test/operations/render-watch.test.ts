@@ -156,6 +156,26 @@ async function toleratesRewrites(): Promise<void> {
   assert.equal((await report())!.modRevision, modRevision);
 }
 
+async function checksWhatOthersRender(): Promise<void> {
+  await using server = await ServerProcess.start({ kind: "quorate" });
+  await using etcd = clientOf(server);
+  await using space = new Workspace(server.endpoint);
+  await etcd.put("prod/a", "good");
+  const command = `exec quorate render prod/ -o a.env --watch --reload 'cat a.env >> loaded' \
+    --check 'echo "checking $QUORATE_FILE" >&2; grep -q good "$QUORATE_FILE"'`;
+  const job = space.start(command);
+  await job.prints(/reload command succeeded/);
+  await etcd.put("prod/a", "bad");
+  await job.prints(/a.env is stale/);
+  await space.run("quorate render prod/ -o a.env");
+  job.child.kill("SIGHUP");
+  await job.prints(/checking .*\/a\.env\n/);
+  job.child.kill("SIGTERM");
+  await job.status;
+  await space.start(command).prints(/check command exited with 1/);
+  assert.equal(space.read("loaded"), "A=good\n");
+}
+
 async function choosesStateDirectory(): Promise<void> {
   await using server = await ServerProcess.start({ kind: "quorate" });
   await using etcd = clientOf(server);
@@ -256,6 +276,7 @@ describe("render --watch", { concurrency: true }, () => {
     "an identical copy is not reloaded, and endless rewrites are reported once",
     toleratesRewrites,
   );
+  test("what others have rendered is not reloaded if it fails the check", checksWhatOthersRender);
   for (const kind of bothKinds) {
     test(`${kind}: transactions arrive whole, and bad settings keep the last good file`, () =>
       followsChanges(kind));

@@ -47,7 +47,9 @@ export class OutputFile {
     const file = new OutputFile(call, signal);
     // The first update reports a path that cannot be used.
     const path = await followLinks(file.#path).catch(() => undefined);
-    if (path !== undefined) await file.#record?.load(path);
+    if (path === undefined) return file;
+    file.#path = path;
+    await file.#record?.load(path);
     return file;
   }
 
@@ -64,9 +66,13 @@ export class OutputFile {
    * may have loaded it, so a reload stays due even if somebody puts the old content back.
    */
   async inspect(next: Uint8Array | undefined): Promise<"own" | "foreign" | "missing"> {
-    if (this.#last === undefined) return "own";
     const output = this.#call.flags.string("output");
     const digest = await followLinks(output).then(digestOfFile, () => unknown);
+    if (this.#last === undefined) {
+      if (digest !== unknown && this.#record?.needsReload(digest))
+        await this.#record.forget(this.#path);
+      return "own";
+    }
     if ([this.#last.content, next].some((own) => own && digestOf(own) === digest)) return "own";
     if (digest === unknown) return "missing";
     await this.#record?.forget(this.#path);
@@ -80,8 +86,7 @@ export class OutputFile {
     const { flags } = this.#call;
     const hasReload = flags.string("reload") !== "";
     const beforeRename = async (candidate: string): Promise<void> => {
-      const failure = await this.#run("check", candidate);
-      if (failure !== undefined) throw new CheckFailedError(failure);
+      await this.#check(candidate);
       if (hasReload && !existsSync(this.#marker)) await writeFile(this.#marker, "", { flag: "wx" });
     };
     const onUnknownAcl = (): void => {
@@ -96,6 +101,12 @@ export class OutputFile {
       const mode = Number.parseInt(flags.string("mode"), 8);
       const options = { mode, lastAccess: this.#last?.access, beforeRename, onUnknownAcl };
       const { outcome, access } = await replaceFile(this.#path, content, options);
+      // Whoever else has written this content may not have checked it.
+      const isNew = this.#last === undefined || !equalBytes(this.#last.content, content);
+      if (outcome === "unchanged" && isNew && this.#record?.needsReload(digestOf(content))) {
+        await this.#record.forget(this.#path);
+        await this.#check(this.#path);
+      }
       if (outcome === "created" && this.#last !== undefined) this.#warnOfLoss(access);
       this.#countRewrites(content, { wasReplaced: outcome === "replaced" });
       const wasInterrupted = this.#last === undefined && existsSync(this.#marker);
@@ -104,7 +115,7 @@ export class OutputFile {
       if (outcome !== "unchanged") return { outcome: "written", needsReload: hasReload };
       if (this.#record === undefined) return { outcome, needsReload: false };
       await this.#record.save(this.#path);
-      const needsReload = wasInterrupted || this.#record.needsReload(content);
+      const needsReload = wasInterrupted || this.#record.needsReload(digestOf(content));
       return { outcome, needsReload };
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
@@ -113,6 +124,11 @@ export class OutputFile {
       const cause = message.split(",")[0];
       throw new OperationError(`cannot write ${this.name}: ${cause}${advice[code] ?? ""}`);
     }
+  }
+
+  async #check(path: string): Promise<void> {
+    const failure = await this.#run("check", path);
+    if (failure !== undefined) throw new CheckFailedError(failure);
   }
 
   #warnOfLoss({ mode, uid, gid }: FileAccess): void {

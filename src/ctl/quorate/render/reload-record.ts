@@ -78,8 +78,8 @@ export class ReloadRecord {
     await this.save(output);
   }
 
-  needsReload(content: Uint8Array): boolean {
-    return this.#isWatcher && this.#reloaded?.content !== digestOf(content);
+  needsReload(digest: string): boolean {
+    return this.#isWatcher && this.#reloaded?.content !== digest;
   }
 
   /** Call it when the program may get other content, as in a reload that could fail or be killed. */

@@ -144,9 +144,9 @@ async function watch(job: Job, reported: Renderer | undefined): Promise<void> {
     const result =
       "outcome" in rendered ? rendered : await update(job, file, rendered).catch(writeFailureOf);
     const isStale = "outcome" in rendered || "reason" in result;
+    if (!isStale) progress.fileIsCurrent(rendered);
     // The next render confirms a repair. Otherwise a file that keeps changing would cause reports forever.
     if (found === "foreign" || (found === "missing" && isStale)) progress.doubtFile();
-    else if (!isStale) progress.fileIsCurrent(rendered);
     return result;
   };
   const host: RenderHost = {
