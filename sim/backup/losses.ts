@@ -46,7 +46,8 @@ class Losses extends Script {
   #lost: Machine[] = [];
   #hasReverted = false;
   #hasCurrentCopy = false;
-  #hasLost = false;
+  /** The revisions that a restore has skipped cannot be told from writes before its first backup. */
+  #hasUndoneRestore = false;
   #values = 0;
   readonly #valuesOfCopies = new Set<string>();
 
@@ -106,6 +107,7 @@ class Losses extends Script {
         );
         // The operator has chosen this data.
         this.#lost = [];
+        this.#hasUndoneRestore = false;
       },
       "an earlier volume returns": async () => {
         const earlier = this.#pick(this.#abandoned);
@@ -122,15 +124,13 @@ class Losses extends Script {
   async #judge(): Promise<void> {
     const { dataLosses } = this.#production.cluster.writers[0]!.status;
     if (this.#lost.length === 0) {
-      // A restore compacts and acknowledges nothing, so the volumes before it can report an old loss.
-      const mayRecall =
-        this.#hasLost && this.story.includes(restoreStep) && this.story.at(-2) !== restoreStep;
       // After a revert, a copy may have writes that production once had.
       const mayAlarm =
-        mayRecall || this.#hasCurrentCopy || (this.#hasReverted && this.#copies.length > 0);
+        this.#hasUndoneRestore ||
+        this.#hasCurrentCopy ||
+        (this.#hasReverted && this.#copies.length > 0);
       return hold(mayAlarm || dataLosses === 0, noFalseAlarm, () => `${dataLosses} losses`);
     }
-    this.#hasLost = true;
     hold(dataLosses > 0, lossReported, () => "production counts no loss");
     const written = this.holdings.timelinesOf(this.#lost[0]!.cluster);
     const marked = await readDataLosses(restoreContext(this, this.store).archive);
@@ -153,6 +153,7 @@ class Losses extends Script {
     this.#lost = [last, ...this.#lost].filter(lacksWritesOf);
     this.#abandoned.unshift(last);
     this.#production = next;
+    this.#hasUndoneRestore ||= next.origin !== last.origin && this.story.includes(restoreStep);
     this.#hasReverted = true;
     await this.#start(next);
   }

@@ -4,6 +4,7 @@ import { forgetTimelines, readLossRecords } from "../../src/backup/archive/data-
 import { giveUp, recordWaiting } from "../../src/backup/archive/predecessor.ts";
 import { acknowledgeDataLoss, candidatesOf, lossText } from "../../src/backup/index.ts";
 import { relateByComparing } from "../../src/backup/own-timeline.ts";
+import { DeniedError } from "../../src/backup/store/object-store.ts";
 import { judgeStore } from "../../src/operations/doctor/store-findings.ts";
 import { leaveGap } from "./copy-sequences.ts";
 import { restoreContext } from "./restore-checks.ts";
@@ -157,15 +158,67 @@ export const ownerSequences: Readonly<Record<string, Sequence>> = {
   },
   "a volume returns after a bootstrap under a new ID": volumeReturns(1),
   "a volume returns after a restore under a new ID": volumeReturns(3),
-  "a restore under a new ID runs next to production, and another gets no writes": async (
-    script,
-  ) => {
+  "a restore under a new ID runs next to production": async (script) => {
     const production = await withWrites(script);
     script.killWriters(await write(script, await withNewId(script, production, { revision: 2 })));
-    script.killWriters(await write(script, production));
-    script.killWriters(await withNewId(script, production, { revision: 5 }));
-    await restartWriter(script, production);
+    await restartWriter(script, await write(script, production));
     assert.equal(await lossCount(script, production), 0);
+  },
+  "a restore is undone, whose writes all came before its first backup": async (script) => {
+    const first = await withWrites(script);
+    script.killWriters(first);
+    const restored = await restoreUnderNewId(script, 3);
+    const second = await script.foundFrom(restored, [...first.history, restored.state]);
+    await script.puts(second, 3).then(() => script.save(second));
+    await restartWriter(script, first);
+    assert.equal(await lossCount(script, first), 1);
+  },
+  "a cluster with saved snapshots is reverted across a compaction, and catches up": async (
+    script,
+  ) => {
+    const first = await script.found();
+    await script.puts(first, 4).then(() => script.compact(first, 3));
+    await script.save(first);
+    const reverted = await script.found();
+    await script.puts(reverted, 12).then(() => restartWriter(script, reverted));
+    assert.equal(await lossCount(script, reverted), 1);
+  },
+  "a cluster with saved snapshots starts empty under a new ID, and catches up": async (script) => {
+    const first = await script.found();
+    await script.save(first);
+    const blank = await restoreUnderNewId(script, 1);
+    await script.puts(first, 4).then(() => script.save(first));
+    const empty = await script.foundFrom(blank, [blank.state]);
+    await script.puts(empty, 12).then(() => restartWriter(script, empty));
+    assert.equal(await lossCount(script, empty), 1);
+  },
+  "an older point is restored while an old timeline has a retired key": async (script) => {
+    script.keys.push(new Uint8Array(32).fill(1));
+    const first = await withWrites(script);
+    script.killWriters(first);
+    await script.run(400_000);
+    script.keys.unshift(new Uint8Array(32).fill(2));
+    script.killWriters(await write(script, await withNewId(script, first, { revision: 3 })));
+    const restored = await restoreUnderNewId(script, 2);
+    const third = await script.foundFrom(restored, [...first.history.slice(0, 2), restored.state]);
+    const retired = script.keys.pop()!;
+    await restartWriter(script, third);
+    assert.equal(await lossCount(script, third), 0);
+    script.keys.push(retired);
+  },
+  "the writer may not read the timeline from before a restore": async (script) => {
+    const first = await withWrites(script);
+    script.killWriters(first);
+    const second = await withNewId(script, first, { revision: 3 });
+    const get = script.store.get.bind(script.store);
+    script.store.get = (name) =>
+      name.startsWith(timelineOf(script, first))
+        ? Promise.reject(new DeniedError("denied"))
+        : get(name);
+    await restartWriter(script, second).then(() => write(script, second));
+    assert.equal(second.writers[0]!.status.revision, second.history.at(-1)!.revision);
+    assert.match(script.lines.join("\n"), /cannot check a timeline for lost writes/);
+    script.store.get = get;
   },
   "a restored cluster starts empty twice, each time under a new ID": async (script) => {
     const first = await withWrites(script);

@@ -59,7 +59,10 @@ export function remote(
         return;
       }
       loop.after(random.below(delayUsMax), undefined, "request", () => {
-        void request().then((result) => answer(() => resolve(result)));
+        void request().then(
+          (result) => answer(() => resolve(result)),
+          (error: Error) => answer(() => reject(error)),
+        );
       });
     });
   return {

@@ -25,6 +25,7 @@ export class Archive {
   readonly store: StoreCalls;
   /** The number of objects that `recent` has listed so far. */
   listed = 0;
+  withoutRetries: Archive = this;
   readonly #options: ArchiveOptions;
   /**
    * The last merged object that was read. It is cached because its other batches are usually read
@@ -64,7 +65,9 @@ export class Archive {
         removals.has(method) ? removalAttemptsMax : Infinity,
       ),
     );
-    return new Archive(store, this.#options);
+    const archive = new Archive(store, this.#options);
+    archive.withoutRetries = this.withoutRetries;
+    return archive;
   }
 
   readonly write: Upload = (name, content) => this.store.call("upload", name, content);

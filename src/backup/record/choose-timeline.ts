@@ -14,7 +14,7 @@ import {
   startedBeside,
   type TimelineState,
 } from "../loss-rules.ts";
-import { comparedTimelinesMax, type Verdict } from "./comparison.ts";
+import { comparedTimelinesMax, isReadable, type Verdict } from "./comparison.ts";
 
 export interface ComparedTimeline extends TimelineState {
   /** How the cluster's data compares with the timeline's end. */
@@ -136,14 +136,7 @@ function withLaterOnes(ids: readonly string[], facts: readonly Fact[]): Set<stri
   return found;
 }
 
-const isReadable = ({ is }: ComparedTimeline): boolean => is !== "damaged" && is !== "locked";
-
-type Excuse =
-  | "copy"
-  | "acknowledged"
-  | "continued"
-  | "unchanged since a restore"
-  | "judged by an older release";
+type Excuse = "copy" | "acknowledged" | "continued" | "judged by an older release";
 
 /** Says why the cluster has not lost `other`, although it lacks its writes. */
 function excuseFor(
@@ -154,8 +147,7 @@ function excuseFor(
   if (startedBeside(other.id, own, seen.records)) return "copy";
   if (isAcknowledged(other, own.id, seen.records) || seen.givenUp.includes(other.id))
     return "acknowledged";
-  if (isContinued(other, seen)) return "continued";
-  if (isUnchangedSinceRestore(other, own, seen)) return "unchanged since a restore";
+  if (isContinued(other, seen) || wasRestoredOver(other, seen)) return "continued";
   if (wasJudgedByOlderRelease(other, seen)) return "judged by an older release";
   return undefined;
 }
@@ -172,31 +164,12 @@ function isContinued(other: ComparedTimeline, { ids, compared, records }: Observ
   );
 }
 
-/** One of the two timelines was restored in the other's place, and `other` has had no write since. */
-function isUnchangedSinceRestore(
-  other: ComparedTimeline,
-  own: TimelineState,
-  { compared, records }: Observation,
-): boolean {
-  const succeededBy = ({ id }: TimelineState): Fact[] =>
-    records.facts.filter(({ kind, owner }) => kind === "succeeds" && owner === id);
-  if (
-    compared
-      .filter(hasAllWrites)
-      .flatMap(succeededBy)
-      .some(({ timeline, end }) => timeline === other.id && end.revision === other.lastRevision)
-  )
-    return true;
-  // It also stands for the other timelines that it has replaced.
-  const replaced = succeededBy(other).filter(
-    ({ timeline }) => !startedBeside(timeline, own, records),
-  );
-  return (
-    other.lastRevision === other.startRevision &&
-    replaced.length === 1 &&
-    replaced[0]!.timeline === own.id
-  );
-}
+/** The cluster was restored in the place of `other`, whose machines may have run again, but without a write. */
+const wasRestoredOver = (other: ComparedTimeline, { compared, records }: Observation): boolean =>
+  records.facts
+    .filter(({ kind, timeline }) => kind === "succeeds" && timeline === other.id)
+    .filter(({ end }) => end.revision === other.lastRevision)
+    .some(({ owner }) => compared.some((one) => one.id === owner && hasAllWrites(one)));
 
 /**
  * After two reverts, the timeline between them keeps its alarm, although nobody writes it any more. That

@@ -35,6 +35,9 @@ export type Verdict =
   /** None of our encryption keys opens the timeline, and the writer must not begin a new one. */
   | { readonly is: "refused"; readonly error: KeyError };
 
+export const isReadable = ({ is }: Pick<Verdict, "is">): boolean =>
+  is !== "damaged" && is !== "locked";
+
 export const positionOf = async ({ source }: ComparisonContext): Promise<Position> => ({
   ...(await source.position()),
   raftIndex: await source.raftIndex(),
@@ -72,9 +75,19 @@ export async function compare(
   if (live.revision < timeline.newest.revision) return { is: "different" };
   if ((await findFork(context.archive, timeline)) !== undefined) return { is: "different" };
   const verdict = await compareData(context, stored, live);
+  if (verdict.is === "unknown" && (await lacksCompaction(context, stored)))
+    return { is: "different" };
   if (!marks.some((mark) => isBehind(live, mark))) return verdict;
-  const hasUsers = marks.every((mark) => mark.authVersion <= live.authVersion);
-  return { is: verdict.is === "same" && hasUsers ? "restored" : "different" };
+  return { is: verdict.is === "same" && hasUsers(live, stored) ? "restored" : "different" };
+}
+
+const hasUsers = (live: Mark, { marks }: Stored): boolean =>
+  marks.every((mark) => mark.authVersion <= live.authVersion);
+
+/** Only a revert takes a compaction back. */
+async function lacksCompaction({ source }: ComparisonContext, { marks }: Stored): Promise<boolean> {
+  const compacted = Math.max(1, await source.compacted(0));
+  return marks.some(({ hash }) => hash !== undefined && hash.compactRevision > compacted);
 }
 
 /** A cluster can have the writes of another cluster ID only through a restore. */
@@ -83,7 +96,8 @@ export async function compareAcrossIds(
   stored: Stored,
   live: Mark,
 ): Promise<Verdict> {
-  if (live.revision < stored.timeline.newest.revision) return { is: "different" };
+  if (live.revision < stored.timeline.newest.revision || !hasUsers(live, stored))
+    return { is: "different" };
   const verdict = await compareData(context, stored, live);
   return verdict.is === "same" ? { is: "restored" } : verdict;
 }

@@ -6,6 +6,7 @@ import type { Timeline } from "../archive/timeline.ts";
 import { isBeingWritten } from "../inspect.ts";
 import type { TimelineState } from "../loss-rules.ts";
 import {
+  compareAcrossIds,
   compareChanges,
   compareHash,
   type Comparison,
@@ -84,8 +85,8 @@ export class Predecessors {
     // Every revision takes a Raft entry, so only a restored cluster has more revisions than entries.
     if (live.revision > live.raftIndex!) return undefined;
     const origin = await compareOrigin(context, stored, live);
-    const isBehind = timeline.newest.revision > live.revision;
-    return origin === "different" || (origin === "unknown" && isBehind) ? stored : undefined;
+    if (origin !== "unknown") return origin === "different" ? stored : undefined;
+    return (await compareAcrossIds(context, stored, live)).is === "different" ? stored : undefined;
   }
 }
 

@@ -1,12 +1,12 @@
 // Compares a starting writer's cluster with the stored timelines. It writes nothing, but it selects what
 // choose-timeline.ts gets to see, so a timeline that is left out here cannot be reported as lost:
 // - `mayMatter` and `findUnderOtherIds` skip those that were replaced or acknowledged, and those of
-//   other clusters at other addresses.
+//   clusters with other addresses or member names.
 // - `isNewerThanOwn` selects the possible predecessors by their timestamps, for lost-predecessor.ts.
 import { heartbeatMs, type Mark } from "../archive/batch.ts";
 import { type LossRecords, readLossRecords } from "../archive/data-loss.ts";
 import type { KeyError } from "../archive/envelope.ts";
-import { knownCopiesIn, readManifestOfRun } from "../archive/manifest.ts";
+import { knownCopiesIn } from "../archive/manifest.ts";
 import { newTimeline, timelineStartMs } from "../archive/names.ts";
 import { isGivenUp } from "../archive/predecessor.ts";
 import { endOf, listHeads, runEndsOf } from "../archive/run-ends.ts";
@@ -17,6 +17,7 @@ import { compareTimeline } from "./compare-timeline.ts";
 import {
   compareAcrossIds,
   comparedTimelinesMax,
+  isReadable,
   liveMarkOf,
   sharesCompactedHistory,
   type Stored,
@@ -26,6 +27,7 @@ import type { Context } from "./context.ts";
 import { type Instant, instantOf } from "./lag-tracker.ts";
 import { Predecessors, stateOf } from "./lost-predecessor.ts";
 import { findUnderOtherIds } from "./other-cluster-ids.ts";
+import { readOtherManifest } from "./other-manifest.ts";
 import type { Members } from "./source.ts";
 
 /** Once the search for the cluster's own timeline is over, a loss is looked for among this many timelines. */
@@ -65,7 +67,11 @@ export async function observeTimelines(
   const underOtherIds = await findUnderOtherIds(
     context,
     ids.slice(0, checkedTimelinesMax).filter((id) => !skipped.has(id)),
-    { clusterId, peerUrls: [...members.peerUrls, ...(predecessor?.manifest?.peerUrls ?? [])] },
+    {
+      clusterId,
+      members: [...members.members, ...(predecessor?.manifest?.members ?? [])],
+      peerUrls: [...members.peerUrls, ...(predecessor?.manifest?.peerUrls ?? [])],
+    },
     records,
   );
   // Whoever restores a cluster under a new ID has chosen its data.
@@ -124,7 +130,7 @@ async function compareUnderOwnId(
       if (isNewerThanOwn) predecessors.add(verdict.stored, live);
     } else if (verdict.is === "refused") {
       if (isNewerThanOwn) refused.push({ timeline, error: verdict.error });
-    } else if (verdict.is !== "damaged" || predecessors.isEmpty) {
+    } else if (isReadable(verdict) || predecessors.isEmpty) {
       // An unreadable timeline, such as an archived one, is not a gap if a later timeline exists.
       comparisons.push(compared);
     }
@@ -162,12 +168,12 @@ const isSearchOver = (comparisons: readonly Compared[]): boolean =>
  * ID, and either may be a longer match or has been written since a writer last judged it.
  */
 async function mayMatter(
-  { archive }: Context,
+  context: Context,
   id: string,
   { clusterId, records }: Pick<Observation, "clusterId" | "records">,
   match: Compared | undefined,
 ): Promise<boolean> {
-  const heads = await listHeads(archive, id);
+  const heads = await listHeads(context.archive, id);
   const state = { id, ends: runEndsOf(heads) };
   const isFollowed = currentFacts(state, records).some(({ kind }) => kind === "follows");
   const { revision } = endOf(state.ends);
@@ -177,7 +183,7 @@ async function mayMatter(
     revision <= match.live.revision;
   if (!mayMatchLonger && (isFollowed || isAcknowledged(state, undefined, records))) return false;
   if (heads.length === 0) return true;
-  return (await readManifestOfRun(archive, heads.at(-1)!.run))?.mark.clusterId === clusterId;
+  return (await readOtherManifest(context, heads.at(-1)!.run))?.mark.clusterId === clusterId;
 }
 
 async function compareWith(context: Context, id: string): Promise<Compared | undefined> {
@@ -222,8 +228,10 @@ function isInPredecessor(
   records: LossRecords,
 ): boolean {
   if (predecessor === undefined) return false;
-  if (predecessor.manifest?.recordsOwners === true) return isReplaced(stateOf(timeline), records);
-  // Releases up to 0.7 left no trace of a restore.
+  const { recordsOwners, peerUrls = [] } = predecessor.manifest ?? {};
+  if (recordsOwners && peerUrls.some((url) => manifest?.peerUrls?.includes(url)))
+    return isReplaced(stateOf(timeline), records);
+  // A restore leaves no fact at another address, or with a release up to 0.7.
   const { id, objects } = predecessor.timeline;
   return (
     objects[0]!.revision >= timeline.newest.revision && manifest?.beside?.includes(id) !== true

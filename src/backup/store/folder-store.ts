@@ -1,6 +1,6 @@
 // Stores backups as files under a folder.
 import { isDiskError, parentDirectory } from "../../io/host/index.ts";
-import type { Listed, ObjectStore } from "./object-store.ts";
+import { DeniedError, type Listed, type ObjectStore } from "./object-store.ts";
 
 /**
  * Operations on whole files. They run off the main thread, because a network mount may be slow or
@@ -57,7 +57,9 @@ export class FolderStore implements ObjectStore {
   }
 
   get(name: string): Promise<Uint8Array | undefined> {
-    return unlessMissing(this.#files.read(`${this.location}/${name}`));
+    return unlessMissing(this.#files.read(`${this.location}/${name}`)).catch((error: Error) => {
+      throw isDiskError(error, "EACCES") ? new DeniedError(error.message) : error;
+    });
   }
 
   async *list(prefix: string, { withSizes = false } = {}): AsyncGenerator<Listed[], void> {

@@ -38,6 +38,9 @@ export class TransientError extends Error {}
  */
 export class UnreadableError extends Error {}
 
+/** The credentials are valid, but do not allow reading this object. */
+export class DeniedError extends Error {}
+
 export interface RetryPolicy {
   readonly clock: Clock;
   /** No attempt starts after this signal has aborted. */

@@ -12,6 +12,7 @@ import {
   type Listed,
   type ObjectStore,
   repeat,
+  DeniedError,
   TransientError,
   UnreadableError,
 } from "./object-store.ts";
@@ -119,6 +120,7 @@ export class S3Store implements ObjectStore {
     const code = answer.status < 400 ? "" : textOf(xmlOf(answer.body), "Code");
     if (unreadableCodes.has(code))
       throw new UnreadableError(`${name} cannot be read: ${this.#refusalText(answer)}`);
+    if (code === "AccessDenied") throw new DeniedError(this.#refusalText(answer));
     return isMissing(answer) ? undefined : this.#accept(answer);
   }
 
