@@ -52,7 +52,7 @@ function isSecretKey(key: string): boolean {
 
 /** A name that is given a value in JSON, YAML, properties or the query of a URL, or a quoted one as in nginx. */
 const assignedName =
-  /(?<![\w.-])([\w.-]+)(?:(?:\[[\w.-]*\])?\\?["']?\]?[ \t]*[:=]|[ \t]+\\?["']\w)/g;
+  /(?<![\w.-])([\w.-]+)(?:(?=(?:\[[\w.-]*\])?\\?["']?\]?[ \t]*[:=])|[ \t]+\\?["']\w)/g;
 /** A name whose value is the next argument: `--password pw` or `define('PASSWORD', 'pw')`. */
 const argumentName = /(?:(?<![\w.-])--|\(\s*["'](?=[\w.-]+["']\s*,))([\w.-]+)(?![\w.-]| +--)/g;
 /** A section of a TOML or INI file, which counts like a folder. It may follow a byte order mark. */
