@@ -3,7 +3,7 @@
 name: quorate
 
 x-member: &member
-  image: ${QUORATE_IMAGE:-localhost/quorate:0.7.0}
+  image: ${QUORATE_IMAGE:-localhost/quorate:0.8.0}
   restart: unless-stopped
   user: "999:999"
   read_only: true
