@@ -52,7 +52,9 @@ function isSecretKey(key: string): boolean {
 
 /** A name that is given a value in JSON, YAML, properties or the query of a URL, or a quoted one as in nginx. */
 const assignedName =
-  /(?<![\w.-])([\w.-]+)(?:(?=(?:\[[\w.-]*\])?\\?["']?\]?[ \t]*[:=])|[ \t]+\\?["']\w)/g;
+  /(?<![\w.-])([\w.-]+)(?:(?:\[[\w.-]*\])?\\?(?:["']\]?)?[ \t]*[:=]|[ \t]+\\?["']\w)/g;
+/** The key of a map in Spring's properties, as in `properties[ssl.key.password]=`. */
+const mapKeyName = /\[([\w-]+\.[\w.-]+)\][ \t]*[:=]/g;
 /** A name whose value is the next argument: `--password pw` or `define('PASSWORD', 'pw')`. */
 const argumentName = /(?:(?<![\w.-])--|\(\s*["'](?=[\w.-]+["']\s*,))([\w.-]+)(?![\w.-]| +--)/g;
 /** A section of a TOML or INI file, which counts like a folder. It may follow a byte order mark. */
@@ -94,7 +96,7 @@ export function containsSecret(text: string): boolean {
     if (name!.split(".").some(isSecretFolder)) return true;
   const names = new Set<string>();
   const withoutEntryKeys = text.replaceAll(entryKey, "name");
-  for (const pattern of [assignedName, argumentName, elementName, pairedName])
+  for (const pattern of [assignedName, mapKeyName, argumentName, elementName, pairedName])
     for (const [, name] of withoutEntryKeys.matchAll(pattern)) names.add(name!);
   const hasUrl = /https?:\/\//.test(text);
   return [...names].some((name) => isSecretName(name) || (hasUrl && isWebhookName(name)));
