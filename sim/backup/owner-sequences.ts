@@ -220,6 +220,15 @@ export const ownerSequences: Readonly<Record<string, Sequence>> = {
     assert.match(script.lines.join("\n"), /cannot check a timeline for lost writes/);
     script.store.get = get;
   },
+  "an application repeats its first write in an empty cluster with a new ID": async (script) => {
+    const first = await backedUp(script);
+    await script.put(first, { key: "a", value: "schema" }).then(() => script.rest(first));
+    script.killWriters(await write(script, first));
+    const blank = await restoreUnderNewId(script, 1);
+    const empty = await script.foundFrom(blank, [blank.state]);
+    await script.put(empty, { key: "a", value: "schema" }).then(() => restartWriter(script, empty));
+    assert.equal(await lossCount(script, empty), 1);
+  },
   "a restored cluster starts empty twice, each time under a new ID": async (script) => {
     const first = await withWrites(script);
     script.killWriters(first);

@@ -1,7 +1,7 @@
 // A manifest is a small object in which a writer identifies itself and its cluster.
 import type { Mark } from "./batch.ts";
 import { DamagedObjectError, KeyError } from "./envelope.ts";
-import { folderOf, manifestName, type Run } from "./names.ts";
+import { byPoint, folderOf, manifestName, type Run } from "./names.ts";
 import type { Timeline } from "./timeline.ts";
 import type { Archive } from "./archive.ts";
 
@@ -60,9 +60,13 @@ export async function readManifest(
   return content && (JSON.parse(content.toString()) as Manifest);
 }
 
-/** Returns undefined if the manifest cannot be read, for example because it has another key. */
+/** Returns the run's newest manifest, or undefined if it cannot be read, for example because it has another key. */
 export async function readManifestOfRun(archive: Archive, run: Run): Promise<Manifest | undefined> {
-  const [name] = await archive.store.call("listAll", `${folderOf(run)}/manifest-`);
+  const listed = await archive.store.call("listStored", `${folderOf(run)}/manifest-`, {});
+  const name = listed
+    .filter(({ ending }) => ending === "")
+    .toSorted(byPoint)
+    .at(-1)?.name;
   try {
     const content = name === undefined ? undefined : await archive.find(name);
     return content && (JSON.parse(content.toString()) as Manifest);

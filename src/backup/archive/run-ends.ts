@@ -1,7 +1,7 @@
 // How far each run of a timeline has got, according to its heads. Two observations of these numbers show
 // whether anything was uploaded between them, whatever the clocks say.
 import type { Archive } from "./archive.ts";
-import type { Head } from "./names.ts";
+import { byPoint, type Head } from "./names.ts";
 
 export interface RunEnd {
   readonly run: string;
@@ -23,8 +23,11 @@ export function runEndsOf(heads: readonly Head[]): RunEnd[] {
 export const endOf = (ends: readonly RunEnd[]): RunEnd =>
   ends.at(-1) ?? { run: "0", sequence: 0, revision: 0 };
 
-/** Lists only the heads, which is cheap however large the timeline is. */
+/** Lists only the heads, which is cheap however large the timeline is. The newest comes last. */
 export async function listHeads(archive: Archive, timeline: string): Promise<Head[]> {
   const listed = await archive.store.call("listStored", `${timeline}/.head-`, {});
-  return listed.filter((object) => object.kind === "head").filter(({ ending }) => ending === "");
+  return listed
+    .filter((object) => object.kind === "head")
+    .filter(({ ending }) => ending === "")
+    .toSorted(byPoint);
 }

@@ -147,10 +147,10 @@ const isBehind = (live: Mark, stored: Mark): boolean =>
   live.raftIndex! < (stored.raftIndex ?? 0) ||
   live.authVersion < stored.authVersion;
 
-export type Comparison = "same" | "different" | "unknown";
+type Comparison = "same" | "different" | "unknown";
 
 /** Compares the newest stored changes with those that the cluster still has. */
-export async function compareChanges(
+async function compareChanges(
   context: ComparisonContext,
   timeline: Timeline,
   last: number,
@@ -186,7 +186,7 @@ async function watchEquals(
   return false;
 }
 
-export async function compareHash(
+async function compareHash(
   { source }: ComparisonContext,
   stored: NonNullable<Mark["hash"]>,
 ): Promise<Comparison> {

@@ -5,15 +5,7 @@ import { runEndsOf } from "../archive/run-ends.ts";
 import type { Timeline } from "../archive/timeline.ts";
 import { isBeingWritten } from "../inspect.ts";
 import type { TimelineState } from "../loss-rules.ts";
-import {
-  compareAcrossIds,
-  compareChanges,
-  compareHash,
-  type Comparison,
-  liveMarkOf,
-  type Stored,
-  type Verdict,
-} from "./comparison.ts";
+import { compareAcrossIds, liveMarkOf, type Stored, type Verdict } from "./comparison.ts";
 import type { Context } from "./context.ts";
 import type { Members } from "./source.ts";
 
@@ -82,29 +74,10 @@ export class Predecessors {
     if (this.#namesake === undefined && isBeingWritten(written, context.host.clock.wallMs()))
       return undefined;
     const live = await liveMarkOf(context);
-    // Every revision takes a Raft entry, so only a restored cluster has more revisions than entries.
-    if (live.revision > live.raftIndex!) return undefined;
-    const origin = await compareOrigin(context, stored, live);
-    if (origin !== "unknown") return origin === "different" ? stored : undefined;
+    // Every revision after the first takes a Raft entry, so only a restored cluster has more of them.
+    // A new cluster also needs an entry for each member, one for its election, and one to publish a name.
+    const otherEntries = this.#own.members.length + 2;
+    if (live.revision - 1 > live.raftIndex! - otherEntries) return undefined;
     return (await compareAcrossIds(context, stored, live)).is === "different" ? stored : undefined;
   }
-}
-
-/**
- * Compares the cluster with the oldest stored data. A cluster shares that data with every timeline
- * that it was restored from.
- */
-async function compareOrigin(
-  context: Context,
-  { timeline, marks }: Stored,
-  live: Mark,
-): Promise<Comparison> {
-  if (live.revision === 1) return "different";
-  for (const { hash } of marks) {
-    if (hash === undefined || hash.revision === 1 || hash.revision > live.revision) continue;
-    if ((await compareHash(context, hash)) === "same") return "same";
-  }
-  const first = timeline.changes.find(({ revision, run }) => revision > run.revision);
-  if (first === undefined) return "unknown";
-  return await compareChanges(context, timeline, Math.min(first.revision, live.revision));
 }
