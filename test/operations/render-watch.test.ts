@@ -172,8 +172,11 @@ async function checksWhatOthersRender(): Promise<void> {
   await job.prints(/checking .*\/a\.env\n/);
   job.child.kill("SIGTERM");
   await job.status;
-  await space.start(command).prints(/check command exited with 1/);
-  assert.equal(space.read("loaded"), "A=good\n");
+  const restarted = space.start(command);
+  await restarted.prints(/check command exited with 1; retrying/);
+  await etcd.put("prod/a", "good2");
+  await restarted.prints(/reload command succeeded/);
+  assert.equal(space.read("loaded"), "A=good\nA=good2\n");
 }
 
 async function choosesStateDirectory(): Promise<void> {

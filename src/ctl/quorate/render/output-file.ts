@@ -31,6 +31,8 @@ export class OutputFile {
   #hasWarnedOfAcl = false;
   /** The file as the last successful update left it. */
   #last: { readonly content: Uint8Array; readonly access: FileAccess } | undefined;
+  /** The digest of the last content that passed the check before a replacement. */
+  #checked: string | undefined;
   /** How many updates in a row had to put the same content back. */
   #rewrites = 0;
 
@@ -86,7 +88,9 @@ export class OutputFile {
     const { flags } = this.#call;
     const hasReload = flags.string("reload") !== "";
     const beforeRename = async (candidate: string): Promise<void> => {
-      await this.#check(candidate);
+      const failure = await this.#run("check", candidate);
+      if (failure !== undefined) throw new CheckFailedError(failure);
+      this.#checked = digestOf(content);
       if (hasReload && !existsSync(this.#marker)) await writeFile(this.#marker, "", { flag: "wx" });
     };
     const onUnknownAcl = (): void => {
@@ -101,12 +105,6 @@ export class OutputFile {
       const mode = Number.parseInt(flags.string("mode"), 8);
       const options = { mode, lastAccess: this.#last?.access, beforeRename, onUnknownAcl };
       const { outcome, access } = await replaceFile(this.#path, content, options);
-      // Whoever else has written this content may not have checked it.
-      const isNew = this.#last === undefined || !equalBytes(this.#last.content, content);
-      if (outcome === "unchanged" && isNew && this.#record?.needsReload(digestOf(content))) {
-        await this.#record.forget(this.#path);
-        await this.#check(this.#path);
-      }
       if (outcome === "created" && this.#last !== undefined) this.#warnOfLoss(access);
       this.#countRewrites(content, { wasReplaced: outcome === "replaced" });
       const wasInterrupted = this.#last === undefined && existsSync(this.#marker);
@@ -124,11 +122,6 @@ export class OutputFile {
       const cause = message.split(",")[0];
       throw new OperationError(`cannot write ${this.name}: ${cause}${advice[code] ?? ""}`);
     }
-  }
-
-  async #check(path: string): Promise<void> {
-    const failure = await this.#run("check", path);
-    if (failure !== undefined) throw new CheckFailedError(failure);
   }
 
   #warnOfLoss({ mode, uid, gid }: FileAccess): void {
@@ -157,7 +150,10 @@ export class OutputFile {
   async reload(onOtherContent?: () => void): Promise<string | undefined> {
     await this.#record?.forget(this.#path);
     const digest = await digestOfFile(this.#path);
-    const failure = await this.#run("reload", this.#path);
+    // Somebody else may have written content that the watcher's check rejects.
+    const isUnchecked = this.#call.flags.bool("watch") && digest !== this.#checked;
+    const rejection = isUnchecked ? await this.#run("check", this.#path) : undefined;
+    const failure = rejection ?? (await this.#run("reload", this.#path));
     if (this.#last !== undefined && digest !== digestOf(this.#last.content)) onOtherContent?.();
     if (failure !== undefined) return failure;
     await this.#record?.remember(this.#path, digest);
