@@ -229,6 +229,17 @@ export const ownerSequences: Readonly<Record<string, Sequence>> = {
     await script.put(empty, { key: "a", value: "schema" }).then(() => restartWriter(script, empty));
     assert.equal(await lossCount(script, empty), 1);
   },
+  "retention thins out the saved snapshots of an acknowledged timeline": async (script) => {
+    const first = await script.found();
+    await script.puts(first, 3).then(() => script.save(first));
+    await script.save(first);
+    const second = await withWrites(script);
+    await acknowledge(script, first);
+    const { run } = (await reportsOf(script))[0]!.ends!.at(-1)!;
+    await script.vanish(new RegExp(`^${timelineOf(script, first)}/.*${run}`));
+    await restartWriter(script, second);
+    assert.equal(await lossCount(script, second), 0);
+  },
   "a restored cluster starts empty twice, each time under a new ID": async (script) => {
     const first = await withWrites(script);
     script.killWriters(first);

@@ -35,9 +35,9 @@ export function startedBeside(id: string, running: TimelineState, records: LossR
   return now.sequence > then!.sequence;
 }
 
-/** Returns the facts about a timeline that has not been written since. */
+/** Returns the facts about a timeline that has not been written since. Retention can move its end back. */
 export const currentFacts = ({ id, ends = [] }: TimelineState, { facts }: LossRecords): Fact[] =>
-  facts.filter(({ timeline, end }) => timeline === id && byProgress(end, endOf(ends)) === 0);
+  facts.filter(({ timeline, end }) => timeline === id && byProgress(end, endOf(ends)) >= 0);
 
 export const isReplacement = ({ kind }: Fact): boolean => kind === "follows" || kind === "succeeds";
 

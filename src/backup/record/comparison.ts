@@ -85,8 +85,12 @@ const hasUsers = (live: Mark, { marks }: Stored): boolean =>
   marks.every((mark) => mark.authVersion <= live.authVersion);
 
 /** Only a revert takes a compaction back. */
-async function lacksCompaction({ source }: ComparisonContext, { marks }: Stored): Promise<boolean> {
-  const compacted = Math.max(1, await source.compacted(0));
+export async function lacksCompaction(
+  { source }: ComparisonContext,
+  { marks }: Stored,
+): Promise<boolean> {
+  // A gRPC proxy would respond to a serializable read from its cache.
+  const compacted = Math.max(1, await source.compacted(0, { serializable: false }));
   return marks.some(({ hash }) => hash !== undefined && hash.compactRevision > compacted);
 }
 

@@ -5,7 +5,13 @@ import { runEndsOf } from "../archive/run-ends.ts";
 import type { Timeline } from "../archive/timeline.ts";
 import { isBeingWritten } from "../inspect.ts";
 import type { TimelineState } from "../loss-rules.ts";
-import { compareAcrossIds, liveMarkOf, type Stored, type Verdict } from "./comparison.ts";
+import {
+  compareAcrossIds,
+  lacksCompaction,
+  liveMarkOf,
+  type Stored,
+  type Verdict,
+} from "./comparison.ts";
 import type { Context } from "./context.ts";
 import type { Members } from "./source.ts";
 
@@ -78,6 +84,8 @@ export class Predecessors {
     // A new cluster also needs an entry for each member, one for its election, and one to publish a name.
     const otherEntries = this.#own.members.length + 2;
     if (live.revision - 1 > live.raftIndex! - otherEntries) return undefined;
-    return (await compareAcrossIds(context, stored, live)).is === "different" ? stored : undefined;
+    const { is } = await compareAcrossIds(context, stored, live);
+    const isLost = is === "unknown" ? await lacksCompaction(context, stored) : is === "different";
+    return isLost ? stored : undefined;
   }
 }

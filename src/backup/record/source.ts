@@ -78,8 +78,8 @@ export class Source {
   }
 
   /** Returns the revision of the last compaction if it is above `known`, and otherwise `known`. */
-  async compacted(known: number): Promise<number> {
-    const probe = { key: zero, revision: Math.max(known, 1), serializable: true };
+  async compacted(known: number, { serializable = true } = {}): Promise<number> {
+    const probe = { key: zero, revision: Math.max(known, 1), serializable };
     const options = { endpoint: this.endpoint, timeoutMs: this.#timeoutMs };
     return (await compactedAfter(this.#wire, probe, options)) ?? known;
   }

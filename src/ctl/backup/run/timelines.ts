@@ -136,7 +136,7 @@ export const acknowledge = (call: Call): Promise<void> =>
     const hasWaited = (owner === "" || !remains) && (await giveUp(archive, timeline));
     const outlook = remains
       ? "it is kept until the loss is also acknowledged for the other timelines that `quorate backup list` names"
-      : "its backups stay for now, but can expire if --timeline-retention-age is set";
+      : "its backups stay for now, but can expire if --timeline-retention-age is set, or as you save newer snapshots";
     if (!hadLoss && !hasWaited)
       throw new Error(`${archive.location} records no data loss for timeline ${id}`);
     call.out(
