@@ -7,7 +7,13 @@ import {
   formatted,
   textOf,
 } from "../../operations/values/index.ts";
-import { containsSecret, isSecretName, isWebhookName, secrecyOf } from "./secrets.ts";
+import {
+  containsSecret,
+  hasSecretSection,
+  isSecretName,
+  isWebhookName,
+  secrecyOf,
+} from "./secrets.ts";
 
 export const mask = "••••••••";
 
@@ -46,7 +52,9 @@ function maskLines(lines: readonly string[]): string[] {
       .replaceAll(/^\\u\{feff\}|\\r$/g, "")
       .replace(/\][ \t]*[#;].*/, "]")
       .trim();
-    const opensSecretSection = /^(?:\[.*\]|<.*>|[\w ."-]+\{)$/.test(header) && isSecretName(header);
+    const opensSecretSection =
+      hasSecretSection(header) ||
+      (/^(?:\[.*\]|<.*>|[\w ."-]+\{)$/.test(header) && isSecretName(header));
     if (opensSecretSection || (isSecret && isOpenEnded(line, lines[at + 1]))) secretIndent = -1;
     else if (!isInside && line[indent] !== "#") secretIndent = isSecret ? indent : Infinity;
     if (isInside) return masked;

@@ -54,11 +54,11 @@ function isSecretKey(key: string): boolean {
 const assignedName =
   /(?<![\w.-])([\w.-]+)(?:(?:\[[\w.-]*\])?\\?(?:["']\]?)?[ \t]*[:=]|[ \t]+\\?["']\w)/g;
 /** The key of a map in Spring's properties, as in `properties[ssl.key.password]=`. */
-const mapKeyName = /\[([\w-]+\.[\w.-]+)\][ \t]*[:=]/g;
+const mapKeyName = /\[([\w-]+\.[\w.-]+)\]"?[ \t]*[:=]/g;
 /** A name whose value is the next argument: `--password pw` or `define('PASSWORD', 'pw')`. */
 const argumentName = /(?:(?<![\w.-])--|\(\s*["'](?=[\w.-]+["']\s*,))([\w.-]+)(?![\w.-]| +--)/g;
 /** A section of a TOML or INI file, which counts like a folder. It may follow a byte order mark. */
-const sectionName = /^(?:\xEF\xBB\xBF)?[ \t]*\[\[?([\w .-]+)\]/gm;
+const sectionName = /^(?:\xEF\xBB\xBF)?[ \t]*\[\[?(\w[\w ."-]*)\]/gm;
 /** An XML element that contains text. */
 const elementName = /<([\w.:-]+)>\s*(?:[^<\s]|<!\[CDATA\[)/g;
 /** A name that is followed by a field called "value", as in a container's variables or Spring's XML. */
@@ -89,11 +89,13 @@ const secretForms = [
   /\b(?:requirepass|masterauth) +\S|^password +\S+$/m,
 ];
 
+export const hasSecretSection = (text: string): boolean =>
+  [...text.matchAll(sectionName)].some(([, name]) => name!.split(".").some(isSecretFolder));
+
 /** A whole file or a URL can contain a secret, although the name of its key is harmless. */
 export function containsSecret(text: string): boolean {
   if (secretForms.some((form) => form.test(text))) return true;
-  for (const [, name] of text.matchAll(sectionName))
-    if (name!.split(".").some(isSecretFolder)) return true;
+  if (hasSecretSection(text)) return true;
   const names = new Set<string>();
   const withoutEntryKeys = text.replaceAll(entryKey, "name");
   for (const pattern of [assignedName, mapKeyName, argumentName, elementName, pairedName])
