@@ -179,6 +179,19 @@ async function checksWhatOthersRender(): Promise<void> {
   assert.equal(space.read("loaded"), "A=good\nA=good2\n");
 }
 
+async function checksOwnFileOnce(): Promise<void> {
+  await using server = await ServerProcess.start({ kind: "quorate" });
+  await using etcd = clientOf(server);
+  await using space = new Workspace(server.endpoint);
+  await etcd.put("prod/a", "1");
+  const command = `exec quorate render prod/ -o a.env --watch --check '! cmp -s "$QUORATE_FILE" a.env'`;
+  const job = space.start(`${command} --reload false`);
+  await job.prints(/reload command exited with 1/);
+  job.child.kill("SIGTERM");
+  await job.status;
+  await space.start(`${command} --reload true`).prints(/reload command succeeded/);
+}
+
 async function choosesStateDirectory(): Promise<void> {
   await using server = await ServerProcess.start({ kind: "quorate" });
   await using etcd = clientOf(server);
@@ -280,6 +293,7 @@ describe("render --watch", { concurrency: true }, () => {
     toleratesRewrites,
   );
   test("what others have rendered is not reloaded if it fails the check", checksWhatOthersRender);
+  test("a pending reload does not repeat its check after a restart", checksOwnFileOnce);
   for (const kind of bothKinds) {
     test(`${kind}: transactions arrive whole, and bad settings keep the last good file`, () =>
       followsChanges(kind));

@@ -108,6 +108,8 @@ export class OutputFile {
       if (outcome === "created" && this.#last !== undefined) this.#warnOfLoss(access);
       this.#countRewrites(content, { wasReplaced: outcome === "replaced" });
       const wasInterrupted = this.#last === undefined && existsSync(this.#marker);
+      // The marker is written after the check, and a check that compares with the old file cannot pass twice.
+      if (wasInterrupted) this.#checked = digestOf(content);
       this.#last = { content, access };
       // Even if this content was reloaded before, the program may have started on the replaced file.
       if (outcome !== "unchanged") return { outcome: "written", needsReload: hasReload };
