@@ -39,7 +39,7 @@ export function startedBeside(id: string, running: TimelineState, records: LossR
 export const currentFacts = ({ id, ends = [] }: TimelineState, { facts }: LossRecords): Fact[] =>
   facts.filter(({ timeline, end }) => timeline === id && byProgress(end, endOf(ends)) >= 0);
 
-export const isReplacement = ({ kind }: Fact): boolean => kind === "follows" || kind === "succeeds";
+const isReplacement = ({ kind }: Fact): boolean => kind === "follows" || kind === "succeeds";
 
 /** Returns true if another timeline took this one's place after a gap or a restore, and it has not been written since. */
 export const isReplaced = (timeline: TimelineState, records: LossRecords): boolean =>

@@ -61,7 +61,7 @@ export class Reporter {
     const writes = new AbortController();
     const onStop = (): void => {
       this.#wakeUp.abort();
-      setTimeout(() => writes.abort(), stopTimeoutMs).unref();
+      AbortSignal.timeout(stopTimeoutMs).addEventListener("abort", () => writes.abort());
     };
     signal.addEventListener("abort", onStop, { once: true });
     while (!signal.aborted) {
