@@ -183,6 +183,16 @@ export const ownerSequences: Readonly<Record<string, Sequence>> = {
     await script.puts(reverted, 12).then(() => restartWriter(script, reverted));
     assert.equal(await lossCount(script, reverted), 1);
   },
+  "a compacted cluster with saved snapshots is replaced by one with another ID": async (script) => {
+    const first = await script.found();
+    await script.save(first);
+    const blank = await restoreUnderNewId(script, 1);
+    await script.puts(first, 4).then(() => script.compact(first, 3));
+    await script.save(first);
+    const empty = await script.foundFrom(blank, [blank.state]);
+    await script.puts(empty, 12).then(() => restartWriter(script, empty));
+    assert.equal(await lossCount(script, empty), 1);
+  },
   "a cluster with saved snapshots starts empty under a new ID, and catches up": async (script) => {
     const first = await script.found();
     await script.save(first);

@@ -75,8 +75,6 @@ export async function compare(
   if (live.revision < timeline.newest.revision) return { is: "different" };
   if ((await findFork(context.archive, timeline)) !== undefined) return { is: "different" };
   const verdict = await compareData(context, stored, live);
-  if (verdict.is === "unknown" && (await lacksCompaction(context, stored)))
-    return { is: "different" };
   if (!marks.some((mark) => isBehind(live, mark))) return verdict;
   return { is: verdict.is === "same" && hasUsers(live, stored) ? "restored" : "different" };
 }
@@ -85,10 +83,7 @@ const hasUsers = (live: Mark, { marks }: Stored): boolean =>
   marks.every((mark) => mark.authVersion <= live.authVersion);
 
 /** Only a revert takes a compaction back. */
-export async function lacksCompaction(
-  { source }: ComparisonContext,
-  { marks }: Stored,
-): Promise<boolean> {
+async function lacksCompaction({ source }: ComparisonContext, { marks }: Stored): Promise<boolean> {
   // A gRPC proxy would respond to a serializable read from its cache.
   const compacted = Math.max(1, await source.compacted(0, { serializable: false }));
   return marks.some(({ hash }) => hash !== undefined && hash.compactRevision > compacted);
@@ -139,7 +134,8 @@ async function compareData(
   // An equal hash says nothing about what was stored after it.
   if (byHash === "same" && hash!.revision >= Math.max(tip?.revision ?? 0, snapshot?.revision ?? 0))
     return { is: "same", stored, revision: hash!.revision };
-  return { is: byHash === "different" ? "different" : "unknown" };
+  const differs = byHash === "different" || (await lacksCompaction(context, stored));
+  return { is: differs ? "different" : "unknown" };
 }
 
 /**

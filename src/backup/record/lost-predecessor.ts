@@ -5,13 +5,7 @@ import { runEndsOf } from "../archive/run-ends.ts";
 import type { Timeline } from "../archive/timeline.ts";
 import { isBeingWritten } from "../inspect.ts";
 import type { TimelineState } from "../loss-rules.ts";
-import {
-  compareAcrossIds,
-  lacksCompaction,
-  liveMarkOf,
-  type Stored,
-  type Verdict,
-} from "./comparison.ts";
+import { compareAcrossIds, liveMarkOf, type Stored, type Verdict } from "./comparison.ts";
 import type { Context } from "./context.ts";
 import type { Members } from "./source.ts";
 
@@ -85,7 +79,6 @@ export class Predecessors {
     const otherEntries = this.#own.members.length + 2;
     if (live.revision - 1 > live.raftIndex! - otherEntries) return undefined;
     const { is } = await compareAcrossIds(context, stored, live);
-    const isLost = is === "unknown" ? await lacksCompaction(context, stored) : is === "different";
-    return isLost ? stored : undefined;
+    return is === "different" ? stored : undefined;
   }
 }
