@@ -172,6 +172,7 @@ async function checksWhatOthersRender(): Promise<void> {
   await job.prints(/checking .*\/a\.env\n/);
   job.child.kill("SIGTERM");
   await job.status;
+  space.write(".a.env.reload-pending", "");
   const restarted = space.start(command);
   await restarted.prints(/check command exited with 1; retrying/);
   await etcd.put("prod/a", "good2");

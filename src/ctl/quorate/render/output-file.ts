@@ -31,7 +31,7 @@ export class OutputFile {
   #hasWarnedOfAcl = false;
   /** The file as the last successful update left it. */
   #last: { readonly content: Uint8Array; readonly access: FileAccess } | undefined;
-  /** The digest of the last content that passed the check before a replacement. */
+  /** The digest of the last content that passed the check. One that compares with the old file cannot pass twice. */
   #checked: string | undefined;
   /** How many updates in a row had to put the same content back. */
   #rewrites = 0;
@@ -52,6 +52,7 @@ export class OutputFile {
     if (path === undefined) return file;
     file.#path = path;
     await file.#record?.load(path);
+    file.#checked = file.#record?.checked;
     return file;
   }
 
@@ -108,8 +109,6 @@ export class OutputFile {
       if (outcome === "created" && this.#last !== undefined) this.#warnOfLoss(access);
       this.#countRewrites(content, { wasReplaced: outcome === "replaced" });
       const wasInterrupted = this.#last === undefined && existsSync(this.#marker);
-      // The marker is written after the check, and a check that compares with the old file cannot pass twice.
-      if (wasInterrupted) this.#checked = digestOf(content);
       this.#last = { content, access };
       // Even if this content was reloaded before, the program may have started on the replaced file.
       if (outcome !== "unchanged") return { outcome: "written", needsReload: hasReload };
@@ -155,6 +154,7 @@ export class OutputFile {
     // Somebody else may have written content that the watcher's check rejects.
     const isUnchecked = this.#call.flags.bool("watch") && digest !== this.#checked;
     const rejection = isUnchecked ? await this.#run("check", this.#path) : undefined;
+    if (rejection === undefined) await this.#record?.rememberChecked(this.#path, digest);
     const failure = rejection ?? (await this.#run("reload", this.#path));
     if (this.#last !== undefined && digest !== digestOf(this.#last.content)) onOtherContent?.();
     if (failure !== undefined) return failure;

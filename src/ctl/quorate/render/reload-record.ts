@@ -11,6 +11,8 @@ import { stateDirectory } from "./state-directory.ts";
 
 /** Differs from every digest, so it always leads to a reload. */
 export const unknown = "unknown";
+/** Marks a digest whose content has passed the check, but has not been reloaded. */
+const checkedPrefix = "checked:";
 const recordBytesMax = 256;
 
 export const digestOf = (content: Uint8Array | string): string =>
@@ -85,6 +87,14 @@ export class ReloadRecord {
   /** Call it when the program may get other content, as in a reload that could fail or be killed. */
   forget(output: string): Promise<void> {
     return this.remember(output, unknown);
+  }
+
+  get checked(): string | undefined {
+    return this.#reloaded?.content.split(checkedPrefix)[1];
+  }
+
+  async rememberChecked(output: string, digest: string): Promise<void> {
+    if (this.#isWatcher) await this.remember(output, checkedPrefix + digest);
   }
 
   async remember(output: string, digest: string): Promise<void> {
