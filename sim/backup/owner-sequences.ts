@@ -250,6 +250,22 @@ export const ownerSequences: Readonly<Record<string, Sequence>> = {
     await restartWriter(script, second);
     assert.equal(await lossCount(script, second), 0);
   },
+  "a script fills an empty cluster with a new ID again, and only its first write differs": async (
+    script,
+  ) => {
+    const fill = async (cluster: Cluster, secret: string): Promise<void> => {
+      await script.put(cluster, { key: "b", value: secret }).then(() => script.run(700));
+      for (let count = 0; count < 80; count++)
+        await script.put(cluster, { key: "a", value: `${count}` }).then(() => script.run(700));
+    };
+    const first = await backedUp(script);
+    await fill(first, "old").then(() => script.uploaded(first));
+    script.killWriters(first);
+    const blank = await restoreUnderNewId(script, 1);
+    const empty = await script.foundFrom(blank, [blank.state]);
+    await fill(empty, "new").then(() => restartWriter(script, empty));
+    assert.equal(await lossCount(script, empty), 1);
+  },
   "a restored cluster starts empty twice, each time under a new ID": async (script) => {
     const first = await withWrites(script);
     script.killWriters(first);

@@ -101,6 +101,17 @@ export async function compareAcrossIds(
   return verdict.is === "same" ? { is: "restored" } : verdict;
 }
 
+/** Two clusters that one script has filled can end alike. The cluster must not be behind the timeline. */
+export async function beginsDifferently(
+  context: ComparisonContext,
+  timeline: Timeline,
+): Promise<boolean> {
+  const first = timeline.changes.find(({ revision, run }) => revision > run.revision);
+  return (
+    first !== undefined && (await compareChanges(context, timeline, first.revision)) === "different"
+  );
+}
+
 /** Returns true if the timeline has the oldest change that the cluster has not compacted. */
 export async function sharesCompactedHistory(
   context: ComparisonContext,

@@ -5,7 +5,13 @@ import { runEndsOf } from "../archive/run-ends.ts";
 import type { Timeline } from "../archive/timeline.ts";
 import { isBeingWritten } from "../inspect.ts";
 import type { TimelineState } from "../loss-rules.ts";
-import { compareAcrossIds, liveMarkOf, type Stored, type Verdict } from "./comparison.ts";
+import {
+  beginsDifferently,
+  compareAcrossIds,
+  liveMarkOf,
+  type Stored,
+  type Verdict,
+} from "./comparison.ts";
 import type { Context } from "./context.ts";
 import type { Members } from "./source.ts";
 
@@ -79,6 +85,6 @@ export class Predecessors {
     const otherEntries = this.#own.members.length + 2;
     if (live.revision - 1 > live.raftIndex! - otherEntries) return undefined;
     const { is } = await compareAcrossIds(context, stored, live);
-    return is === "different" ? stored : undefined;
+    return is === "different" || (await beginsDifferently(context, timeline)) ? stored : undefined;
   }
 }
