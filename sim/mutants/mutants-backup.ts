@@ -6,7 +6,7 @@ export const backupMutants: readonly Mutant[] = mutantsOf("backup sequences", [
     "backup-joins-unproved-timeline",
     "a writer continues a timeline that it could not compare with its cluster",
     "backup/record/comparison.ts",
-    'return { is: byHash === "different" ? "different" : "unknown" };',
+    'return { is: differs ? "different" : "unknown" };',
     'return { is: "same", stored, revision: live.revision };',
   ],
   [
