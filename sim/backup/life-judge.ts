@@ -167,6 +167,17 @@ const reasonsOf = (
   ],
   ["the next write has a wrong stamp", /run backwards or jump/, life.isBeforeLeap(moment)],
   [
+    "the last write has a wrong stamp, and an outage delayed the next stamp",
+    /run backwards or jump/,
+    !isOrdinary &&
+      life.isAfterLeap(moment) &&
+      life.hasWritten(
+        moment.cluster,
+        life.holdings.uploadsAround(timeline, moment.timeMs)[0],
+        moment.timeMs,
+      ),
+  ],
+  [
     "the timeline ends before the revision, with a wrong stamp",
     /run backwards or jump/,
     !holding.includes(timeline) && life.holdings.endsMisdated(timeline),
