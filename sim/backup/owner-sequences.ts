@@ -119,6 +119,20 @@ const compactedImageReturns =
     assert.equal(await lossCount(script, image), 0);
   };
 
+const newClusterCatchesUp =
+  ({ hadCompacted }: { hadCompacted: boolean }): Sequence =>
+  async (script) => {
+    const first = await script.found();
+    await script.save(first);
+    const blank = await restoreUnderNewId(script, 1);
+    await script.puts(first, 4);
+    if (hadCompacted) await script.compact(first, 3);
+    await script.save(first);
+    const empty = await script.foundFrom(blank, [blank.state]);
+    await script.puts(empty, 12).then(() => restartWriter(script, empty));
+    assert.equal(await lossCount(script, empty), 1);
+  };
+
 export const ownerSequences: Readonly<Record<string, Sequence>> = {
   "an older, compacted image returns after an empty start": compactedImageReturns({}),
   "such an image returns after a bootstrap under a new ID": compactedImageReturns({
@@ -183,25 +197,11 @@ export const ownerSequences: Readonly<Record<string, Sequence>> = {
     await script.puts(reverted, 12).then(() => restartWriter(script, reverted));
     assert.equal(await lossCount(script, reverted), 1);
   },
-  "a compacted cluster with saved snapshots is replaced by one with another ID": async (script) => {
-    const first = await script.found();
-    await script.save(first);
-    const blank = await restoreUnderNewId(script, 1);
-    await script.puts(first, 4).then(() => script.compact(first, 3));
-    await script.save(first);
-    const empty = await script.foundFrom(blank, [blank.state]);
-    await script.puts(empty, 12).then(() => restartWriter(script, empty));
-    assert.equal(await lossCount(script, empty), 1);
-  },
-  "a cluster with saved snapshots starts empty under a new ID, and catches up": async (script) => {
-    const first = await script.found();
-    await script.save(first);
-    const blank = await restoreUnderNewId(script, 1);
-    await script.puts(first, 4).then(() => script.save(first));
-    const empty = await script.foundFrom(blank, [blank.state]);
-    await script.puts(empty, 12).then(() => restartWriter(script, empty));
-    assert.equal(await lossCount(script, empty), 1);
-  },
+  "a compacted cluster with saved snapshots is replaced by one with another ID":
+    newClusterCatchesUp({ hadCompacted: true }),
+  "a cluster with saved snapshots starts empty under a new ID, and catches up": newClusterCatchesUp(
+    { hadCompacted: false },
+  ),
   "an older point is restored while an old timeline has a retired key": async (script) => {
     script.keys.push(new Uint8Array(32).fill(1));
     const first = await withWrites(script);

@@ -4,14 +4,14 @@ import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test, type TestContext } from "node:test";
-import { etcdctl, run } from "../e2e/command.ts";
+import { etcdctl } from "../e2e/command.ts";
 import { freePorts, ServerProcess } from "../e2e/server-process.ts";
-import { projectRoot } from "../project-root.ts";
 import {
   allKeys,
   ctl,
   hashOf,
   keysOf,
+  quorate,
   type Release,
   releasesSince,
   startOn,
@@ -19,12 +19,6 @@ import {
   withAutopilot,
   withFirstBackups,
 } from "./released-data.ts";
-
-async function quorate(...args: string[]): Promise<string> {
-  const done = await run(join(projectRoot, "bin/quorate"), args, { environment: { TZ: "UTC" } });
-  assert.equal(done.code, 0, done.stdout + done.stderr);
-  return done.stdout;
-}
 
 const at = ({ endpoint }: ServerProcess): string[] => [
   `--endpoints=${endpoint}`,

@@ -4,6 +4,7 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { etcdctl, run } from "../e2e/command.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
+import { projectRoot } from "../project-root.ts";
 import { folderOf, releases } from "./releases.ts";
 
 /** The files that one release wrote. */
@@ -54,6 +55,12 @@ export const startOn = (archive: string): Promise<ServerProcess> =>
     flags: ["--name=r"],
     prepare: ({ dataDirectory }) => unpack(archive, dataDirectory),
   });
+
+export async function quorate(...args: string[]): Promise<string> {
+  const done = await run(join(projectRoot, "bin/quorate"), args, { environment: { TZ: "UTC" } });
+  assert.equal(done.code, 0, done.stdout + done.stderr);
+  return done.stdout;
+}
 
 export async function ctl(server: ServerProcess, ...args: string[]): Promise<string> {
   const done = await etcdctl(server.endpoint, args);

@@ -10,26 +10,17 @@ import {
   readRequest,
   reviewOf,
 } from "../../src/operations/requests/index.ts";
-import { longTimeouts, run } from "../e2e/command.ts";
-import { projectRoot } from "../project-root.ts";
+import { longTimeouts } from "../e2e/command.ts";
 import { untilTrue } from "../until.ts";
-import { ctl, releasesSince, startOn, unpack } from "./released-data.ts";
+import { ctl, quorate, releasesSince, startOn, unpack } from "./released-data.ts";
 
 const requestsPrefix = "_quorate/requests/";
 
 for (const release of releasesSince("0.8.0")) {
   test(`a reason of ${release.commit} is shown, and its request can be approved`, async () => {
     await using server = await startOn(release.path("requests.tar.gz"));
-    const args = [
-      "history",
-      "prod/pool",
-      "--reasons",
-      `--endpoints=${server.endpoint}`,
-      ...longTimeouts,
-    ];
-    const { stdout } = await run(join(projectRoot, "bin/quorate"), args, {
-      environment: { TZ: "UTC" },
-    });
+    const at = [`--endpoints=${server.endpoint}`, ...longTimeouts];
+    const stdout = await quorate("history", "prod/pool", "--reasons", ...at);
     assert.match(stdout, /the first release/);
     assert.equal(stdout, release.text("requests.history"));
     await using etcd = connect(server.endpoint);
