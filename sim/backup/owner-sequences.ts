@@ -1,14 +1,20 @@
 // Written sequences about whose loss it is: across cluster IDs, in acknowledgements and in the doctor's advice.
 import assert from "node:assert/strict";
-import { forgetTimelines, readLossRecords } from "../../src/backup/archive/data-loss.ts";
+import { forgetTimelines } from "../../src/backup/archive/data-loss.ts";
 import { giveUp, recordWaiting } from "../../src/backup/archive/predecessor.ts";
-import { acknowledgeDataLoss, candidatesOf, lossText } from "../../src/backup/index.ts";
-import { relateByComparing } from "../../src/backup/own-timeline.ts";
+import { candidatesOf, lossText } from "../../src/backup/index.ts";
 import { DeniedError } from "../../src/backup/store/object-store.ts";
-import { judgeStore } from "../../src/operations/doctor/store-findings.ts";
 import { leaveGap } from "./copy-sequences.ts";
+import {
+  acknowledge,
+  doctorText,
+  lossCount,
+  timelineOf,
+  withNewId,
+  withWrites,
+  write,
+} from "./loss-steps.ts";
 import { restoreContext } from "./restore-checks.ts";
-import type { Script } from "./script.ts";
 import {
   backedUp,
   reportsOf,
@@ -17,60 +23,6 @@ import {
   type Sequence,
 } from "./sequence-steps.ts";
 import type { Cluster } from "./site.ts";
-
-const timelineOf = (script: Script, cluster: Cluster): string =>
-  script.holdings.timelinesOf(cluster).at(-1)!;
-
-async function write(script: Script, cluster: Cluster, count = 2): Promise<Cluster> {
-  await script.puts(cluster, count, 700).then(() => script.uploaded(cluster));
-  return cluster;
-}
-
-const withWrites = async (script: Script): Promise<Cluster> =>
-  await write(script, await backedUp(script));
-
-/** Starts the same member under a new cluster ID. */
-async function withNewId(
-  script: Script,
-  { history }: Cluster,
-  { revision = 1, wallOffsetMs = 0 } = {},
-): Promise<Cluster> {
-  const restored = await restoreUnderNewId(script, revision);
-  const before = history.filter((state) => state.revision <= revision);
-  const next = await script.foundFrom(restored, [...before, restored.state]);
-  script.startWriter(next, { wallOffsetMs });
-  await script.run(4000);
-  return next;
-}
-
-async function lossCount(script: Script, { writers }: Cluster): Promise<number> {
-  await script.run(6000);
-  return writers[0]!.status.dataLosses;
-}
-
-const acknowledge = (script: Script, lost: Cluster, ...owners: Cluster[]): Promise<boolean> =>
-  acknowledgeDataLoss(
-    restoreContext(script, script.store).archive,
-    timelineOf(script, lost),
-    owners.map((owner) => timelineOf(script, owner)),
-  );
-
-async function doctorText(script: Script, cluster: Cluster): Promise<string> {
-  const reports = await reportsOf(script);
-  const records = await readLossRecords(restoreContext(script, script.store).archive);
-  const own = reports.find(({ id }) => id === timelineOf(script, cluster))!;
-  const clusterId = own.clusterId!;
-  const timelines = await relateByComparing(
-    { reports, records },
-    clusterId,
-    async () =>
-      async ({ id }) => ({ is: id === own.id ? "same" : "different" }),
-  );
-  const revisions = { revisionBefore: own.lastRevision, revisionAfter: own.lastRevision };
-  const nowMs = script.clock.wallMs();
-  const { findings } = judgeStore({ timelines, clusterId, ...revisions, hasWaited: true, nowMs });
-  return findings.map(({ what, advice }) => `${what}: ${advice}`).join("\n");
-}
 
 const volumeReturns =
   (revision: number): Sequence =>

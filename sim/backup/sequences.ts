@@ -6,6 +6,7 @@ import { judge } from "./judge.ts";
 import type { Tally } from "./life.ts";
 import { lives, runLife } from "./lives.ts";
 import { runLosses } from "./losses.ts";
+import { emptyStartSequences } from "./empty-start-sequences.ts";
 import { ownerSequences } from "./owner-sequences.ts";
 import { historiesIn, tryRestore } from "./restored-state.ts";
 import { Script } from "./script.ts";
@@ -30,6 +31,7 @@ const usersBetweenUploads =
 export const sequences: Readonly<Record<string, Sequence>> = {
   ...copySequences,
   ...ownerSequences,
+  ...emptyStartSequences,
   "a twin that has compacted starts its backup in the same store": async (script) => {
     const [production, staging] = [await backedUp(script), await script.found()];
     await script.puts(production, 5);

@@ -6,8 +6,8 @@ export const backupMutants: readonly Mutant[] = mutantsOf("backup sequences", [
     "backup-joins-unproved-timeline",
     "a writer continues a timeline that it could not compare with its cluster",
     "backup/record/comparison.ts",
-    'return { is: differs ? "different" : "unknown" };',
-    'return { is: "same", stored, revision: live.revision };',
+    'hash!.revision };\n  return { is: "unknown" };',
+    'hash!.revision };\n  return { is: "same", stored, revision: live.revision };',
   ],
   [
     "backup-counts-own-timeline-as-lost",

@@ -20,6 +20,24 @@ export async function compareTimeline(
   }
 }
 
+/**
+ * Returns the result of a further comparison with a timeline whose end is readable. Its older objects may
+ * need a key that has been removed, and waiting for that would stop the backup for good.
+ */
+export async function unlessLocked<Result>(
+  { log }: Context,
+  { id }: Timeline,
+  comparison: Promise<Result>,
+): Promise<Result | undefined> {
+  try {
+    return await comparison;
+  } catch (error) {
+    if (!(error instanceof KeyError)) throw error;
+    log.warn("backup cannot check a timeline for lost writes", { timeline: id, error });
+    return undefined;
+  }
+}
+
 function verdictOnUnreadable(context: Context, timeline: Timeline, error: unknown): Verdict {
   const { archive, host, log } = context;
   // A forgotten key file must not turn an encrypted backup into a plain one.

@@ -135,18 +135,22 @@ async function compareData(
   if (hasOtherUsers && (tip?.revision ?? 1) === 1 && (snapshot?.revision ?? 1) === 1)
     return { is: "unknown" };
   const byChanges = tip && (await compareChanges(context, timeline, tip.revision));
-  if (byChanges === "same") return { is: "same", stored, revision: tip!.revision };
   if (byChanges === "different") return { is: "different" };
+  // Equal changes, or an equal hash, say nothing about what was stored after them.
+  const end = Math.max(tip?.revision ?? 0, snapshot?.revision ?? 0);
+  if (byChanges === "same" && tip!.revision === end) return { is: "same", stored, revision: end };
   const hash = marks
     .flatMap((mark) => mark.hash ?? [])
     .toSorted((a, b) => a.revision - b.revision || a.compactRevision - b.compactRevision)
     .at(-1);
   const byHash = hash && (await compareHash(context, hash));
-  // An equal hash says nothing about what was stored after it.
-  if (byHash === "same" && hash!.revision >= Math.max(tip?.revision ?? 0, snapshot?.revision ?? 0))
+  if (byHash === "different" || (byHash !== "same" && (await lacksCompaction(context, stored))))
+    return { is: "different" };
+  // A run can continue only from the last change, so that revision comes first.
+  if (byChanges === "same") return { is: "same", stored, revision: tip!.revision };
+  if (byHash === "same" && hash!.revision >= end)
     return { is: "same", stored, revision: hash!.revision };
-  const differs = byHash === "different" || (await lacksCompaction(context, stored));
-  return { is: differs ? "different" : "unknown" };
+  return { is: "unknown" };
 }
 
 /**
@@ -193,6 +197,8 @@ async function watchEquals(
       if (!equalBytes(event, stored[at]!.event)) return false;
       if (++at === stored.length) return true;
     }
+    // The cluster's revision has fewer events, and an idle cluster would deliver no other.
+    if (changes.at(-1)!.revision === stored[at]!.revision) return false;
   }
   return false;
 }

@@ -1,10 +1,13 @@
 // Detects the loss of a timeline that has another cluster ID. A new bootstrap can change the ID, because
 // the autopilot picks a new one each time and because new addresses also give one.
 import type { Mark } from "../archive/batch.ts";
+import type { LossRecords } from "../archive/data-loss.ts";
+import { knownCopiesIn } from "../archive/manifest.ts";
 import { runEndsOf } from "../archive/run-ends.ts";
 import type { Timeline } from "../archive/timeline.ts";
 import { isBeingWritten } from "../inspect.ts";
-import type { TimelineState } from "../loss-rules.ts";
+import { lossesOf, type TimelineState } from "../loss-rules.ts";
+import { unlessLocked } from "./compare-timeline.ts";
 import {
   beginsDifferently,
   compareAcrossIds,
@@ -16,6 +19,12 @@ import type { Context } from "./context.ts";
 import type { Members } from "./source.ts";
 
 export const stateOf = ({ id, heads }: Timeline): TimelineState => ({ id, ends: runEndsOf(heads) });
+
+/** The timeline whose place a cluster has taken without a proven restore. */
+export interface Predecessor extends Stored {
+  /** False if the cluster may have its writes, because an application or a restore has repeated them. */
+  readonly isLost: boolean;
+}
 
 const hasKeys = (timeline: Timeline): boolean => (timeline.newestRestorable()?.revision ?? 1) > 1;
 
@@ -58,19 +67,20 @@ export class Predecessors {
   }
 
   /** `newest` is the timeline that the cluster matches, or else the last written one with its ID. */
-  async findLost(
+  async find(
     newest: (Omit<Stored, "marks"> & { verdict: Verdict }) | undefined,
-  ): Promise<Stored | undefined> {
-    if (newest === undefined) return await this.#lostByNewCluster();
+  ): Promise<Predecessor | undefined> {
+    if (newest === undefined) return await this.#ofNewCluster();
     // Restored members get another cluster ID, and return to the original ID when they start on empty disks.
     const { timeline, manifest, verdict } = newest;
-    if (verdict.is === "different") return this.#ahead;
-    const isNeighbour = manifest?.beside?.some((id) => id === this.#ahead?.timeline.id) === true;
-    return timeline.newest.revision === 1 && !isNeighbour ? this.#ahead : undefined;
+    const ahead = this.#ahead && { ...this.#ahead, isLost: true };
+    if (verdict.is === "different") return ahead;
+    const isNeighbour = manifest?.beside?.some((id) => id === ahead?.timeline.id) === true;
+    return timeline.newest.revision === 1 && !isNeighbour ? ahead : undefined;
   }
 
   /** A cluster that was bootstrapped instead of restored has lost its predecessor's data. */
-  async #lostByNewCluster(): Promise<Stored | undefined> {
+  async #ofNewCluster(): Promise<Predecessor | undefined> {
     const context = this.#context;
     const stored = this.#sameAddress ?? this.#namesake ?? this.#last;
     if (stored === undefined) return undefined;
@@ -84,7 +94,16 @@ export class Predecessors {
     // A new cluster also needs an entry for each member, one for its election, and one to publish a name.
     const otherEntries = this.#own.members.length + 2;
     if (live.revision - 1 > live.raftIndex! - otherEntries) return undefined;
-    const { is } = await compareAcrossIds(context, stored, live);
-    return is === "different" || (await beginsDifferently(context, timeline)) ? stored : undefined;
+    const differs = async (): Promise<boolean> =>
+      (await compareAcrossIds(context, stored, live)).is === "different" ||
+      (await beginsDifferently(context, timeline));
+    return { ...stored, isLost: (await unlessLocked(context, timeline, differs())) === true };
   }
+}
+
+/** Returns the timelines for which the predecessor's cluster has an alarm. */
+export function alarmsOf({ timeline, manifest, marks }: Stored, records: LossRecords): string[] {
+  const state = { ...stateOf(timeline), recordsOwners: manifest?.recordsOwners };
+  const knownCopies = knownCopiesIn(manifest, timeline);
+  return lossesOf({ ...state, knownCopies }, marks.at(-1)!.clusterId, records);
 }

@@ -13,7 +13,7 @@ import { endOf, listHeads, runEndsOf } from "../archive/run-ends.ts";
 import type { Timeline } from "../archive/timeline.ts";
 import { currentFacts, isAcknowledged, isReplaced, type TimelineState } from "../loss-rules.ts";
 import type { ComparedTimeline, Observation } from "./choose-timeline.ts";
-import { compareTimeline } from "./compare-timeline.ts";
+import { compareTimeline, unlessLocked } from "./compare-timeline.ts";
 import {
   compareAcrossIds,
   comparedTimelinesMax,
@@ -25,7 +25,7 @@ import {
 } from "./comparison.ts";
 import type { Context } from "./context.ts";
 import { type Instant, instantOf } from "./lag-tracker.ts";
-import { Predecessors, stateOf } from "./lost-predecessor.ts";
+import { alarmsOf, Predecessors, stateOf } from "./lost-predecessor.ts";
 import { findUnderOtherIds } from "./other-cluster-ids.ts";
 import { readOtherManifest } from "./other-manifest.ts";
 import type { Members } from "./source.ts";
@@ -59,7 +59,10 @@ export async function observeTimelines(
   const predecessors = new Predecessors(context, members);
   const comparisons = await compareUnderOwnId(context, { ids, clusterId, records }, predecessors);
   const newest = longestMatch(comparisons) ?? comparisons.find(({ timeline }) => hasData(timeline));
-  const predecessor = await predecessors.findLost(newest);
+  const previous = await predecessors.find(newest);
+  const predecessor = previous?.isLost === true ? previous : undefined;
+  // Another empty start must not end an alarm, whatever it does to the cluster ID and the address.
+  const alarmed = previous === undefined ? [] : alarmsOf(previous, records);
 
   // Clusters in separate networks can have the same peer URLs.
   const neighbours = newest?.verdict.is === "different" ? [] : (newest?.manifest?.beside ?? []);
@@ -69,6 +72,7 @@ export async function observeTimelines(
     ids.slice(0, checkedTimelinesMax).filter((id) => !skipped.has(id)),
     {
       clusterId,
+      alarmed,
       members: [...members.members, ...(predecessor?.manifest?.members ?? [])],
       peerUrls: [...members.peerUrls, ...(predecessor?.manifest?.peerUrls ?? [])],
     },
@@ -76,7 +80,10 @@ export async function observeTimelines(
   );
   // Whoever restores a cluster under a new ID has chosen its data.
   const isRestored = newest === undefined && predecessor === undefined;
-  const others = isRestored ? [] : await compareUnderOtherIds(context, underOtherIds);
+  const others = await compareUnderOtherIds(
+    context,
+    underOtherIds.filter(({ id }) => !isRestored || alarmed.includes(id)),
+  );
   const all = [...comparisons, ...others].toSorted(
     (a, b) => ids.indexOf(a.timeline.id) - ids.indexOf(b.timeline.id),
   );
@@ -87,7 +94,8 @@ export async function observeTimelines(
   const sharingHistory: string[] = [];
   if (newest?.verdict.is !== "same" && all.some(({ verdict }) => verdict.is === "unknown"))
     for (const { timeline, live } of different)
-      if (await sharesCompactedHistory(context, timeline, live)) sharingHistory.push(timeline.id);
+      if (await unlessLocked(context, timeline, sharesCompactedHistory(context, timeline, live)))
+        sharingHistory.push(timeline.id);
   const seen = {
     clusterId,
     newId: newTimeline(host.clock.wallMs(), host.random),
@@ -148,8 +156,9 @@ async function compareUnderOtherIds(
   for (const { id } of timelines) {
     const compared = await compareWith(context, id);
     if (compared?.verdict.is !== "another cluster") continue;
-    const verdict = await compareAcrossIds(context, compared.verdict.stored, compared.live);
-    comparisons.push({ ...compared, verdict });
+    const comparison = compareAcrossIds(context, compared.verdict.stored, compared.live);
+    const verdict = await unlessLocked(context, compared.timeline, comparison);
+    comparisons.push({ ...compared, verdict: verdict ?? { is: "locked" } });
   }
   return comparisons;
 }

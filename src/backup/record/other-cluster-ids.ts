@@ -8,11 +8,17 @@ import type { Context } from "./context.ts";
 import { readOtherManifest } from "./other-manifest.ts";
 import type { Members } from "./source.ts";
 
+interface Wanted extends Members {
+  readonly clusterId: string;
+  /** These timelines are returned whatever their address. */
+  readonly alarmed: readonly string[];
+}
+
 /** Reads only heads and manifests. It leaves out the timelines that were replaced or acknowledged. */
 export async function findUnderOtherIds(
   context: Context,
   ids: readonly string[],
-  { clusterId, members, peerUrls }: Members & { clusterId: string },
+  { clusterId, members, peerUrls, alarmed }: Wanted,
   records: LossRecords,
 ): Promise<TimelineState[]> {
   const found: TimelineState[] = [];
@@ -25,8 +31,9 @@ export async function findUnderOtherIds(
     if (isAcknowledged({ ...state, knownCopies: manifest.knownCopies }, undefined, records))
       continue;
     // Unrelated single members often have the default peer URL.
-    if (!manifest.members.some((name) => members.includes(name))) continue;
-    if (manifest.peerUrls?.some((url) => peerUrls.includes(url))) found.push(state);
+    const hasName = manifest.members.some((name) => members.includes(name));
+    const hasUrl = manifest.peerUrls?.some((url) => peerUrls.includes(url)) === true;
+    if ((hasName && hasUrl) || alarmed.includes(id)) found.push(state);
   }
   return found;
 }

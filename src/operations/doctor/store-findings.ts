@@ -196,7 +196,7 @@ function secondWriterFindings(
     lastWriteMs < (timeline.lastManifestMs ?? 0);
   const earlier = written.findLast((one) => one !== timeline && !hasStopped(one));
   if (earlier === undefined || earlier.lastWriteMs < timeline.firstWriteMs) return [];
-  const what = `${written.length} timelines with this cluster ID are in use; only ${timeline.id} was checked`;
+  const what = `${new Set([timeline, ...written]).size} timelines with this cluster ID are in use; only ${timeline.id} was checked`;
   return [unchecked(what, separateAdvice)];
 }
 
@@ -292,7 +292,11 @@ function adviceOnLoss(
   current?: TimelineReport,
 ): string {
   const { lossOwners = [] } = timeline;
-  const isShared = lossOwners.length > 1 && current?.isOwn && lossOwners.includes(current.id);
+  // The only timeline with the cluster's ID is its own, and is not compared.
+  const isOwn = (one: TimelineReport): boolean =>
+    one.isOwn ?? timelines.every((other) => other === one || other.clusterId !== one.clusterId);
+  const isShared =
+    lossOwners.length > 1 && current && isOwn(current) && lossOwners.includes(current.id);
   const advice = lossAdvice.replace(
     "TIMELINE",
     isShared ? `${timeline.id} --for ${current.id}` : timeline.id,
