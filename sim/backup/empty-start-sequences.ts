@@ -70,6 +70,7 @@ const lacksFirstKey =
     await write(script, second);
     assert.equal(second.writers[0]!.status.revision, second.history.at(-1)!.revision);
     assert.match(script.lines.join("\n"), /cannot check a timeline for lost writes/);
+    assert.equal(await lossCount(script, second), 1);
     script.keys.push(retired);
   };
 

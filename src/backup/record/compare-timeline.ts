@@ -22,7 +22,8 @@ export async function compareTimeline(
 
 /**
  * Returns the result of a further comparison with a timeline whose end is readable. Its older objects may
- * need a key that has been removed, and waiting for that would stop the backup for good.
+ * need a key that has been removed, and waiting for that would stop the backup for good. The result is
+ * then undefined, which must not count as a match, because the timeline would never be compared again.
  */
 export async function unlessLocked<Result>(
   { log }: Context,

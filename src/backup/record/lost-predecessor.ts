@@ -97,7 +97,7 @@ export class Predecessors {
     const differs = async (): Promise<boolean> =>
       (await compareAcrossIds(context, stored, live)).is === "different" ||
       (await beginsDifferently(context, timeline));
-    return { ...stored, isLost: (await unlessLocked(context, timeline, differs())) === true };
+    return { ...stored, isLost: (await unlessLocked(context, timeline, differs())) ?? true };
   }
 }
 

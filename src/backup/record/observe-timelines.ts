@@ -158,7 +158,7 @@ async function compareUnderOtherIds(
     if (compared?.verdict.is !== "another cluster") continue;
     const comparison = compareAcrossIds(context, compared.verdict.stored, compared.live);
     const verdict = await unlessLocked(context, compared.timeline, comparison);
-    comparisons.push({ ...compared, verdict: verdict ?? { is: "locked" } });
+    comparisons.push({ ...compared, verdict: verdict ?? { is: "different" } });
   }
   return comparisons;
 }
