@@ -1,7 +1,7 @@
 // Postpones V8's most expensive compiler while it would compete with serving. Turbofan needs seconds
 // of CPU time to make the main thread about a quarter faster. That pays off at once only for a member
 // that works hard, and that the machine lets work.
-import { type Clock, every } from "../../io/host/index.ts";
+import { type Clock, every, isStarved } from "../../io/host/index.ts";
 import { nodeClock, threadCpuMs, threadWaitMs } from "../../io/host/node/index.ts";
 import { canPauseTurbofan, pauseTurbofan } from "../../io/node-internals/index.ts";
 
@@ -12,8 +12,6 @@ const busyShare = 0.2;
 const delayMsMin = 60_000;
 /** After this much CPU time, the slower code has cost more than compiling would have. */
 const cpuMsMax = 20_000;
-/** A thread is starved if it has waited for a core this many times as long as it has run. */
-const starvedRatio = 2;
 
 export interface MainThread {
   cpuMs(): number;
@@ -23,16 +21,16 @@ export interface MainThread {
 }
 
 export function delayTurbofanOf(thread: MainThread, clock: Clock): void {
-  const isStarved = (): boolean => thread.waitMs() > starvedRatio * thread.cpuMs();
+  const hasStarved = (): boolean => isStarved({ cpuMs: thread.cpuMs(), waitMs: thread.waitMs() });
   const startMs = clock.nowMs();
   let last = { nowMs: startMs, cpuMs: thread.cpuMs() };
   // No timer fires while the member loads its data, which keeps it busy unless it is starved.
-  thread.pauseTurbofan(isStarved());
+  thread.pauseTurbofan(hasStarved());
   const stop = every(clock, checkIntervalMs, () => {
     const nowMs = clock.nowMs();
     const cpuMs = thread.cpuMs();
     const isBusy = cpuMs - last.cpuMs >= busyShare * (nowMs - last.nowMs);
-    const isOver = cpuMs >= cpuMsMax || (nowMs - startMs >= delayMsMin && !isStarved());
+    const isOver = cpuMs >= cpuMsMax || (nowMs - startMs >= delayMsMin && !hasStarved());
     last = { nowMs, cpuMs };
     thread.pauseTurbofan(!isBusy && !isOver);
     if (isOver) stop();

@@ -27,6 +27,7 @@ export { gcBoundsSeconds, type ProcessStats, type Quantiles } from "./process-st
 export { type Random, repeatableRandom } from "./random.ts";
 export { redactArguments, redactValue } from "./redact.ts";
 export { stallBoundsSeconds, StallMonitor } from "./stall-monitor.ts";
+export { isStarved, StarvationMonitor } from "./starvation.ts";
 export {
   type ThresholdName,
   thresholdNames,

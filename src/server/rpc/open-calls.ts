@@ -82,10 +82,20 @@ export class OpenCalls {
     this.#endSoon(some);
   }
 
-  /** Cancels all streams except the finite ones with Unavailable, including those that open later. */
-  drain(): void {
+  /**
+   * Cancels all streams except the finite ones with Unavailable, including those that open later. With
+   * `afterRenewal`, a keep-alive stream whose next renewal is near gets the response to that first.
+   */
+  drain({ afterRenewal = false } = {}): void {
     this.#isDraining = true;
-    this.#endSoon([...this.#streams]);
+    this.#endSoon([...this.#streams], afterRenewal);
+  }
+
+  /** Whether a keep-alive stream is still waiting for its last renewal, or for the response to it. */
+  get awaitsRenewals(): boolean {
+    return this.#streams.some(
+      ([call, sink]) => !call.ended && sink instanceof KeepAliveStream && sink.endsAfterRenewal,
+    );
   }
 
   /** Ends all streams now. */
@@ -93,11 +103,13 @@ export class OpenCalls {
     for (const [call] of this.#streams) call.fail(errors.stopped());
   }
 
-  #endSoon(streams: readonly [ServerCall, RequestSink][]): void {
+  #endSoon(streams: readonly [ServerCall, RequestSink][], afterRenewal = false): void {
     this.#clock.after(lingerMs, () => {
       for (const [call, sink] of streams) {
-        if (sink instanceof KeepAliveStream) sink.endAfterAnswers(errors.stopped());
-        else if (!finitePaths.includes(call.path)) call.fail(errors.stopped());
+        if (!(sink instanceof KeepAliveStream)) {
+          if (!finitePaths.includes(call.path)) call.fail(errors.stopped());
+        } else if (afterRenewal) sink.endAfterRenewal(errors.stopped());
+        else sink.endAfterAnswers(errors.stopped());
       }
     });
   }

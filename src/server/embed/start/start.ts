@@ -6,8 +6,14 @@
 // 4. Serve clients once the member has published itself to the cluster, which needs a quorum.
 import type { ServerCall, Status } from "../../../io/grpc/index.ts";
 import type { PeerDialer } from "../../../io/http/index.ts";
-import { finished, type Host, type Log, StallMonitor } from "../../../io/host/index.ts";
-import { nodeClock, nodeHost, threadCpuMs } from "../../../io/host/node/index.ts";
+import {
+  finished,
+  type Host,
+  type Log,
+  StallMonitor,
+  StarvationMonitor,
+} from "../../../io/host/index.ts";
+import { nodeClock, nodeHost, threadCpuMs, threadWaitMs } from "../../../io/host/node/index.ts";
 import {
   type EtcdMember,
   defragmentNearQuota,
@@ -129,7 +135,8 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   // After --force-new-cluster, record that our history has diverged before any client can write.
   autopilot?.ready();
   const clients = await ports.open();
-  drain = new ClientDrain({ member, served, grpc: serving.grpc, clients, ...forClients });
+  const { thread } = background;
+  drain = new ClientDrain({ member, served, grpc: serving.grpc, clients, thread, ...forClients });
   member.unreadyReason = undefined;
   clients.logReady();
   login.expectLogins(() => member.auth);
@@ -154,6 +161,8 @@ async function loadBackup(
   );
 }
 
+const starvationPeriodMs = 5000;
+
 /** Starts the tasks that run as long as the member serves. */
 function startBackground(
   config: Config,
@@ -164,23 +173,27 @@ function startBackground(
     metrics,
     history,
   }: { served: Services; metrics: ServerMetrics; history: RunningRetention },
-): { alive: NodeJS.Timeout; stop: () => void } {
+): { alive: NodeJS.Timeout; thread: StarvationMonitor; stop: () => void } {
   const stalls = new StallMonitor(nodeClock, log, threadCpuMs);
   const { heartbeatMs } = member.options;
   const stopSampling = member.loop.ticker.every(heartbeatMs, () => stalls.sample(heartbeatMs));
   metrics.feedStalls(stalls);
+  const thread = new StarvationMonitor(() => ({ cpuMs: threadCpuMs(), waitMs: threadWaitMs() }));
+  const stopThreadSampling = member.loop.ticker.every(starvationPeriodMs, () => thread.sample());
   const stopLeaderMonitor = monitorLeader(member, served);
   const stopSpaceWatch = config.clearsNoSpaceAlarm ? watchSpace(member) : () => {};
   const stopSpaceRecovery = manageSpace(member, config);
   return {
     // The clock's timers do not keep a process alive; a member that is running does.
     alive: setInterval(() => {}, 2 ** 30),
+    thread,
     stop: () => {
       stopLeaderMonitor();
       stopSpaceWatch();
       history.stop();
       stopSpaceRecovery?.();
       stopSampling();
+      stopThreadSampling();
     },
   };
 }

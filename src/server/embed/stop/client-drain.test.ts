@@ -1,8 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate as nextRound } from "node:timers/promises";
-import type { GrpcServer } from "../../../io/grpc/index.ts";
+import {
+  encodeLeaseKeepAliveRequest,
+  makeLeaseKeepAliveRequest,
+} from "../../../core/proto/index.ts";
+import type { GrpcServer, ServerCall } from "../../../io/grpc/index.ts";
 import { leadingServer } from "../../member/member.fixture.ts";
+import { KeepAliveStream } from "../../rpc/lease/keep-alive.ts";
 import { testServices } from "../../rpc/services.fixture.ts";
 import type { Listeners } from "../listen/listeners.ts";
 import { ClientDrain } from "./client-drain.ts";
@@ -20,6 +25,7 @@ test("a stop waits for a lock's call to delete its key, although all clients hav
     grpc: closed,
     clients: closed as unknown as Listeners,
     account: { progress: 0 },
+    thread: { isStarved: false },
   });
   let isDrained = false;
   served.openCalls.scriptBegan();
@@ -50,6 +56,7 @@ test("a stop waits for a transfer that is making progress, up to the request tim
           return protocol === "json" ? 1 + Math.min(passedMs(), movesMs) : 0;
         },
       },
+      thread: { isStarved: false },
     });
     const state = { isDrained: false };
     void drain.begin("stopping").then(() => (state.isDrained = true));
@@ -89,6 +96,7 @@ test("many clients get GOAWAYs and then lose streams in steps, unless the member
       grpc: crowd as unknown as GrpcServer,
       clients: crowd as unknown as Listeners,
       account: { progress: 0 },
+      thread: { isStarved: false },
     }).begin("stopping", { isRemoval });
     clock.advance(7000);
     await drained;
@@ -109,4 +117,53 @@ test("many clients get GOAWAYs and then lose streams in steps, unless the member
   });
   assert.deepEqual(await stop(30_000, 3, true), atOnce);
   assert.deepEqual(await stop(30_000, 1), atOnce);
+});
+
+test("a starved member ends a keep-alive stream after its next renewal, if that is near", async (t) => {
+  /** Returns when the client got what, from the start of the stop. */
+  const stop = async ({ isStarved = true, members = 3, ttl = 10, renewsAtMs = 3000 }) => {
+    const host = leadingServer();
+    const { clock, server } = host;
+    const known = Array.from({ length: members }, () => server.cluster.members()[0]!);
+    t.mock.method(server.cluster, "members", () => known);
+    server.leases.renew = (_id, done) => done(ttl);
+    const served = testServices(host);
+    const startMs = clock.nowMs();
+    const seen: string[] = [];
+    const note = (what: string): boolean => seen.push(`${what} ${clock.nowMs() - startMs}`) > 0;
+    const call = {
+      ended: false,
+      send: () => note("response"),
+      end: () => (call.ended = note("end")),
+      resume() {},
+    };
+    const sink = new KeepAliveStream({ member: server }, call as unknown as ServerCall, () => {});
+    const handler = served.openCalls.track({ kind: "stream", open: () => sink });
+    assert.ok(handler.kind !== "unary");
+    handler.open(call as unknown as ServerCall);
+    const renew = (): void =>
+      sink.message(encodeLeaseKeepAliveRequest(makeLeaseKeepAliveRequest({ ID: 1n })));
+    renew();
+    clock.after(renewsAtMs, renew);
+    const open = {
+      stats: { openConnections: 1 },
+      drain: () => new Promise(() => {}),
+      isTransferring: () => false,
+    };
+    const drained = new ClientDrain({
+      member: server,
+      served,
+      grpc: open as unknown as GrpcServer,
+      clients: open as unknown as Listeners,
+      account: { progress: 0 },
+      thread: { isStarved },
+    }).begin("stopping");
+    void drained.then(() => note("drained"));
+    for (; !seen.at(-1)!.startsWith("drained"); await nextRound()) clock.advance(50);
+    return seen.slice(1);
+  };
+  assert.deepEqual(await stop({ renewsAtMs: 3100 }), ["response 3100", "end 3100", "drained 3250"]);
+  assert.deepEqual(await stop({ renewsAtMs: 60_000 }), ["end 5000", "drained 5000"]);
+  for (const atOnce of [{ isStarved: false }, { members: 1 }, { ttl: 60 }, { ttl: 0 }])
+    assert.deepEqual(await stop(atOnce), ["end 50", "drained 1000"]);
 });

@@ -2,6 +2,7 @@
 import { setImmediate as nextRound } from "node:timers/promises";
 import type { ByteAccount } from "../../../io/byte-account/index.ts";
 import type { GrpcServer } from "../../../io/grpc/index.ts";
+import type { StarvationMonitor } from "../../../io/host/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
 import type { Services } from "../../rpc/index.ts";
 import type { Listeners } from "../listen/listeners.ts";
@@ -42,6 +43,7 @@ interface Parts {
   readonly grpc: GrpcServer;
   readonly clients: Listeners;
   readonly account: Pick<ByteAccount, "progress">;
+  readonly thread: Pick<StarvationMonitor, "isStarved">;
 }
 
 export class ClientDrain {
@@ -63,7 +65,7 @@ export class ClientDrain {
    */
   begin(reason: string, { isRemoval = false } = {}): Promise<void> {
     return (this.#drained ??= new Promise((resolve) => {
-      const { member, served, grpc, clients } = this.#parts;
+      const { member, served, grpc, clients, thread } = this.#parts;
       member.unreadyReason = reason;
       served.health.shutdown();
       const closed = clients.drain();
@@ -71,7 +73,8 @@ export class ClientDrain {
       // the only member, whose clients have nowhere else to go.
       const isQuick = isRemoval || member.cluster.members().length <= 1;
       const drainAll = (): void => {
-        served.openCalls.drain();
+        // On starved members a failover takes seconds, which only a lease that was just renewed can spare.
+        served.openCalls.drain({ afterRenewal: !isQuick && thread.isStarved });
         this.#afterGrace(() => {
           member.clock.after(member.loop.pendingProposals > 0 ? writeGraceMs : 0, resolve);
         });
@@ -106,7 +109,7 @@ export class ClientDrain {
   }
 
   #afterGrace(done: () => void): void {
-    const { member, grpc, account } = this.#parts;
+    const { member, served, grpc, account } = this.#parts;
     const { clock } = member;
     const startMs = clock.nowMs();
     let [progress, movedMs] = [account.progress, -Infinity];
@@ -115,7 +118,8 @@ export class ClientDrain {
       progress = account.progress;
       if (progress !== before && progress > 0) movedMs = nowMs;
       const isMoving = grpc.isTransferring() || nowMs - movedMs < gapMs;
-      const limitMs = isMoving ? member.loop.settings.requestTimeoutMs : graceMs;
+      const isExtended = isMoving || served.openCalls.awaitsRenewals;
+      const limitMs = isExtended ? member.loop.settings.requestTimeoutMs : graceMs;
       if (nowMs - startMs >= limitMs) done();
       else clock.after(Math.min(pollMs, startMs + limitMs - nowMs), poll);
     };

@@ -21,6 +21,14 @@ const renewalsMax = 1000;
  */
 const renewalsPerStep = 100;
 
+/** A stream that should end waits at most this long for its next renewal. */
+const lastRenewalWaitMsMax = 5000;
+
+interface Status {
+  readonly code: number;
+  readonly message: string;
+}
+
 /** A queued request. `answer` is set when its renewal has completed. */
 interface Renewal {
   answer: (() => void) | undefined;
@@ -35,6 +43,10 @@ export class KeepAliveStream implements RequestSink {
   /** Whether the client has stopped reading. */
   #isUnread = false;
   #stepRenewals = 0;
+  /** When the last renewed lease has used half of its TTL. Clients renew before that. */
+  #expectedMs = 0;
+  /** Set by `endAfterRenewal`. */
+  #lastStatus: Status | undefined;
 
   constructor(context: ServerContext, call: ServerCall, ended: () => void) {
     this.#context = context;
@@ -53,6 +65,7 @@ export class KeepAliveStream implements RequestSink {
     } catch (error) {
       this.#failIn(renewal, error);
     }
+    if (this.#lastStatus !== undefined) this.endAfterAnswers(this.#lastStatus);
     if (++this.#stepRenewals === renewalsPerStep) {
       this.#context.member.clock.later(() => {
         this.#stepRenewals = 0;
@@ -67,8 +80,22 @@ export class KeepAliveStream implements RequestSink {
   }
 
   /** Ends the stream after responding to all the renewals received so far. */
-  endAfterAnswers(status: { code: number; message: string }): void {
+  endAfterAnswers(status: Status): void {
     this.#settle(this.#enqueue(), () => this.#end(status));
+  }
+
+  /** Like `endAfterAnswers`, but first waits for the next renewal if that is expected soon. */
+  endAfterRenewal(status: Status): void {
+    const { clock } = this.#context.member;
+    const waitMs = this.#expectedMs - clock.nowMs();
+    this.#lastStatus = status;
+    if (this.#renewals.length > 0 || waitMs <= 0 || waitMs > lastRenewalWaitMsMax)
+      this.endAfterAnswers(status);
+    else clock.after(waitMs, () => this.endAfterAnswers(status));
+  }
+
+  get endsAfterRenewal(): boolean {
+    return this.#lastStatus !== undefined;
   }
 
   #enqueue(): Renewal {
@@ -93,6 +120,7 @@ export class KeepAliveStream implements RequestSink {
       (outcome) => {
         if (outcome instanceof EtcdError) return this.#failIn(renewal, outcome);
         this.#delays.renewed(ID, outcome, { requestedMs, nowMs: clock.nowMs() });
+        this.#expectedMs = requestedMs + (1000 * outcome) / 2;
         const response = { header, ID, TTL: outcome };
         this.#settle(renewal, () => {
           this.#isUnread = !this.#call.send(encodeLeaseKeepAliveResponse(response));
@@ -129,7 +157,7 @@ export class KeepAliveStream implements RequestSink {
     });
   }
 
-  #end(status: { code: number; message: string }): void {
+  #end(status: Status): void {
     this.#ended();
     this.#call.end(status);
   }
