@@ -121,11 +121,18 @@ test("many clients get GOAWAYs and then lose streams in steps, unless the member
 
 test("a starved member ends a keep-alive stream after its next renewal, if that is near", async (t) => {
   /** Returns when the client got what, from the start of the stop. */
-  const stop = async ({ isStarved = true, members = 3, ttl = 10, renewsAtMs = 3000 }) => {
+  const stop = async ({
+    isStarved = true,
+    members = 3,
+    hasLeader = true,
+    ttl = 9,
+    renewsAtMs = [3000],
+  }) => {
     const host = leadingServer();
     const { clock, server } = host;
     const known = Array.from({ length: members }, () => server.cluster.members()[0]!);
     t.mock.method(server.cluster, "members", () => known);
+    if (!hasLeader) t.mock.getter(server.loop, "lead", () => 0n);
     server.leases.renew = (_id, done) => done(ttl);
     const served = testServices(host);
     const startMs = clock.nowMs();
@@ -144,7 +151,7 @@ test("a starved member ends a keep-alive stream after its next renewal, if that 
     const renew = (): void =>
       sink.message(encodeLeaseKeepAliveRequest(makeLeaseKeepAliveRequest({ ID: 1n })));
     renew();
-    clock.after(renewsAtMs, renew);
+    for (const ms of renewsAtMs) clock.after(ms, renew);
     const open = {
       stats: { openConnections: 1 },
       drain: () => new Promise(() => {}),
@@ -162,8 +169,24 @@ test("a starved member ends a keep-alive stream after its next renewal, if that 
     for (; !seen.at(-1)!.startsWith("drained"); await nextRound()) clock.advance(50);
     return seen.slice(1);
   };
-  assert.deepEqual(await stop({ renewsAtMs: 3100 }), ["response 3100", "end 3100", "drained 3250"]);
-  assert.deepEqual(await stop({ renewsAtMs: 60_000 }), ["end 5000", "drained 5000"]);
-  for (const atOnce of [{ isStarved: false }, { members: 1 }, { ttl: 60 }, { ttl: 0 }])
+  assert.deepEqual(await stop({ renewsAtMs: [3100, 3110] }), [
+    "response 3100",
+    "response 3110",
+    "end 3150",
+    "drained 3250",
+  ]);
+  assert.deepEqual(await stop({ renewsAtMs: [4600] }), [
+    "response 4600",
+    "end 4650",
+    "drained 4750",
+  ]);
+  assert.deepEqual(await stop({ renewsAtMs: [] }), ["end 6000", "drained 6000"]);
+  for (const atOnce of [
+    { isStarved: false },
+    { members: 1 },
+    { hasLeader: false },
+    { ttl: 60 },
+    { ttl: 0 },
+  ])
     assert.deepEqual(await stop(atOnce), ["end 50", "drained 1000"]);
 });

@@ -58,6 +58,10 @@ export class ClientDrain {
     return this.#parts.grpc.stats.openConnections > atOnceMax;
   }
 
+  get #canRenew(): boolean {
+    return this.#parts.member.loop.lead !== 0n;
+  }
+
   /**
    * Marks the member as not ready, and tells clients to use another one. Resolves when their calls
    * have finished and been cleaned up, or else after the grace period and any transfer that is
@@ -74,7 +78,7 @@ export class ClientDrain {
       const isQuick = isRemoval || member.cluster.members().length <= 1;
       const drainAll = (): void => {
         // On starved members a failover takes seconds, which only a lease that was just renewed can spare.
-        served.openCalls.drain({ afterRenewal: !isQuick && thread.isStarved });
+        served.openCalls.drain({ afterRenewal: !isQuick && this.#canRenew && thread.isStarved });
         this.#afterGrace(() => {
           member.clock.after(member.loop.pendingProposals > 0 ? writeGraceMs : 0, resolve);
         });
@@ -118,7 +122,7 @@ export class ClientDrain {
       progress = account.progress;
       if (progress !== before && progress > 0) movedMs = nowMs;
       const isMoving = grpc.isTransferring() || nowMs - movedMs < gapMs;
-      const isExtended = isMoving || served.openCalls.awaitsRenewals;
+      const isExtended = isMoving || (this.#canRenew && served.openCalls.awaitsRenewals);
       const limitMs = isExtended ? member.loop.settings.requestTimeoutMs : graceMs;
       if (nowMs - startMs >= limitMs) done();
       else clock.after(Math.min(pollMs, startMs + limitMs - nowMs), poll);

@@ -22,7 +22,9 @@ const renewalsMax = 1000;
 const renewalsPerStep = 100;
 
 /** A stream that should end waits at most this long for its next renewal. */
-const lastRenewalWaitMsMax = 5000;
+const lastRenewalWaitMsMax = 7000;
+/** It then stays open for this long, because a client renews the leases that are due together. */
+const burstMs = 50;
 
 interface Status {
   readonly code: number;
@@ -43,7 +45,7 @@ export class KeepAliveStream implements RequestSink {
   /** Whether the client has stopped reading. */
   #isUnread = false;
   #stepRenewals = 0;
-  /** When the last renewed lease has used half of its TTL. Clients renew before that. */
+  /** When the last renewed lease has used two thirds of its TTL. Clients renew after a third or a half. */
   #expectedMs = 0;
   /** Set by `endAfterRenewal`. */
   #lastStatus: Status | undefined;
@@ -65,7 +67,7 @@ export class KeepAliveStream implements RequestSink {
     } catch (error) {
       this.#failIn(renewal, error);
     }
-    if (this.#lastStatus !== undefined) this.endAfterAnswers(this.#lastStatus);
+    if (this.#lastStatus !== undefined) this.#endIn(burstMs, this.#lastStatus);
     if (++this.#stepRenewals === renewalsPerStep) {
       this.#context.member.clock.later(() => {
         this.#stepRenewals = 0;
@@ -86,16 +88,19 @@ export class KeepAliveStream implements RequestSink {
 
   /** Like `endAfterAnswers`, but first waits for the next renewal if that is expected soon. */
   endAfterRenewal(status: Status): void {
-    const { clock } = this.#context.member;
-    const waitMs = this.#expectedMs - clock.nowMs();
+    const waitMs = this.#expectedMs - this.#context.member.clock.nowMs();
     this.#lastStatus = status;
     if (this.#renewals.length > 0 || waitMs <= 0 || waitMs > lastRenewalWaitMsMax)
       this.endAfterAnswers(status);
-    else clock.after(waitMs, () => this.endAfterAnswers(status));
+    else this.#endIn(waitMs, status);
   }
 
   get endsAfterRenewal(): boolean {
     return this.#lastStatus !== undefined;
+  }
+
+  #endIn(ms: number, status: Status): void {
+    this.#context.member.clock.after(ms, () => this.endAfterAnswers(status));
   }
 
   #enqueue(): Renewal {
@@ -120,7 +125,7 @@ export class KeepAliveStream implements RequestSink {
       (outcome) => {
         if (outcome instanceof EtcdError) return this.#failIn(renewal, outcome);
         this.#delays.renewed(ID, outcome, { requestedMs, nowMs: clock.nowMs() });
-        this.#expectedMs = requestedMs + (1000 * outcome) / 2;
+        this.#expectedMs = requestedMs + (2000 * outcome) / 3;
         const response = { header, ID, TTL: outcome };
         this.#settle(renewal, () => {
           this.#isUnread = !this.#call.send(encodeLeaseKeepAliveResponse(response));
