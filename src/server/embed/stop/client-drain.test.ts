@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { test, type TestContext } from "node:test";
 import { setImmediate as nextRound } from "node:timers/promises";
 import {
   encodeLeaseKeepAliveRequest,
@@ -119,68 +119,66 @@ test("many clients get GOAWAYs and then lose streams in steps, unless the member
   assert.deepEqual(await stop(30_000, 1), atOnce);
 });
 
-test("a starved member ends a keep-alive stream after its next renewal, if that is near", async (t) => {
-  /** Returns when the client got what, from the start of the stop. */
-  const stop = async ({
-    isStarved = true,
-    members = 3,
-    hasLeader = true,
-    ttl = 9,
-    renewsAtMs = [3000],
-  }) => {
-    const host = leadingServer();
-    const { clock, server } = host;
-    const known = Array.from({ length: members }, () => server.cluster.members()[0]!);
-    t.mock.method(server.cluster, "members", () => known);
-    if (!hasLeader) t.mock.getter(server.loop, "lead", () => 0n);
-    server.leases.renew = (_id, done) => done(ttl);
-    const served = testServices(host);
-    const startMs = clock.nowMs();
-    const seen: string[] = [];
-    const note = (what: string): boolean => seen.push(`${what} ${clock.nowMs() - startMs}`) > 0;
-    const call = {
-      ended: false,
-      send: () => note("response"),
-      end: () => (call.ended = note("end")),
-      resume() {},
-    };
-    const sink = new KeepAliveStream({ member: server }, call as unknown as ServerCall, () => {});
-    const handler = served.openCalls.track({ kind: "stream", open: () => sink });
-    assert.ok(handler.kind !== "unary");
-    handler.open(call as unknown as ServerCall);
-    const renew = (): void =>
-      sink.message(encodeLeaseKeepAliveRequest(makeLeaseKeepAliveRequest({ ID: 1n })));
-    renew();
-    for (const ms of renewsAtMs) clock.after(ms, renew);
-    const open = {
-      stats: { openConnections: 1 },
-      drain: () => new Promise(() => {}),
-      isTransferring: () => false,
-    };
-    const drained = new ClientDrain({
-      member: server,
-      served,
-      grpc: open as unknown as GrpcServer,
-      clients: open as unknown as Listeners,
-      account: { progress: 0 },
-      thread: { isStarved },
-    }).begin("stopping");
-    void drained.then(() => note("drained"));
-    for (; !seen.at(-1)!.startsWith("drained"); await nextRound()) clock.advance(50);
-    return seen.slice(1);
+/** Returns when the client got what, from the start of the stop. */
+async function stopWithLease(
+  t: TestContext,
+  { isStarved = true, members = 3, hasLeader = true, ttl = 9, renewsAtMs = [3000] },
+): Promise<string[]> {
+  const host = leadingServer();
+  const { clock, server } = host;
+  const known = Array.from({ length: members }, () => server.cluster.members()[0]!);
+  t.mock.method(server.cluster, "members", () => known);
+  if (!hasLeader) t.mock.getter(server.loop, "lead", () => 0n);
+  server.leases.renew = (_id, done) => done(ttl);
+  const served = testServices(host);
+  const startMs = clock.nowMs();
+  const seen: string[] = [];
+  const note = (what: string): boolean => seen.push(`${what} ${clock.nowMs() - startMs}`) > 0;
+  const call = {
+    ended: false,
+    send: () => note("response"),
+    end: () => (call.ended = note("end")),
+    resume() {},
   };
-  assert.deepEqual(await stop({ renewsAtMs: [3100, 3110] }), [
+  const sink = new KeepAliveStream({ member: server }, call as unknown as ServerCall, () => {});
+  const handler = served.openCalls.track({ kind: "stream", open: () => sink });
+  assert.ok(handler.kind !== "unary");
+  handler.open(call as unknown as ServerCall);
+  const renew = (): void =>
+    sink.message(encodeLeaseKeepAliveRequest(makeLeaseKeepAliveRequest({ ID: 1n })));
+  renew();
+  for (const ms of renewsAtMs) clock.after(ms, renew);
+  const open = {
+    stats: { openConnections: 1 },
+    drain: () => new Promise(() => {}),
+    isTransferring: () => false,
+  };
+  const drained = new ClientDrain({
+    member: server,
+    served,
+    grpc: open as unknown as GrpcServer,
+    clients: open as unknown as Listeners,
+    account: { progress: 0 },
+    thread: { isStarved },
+  }).begin("stopping");
+  void drained.then(() => note("drained"));
+  for (; !seen.at(-1)!.startsWith("drained"); await nextRound()) clock.advance(50);
+  return seen.slice(1);
+}
+
+test("a starved member ends a keep-alive stream after its next renewal, if that is near", async (t) => {
+  assert.deepEqual(await stopWithLease(t, { renewsAtMs: [3100, 3110] }), [
     "response 3100",
     "response 3110",
     "end 3150",
     "drained 3250",
   ]);
-  assert.deepEqual(await stop({ renewsAtMs: [4600] }), [
+  assert.deepEqual(await stopWithLease(t, { renewsAtMs: [4600] }), [
     "response 4600",
     "end 4650",
     "drained 4750",
   ]);
-  assert.deepEqual(await stop({ renewsAtMs: [] }), ["end 6000", "drained 6000"]);
+  assert.deepEqual(await stopWithLease(t, { renewsAtMs: [] }), ["end 6000", "drained 6000"]);
   for (const atOnce of [
     { isStarved: false },
     { members: 1 },
@@ -188,5 +186,5 @@ test("a starved member ends a keep-alive stream after its next renewal, if that 
     { ttl: 60 },
     { ttl: 0 },
   ])
-    assert.deepEqual(await stop(atOnce), ["end 50", "drained 1000"]);
+    assert.deepEqual(await stopWithLease(t, atOnce), ["end 50", "drained 1000"]);
 });
