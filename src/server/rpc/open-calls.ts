@@ -106,9 +106,9 @@ export class OpenCalls {
   #endSoon(streams: readonly [ServerCall, RequestSink][], afterRenewal = false): void {
     this.#clock.after(lingerMs, () => {
       for (const [call, sink] of streams) {
-        if (!(sink instanceof KeepAliveStream)) {
-          if (!finitePaths.includes(call.path)) call.fail(errors.stopped());
-        } else if (afterRenewal) sink.endAfterRenewal(errors.stopped());
+        if (finitePaths.includes(call.path)) continue;
+        if (!(sink instanceof KeepAliveStream)) call.fail(errors.stopped());
+        else if (afterRenewal) sink.endAfterRenewal(errors.stopped());
         else sink.endAfterAnswers(errors.stopped());
       }
     });

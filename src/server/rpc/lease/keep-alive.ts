@@ -8,10 +8,15 @@ import {
   decodeLeaseKeepAliveRequest,
   encodeLeaseKeepAliveResponse,
 } from "../../../core/proto/index.ts";
-import type { RequestSink, ServerCall } from "../../../io/grpc/index.ts";
+import {
+  okStatus,
+  type RequestSink,
+  type ServerCall,
+  type Status,
+} from "../../../io/grpc/index.ts";
 import { fail, headerOf, type ServerContext } from "../context.ts";
 import { requireUser } from "../auth/identity.ts";
-import { RenewalDelays } from "./renewal-delays.ts";
+import { RenewalTimes } from "./renewal-times.ts";
 
 /** The most renewals in flight on one stream. At the limit, the stream is not read. */
 const renewalsMax = 1000;
@@ -26,11 +31,6 @@ const lastRenewalWaitMsMax = 7000;
 /** It then stays open for this long, because a client renews the leases that are due together. */
 const burstMs = 50;
 
-interface Status {
-  readonly code: number;
-  readonly message: string;
-}
-
 /** A queued request. `answer` is set when its renewal has completed. */
 interface Renewal {
   answer: (() => void) | undefined;
@@ -40,13 +40,11 @@ export class KeepAliveStream implements RequestSink {
   readonly #context: ServerContext;
   readonly #call: ServerCall;
   readonly #ended: () => void;
-  readonly #delays = new RenewalDelays();
+  readonly #times = new RenewalTimes();
   #renewals: Renewal[] = [];
   /** Whether the client has stopped reading. */
   #isUnread = false;
   #stepRenewals = 0;
-  /** When the last renewed lease has used two thirds of its TTL. Clients renew after a third or a half. */
-  #expectedMs = 0;
   /** Set by `endAfterRenewal`. */
   #lastStatus: Status | undefined;
 
@@ -78,7 +76,7 @@ export class KeepAliveStream implements RequestSink {
   }
 
   halfClose(): void {
-    this.endAfterAnswers({ code: 0, message: "" });
+    this.endAfterAnswers(okStatus);
   }
 
   /** Ends the stream after responding to all the renewals received so far. */
@@ -88,10 +86,9 @@ export class KeepAliveStream implements RequestSink {
 
   /** Like `endAfterAnswers`, but first waits for the next renewal if that is expected soon. */
   endAfterRenewal(status: Status): void {
-    const waitMs = this.#expectedMs - this.#context.member.clock.nowMs();
+    const waitMs = this.#times.untilExpected(this.#context.member.clock.nowMs());
     this.#lastStatus = status;
-    if (this.#renewals.length > 0 || waitMs <= 0 || waitMs > lastRenewalWaitMsMax)
-      this.endAfterAnswers(status);
+    if (this.#renewals.length > 0 || waitMs > lastRenewalWaitMsMax) this.endAfterAnswers(status);
     else this.#endIn(waitMs, status);
   }
 
@@ -124,8 +121,7 @@ export class KeepAliveStream implements RequestSink {
       ID,
       (outcome) => {
         if (outcome instanceof EtcdError) return this.#failIn(renewal, outcome);
-        this.#delays.renewed(ID, outcome, { requestedMs, nowMs: clock.nowMs() });
-        this.#expectedMs = requestedMs + (2000 * outcome) / 3;
+        this.#times.renewed(ID, outcome, { requestedMs, nowMs: clock.nowMs() });
         const response = { header, ID, TTL: outcome };
         this.#settle(renewal, () => {
           this.#isUnread = !this.#call.send(encodeLeaseKeepAliveResponse(response));
@@ -134,7 +130,7 @@ export class KeepAliveStream implements RequestSink {
       },
       () =>
         this.#call.ended || renewal.answer !== undefined || !this.#isStillPermitted(renewal, ID),
-      this.#delays.requested(ID, requestedMs),
+      this.#times.requested(ID, requestedMs),
     );
   }
 

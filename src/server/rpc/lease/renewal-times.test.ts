@@ -1,16 +1,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { RenewalDelays } from "./renewal-delays.ts";
+import { RenewalTimes } from "./renewal-times.ts";
 
 /** Returns a stream that has renewed leases 1 and 2 at time 0. */
-function stream(ttl: number): RenewalDelays {
-  const delays = new RenewalDelays();
-  for (const id of [1n, 2n]) delays.renewed(id, ttl, { requestedMs: 0, nowMs: 0 });
-  return delays;
+function stream(ttl: number): RenewalTimes {
+  const times = new RenewalTimes();
+  for (const id of [1n, 2n]) times.renewed(id, ttl, { requestedMs: 0, nowMs: 0 });
+  return times;
 }
 
 test("the first renewal of a lease on a stream is not delayed", () => {
-  assert.equal(new RenewalDelays().requested(1n, 5000), 0);
+  assert.equal(new RenewalTimes().requested(1n, 5000), 0);
   assert.equal(stream(10).requested(3n, 3200), 0);
 });
 
@@ -35,4 +35,14 @@ test("a client with several leases is delayed once, whether or not it waits for 
   assert.equal(waiting.requested(1n, 3200), 100);
   waiting.renewed(1n, 10, { requestedMs: 3200, nowMs: 3250 });
   assert.equal(waiting.requested(2n, 3251), 0);
+});
+
+test("the next renewal is that of the shortest lease that is still being renewed", () => {
+  const times = stream(9);
+  times.renewed(3n, 60, { requestedMs: 100, nowMs: 100 });
+  times.renewed(4n, 0, { requestedMs: 200, nowMs: 200 });
+  assert.deepEqual(
+    [1000, 6000, 40_100].map((nowMs) => times.untilExpected(nowMs)),
+    [5000, 34_100, Infinity],
+  );
 });
