@@ -59,10 +59,10 @@ export async function observeTimelines(
   const predecessors = new Predecessors(context, members);
   const comparisons = await compareUnderOwnId(context, { ids, clusterId, records }, predecessors);
   const newest = longestMatch(comparisons) ?? comparisons.find(({ timeline }) => hasData(timeline));
-  const previous = await predecessors.find(newest);
-  const predecessor = previous?.isLost === true ? previous : undefined;
+  const predecessor = await predecessors.find(newest);
+  const lost = predecessor?.isLost === true ? predecessor : undefined;
   // Another empty start must not end an alarm, whatever it does to the cluster ID and the address.
-  const alarmed = previous === undefined ? [] : alarmsOf(previous, records);
+  const alarmed = predecessor === undefined ? [] : alarmsOf(predecessor, records);
 
   // Clusters in separate networks can have the same peer URLs.
   const neighbours = newest?.verdict.is === "different" ? [] : (newest?.manifest?.beside ?? []);
@@ -73,13 +73,13 @@ export async function observeTimelines(
     {
       clusterId,
       alarmed,
-      members: [...members.members, ...(predecessor?.manifest?.members ?? [])],
-      peerUrls: [...members.peerUrls, ...(predecessor?.manifest?.peerUrls ?? [])],
+      members: [...members.members, ...(lost?.manifest?.members ?? [])],
+      peerUrls: [...members.peerUrls, ...(lost?.manifest?.peerUrls ?? [])],
     },
     records,
   );
   // Whoever restores a cluster under a new ID has chosen its data.
-  const isRestored = newest === undefined && predecessor === undefined;
+  const isRestored = newest === undefined && lost === undefined;
   const others = await compareUnderOtherIds(
     context,
     underOtherIds.filter(({ id }) => !isRestored || alarmed.includes(id)),
@@ -89,7 +89,7 @@ export async function observeTimelines(
   );
   const different = all.filter(({ verdict }) => verdict.is === "different");
   const givenUp: string[] = [];
-  for (const { timeline } of predecessor === undefined ? different : [...different, predecessor])
+  for (const { timeline } of lost === undefined ? different : [...different, lost])
     if (await isGivenUp(archive, timeline)) givenUp.push(timeline.id);
   const sharingHistory: string[] = [];
   if (newest?.verdict.is !== "same" && all.some(({ verdict }) => verdict.is === "unknown"))
@@ -102,9 +102,9 @@ export async function observeTimelines(
     ids,
     compared: all.map((one) => ({
       ...summaryOf(one),
-      isInPredecessor: comparisons.includes(one) && isInPredecessor(one, predecessor, records),
+      isInPredecessor: comparisons.includes(one) && isInPredecessor(one, lost, records),
     })),
-    lostPredecessor: predecessor && stateOf(predecessor.timeline),
+    lostPredecessor: lost && stateOf(lost.timeline),
     succeeded: isRestored ? underOtherIds : [],
     sharingHistory,
     givenUp,

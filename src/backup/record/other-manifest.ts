@@ -4,7 +4,10 @@ import type { Run } from "../archive/names.ts";
 import { DeniedError } from "../store/object-store.ts";
 import type { Context } from "./context.ts";
 
-/** An old timeline may belong to another user or KMS key, and waiting for it would stop the backup for good. */
+/**
+ * An old timeline may belong to another user or KMS key, and waiting for it would stop the backup for good.
+ * It raises no alarm either, because only its manifest could show that it is this cluster's.
+ */
 export async function readOtherManifest(
   { archive, log }: Context,
   run: Run,
