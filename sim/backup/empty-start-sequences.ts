@@ -2,9 +2,14 @@
 import assert from "node:assert/strict";
 import { candidatesOf } from "../../src/backup/index.ts";
 import { acknowledge, doctorText, lossCount, timelineOf, write } from "./loss-steps.ts";
-import { restoreState } from "./restored-state.ts";
 import type { Script } from "./script.ts";
-import { backedUp, reportsOf, restartWriter, type Sequence } from "./sequence-steps.ts";
+import {
+  backedUp,
+  reportsOf,
+  restartWriter,
+  restoreUnderNewId,
+  type Sequence,
+} from "./sequence-steps.ts";
 import type { Cluster } from "./site.ts";
 
 /** Prepares an empty member with a new cluster ID, and returns the function that starts it. */
@@ -13,10 +18,7 @@ async function emptyMember(
   token: string,
   host = "m0",
 ): Promise<() => Promise<Cluster>> {
-  const peerUrl = `http://${host}:2380`;
-  const members = [{ name: "m0", peerUrls: [peerUrl], dataDirectory: "/data" }];
-  const cluster = { initialCluster: `m0=${peerUrl}`, token, members, revisionBump: 0 };
-  const blank = (await restoreState(script, { revision: 1 }, { cluster, isWanted: () => true }))!;
+  const blank = await restoreUnderNewId(script, 1, { token, host });
   return () => script.foundFrom(blank, [blank.state]);
 }
 

@@ -99,9 +99,9 @@ class Losses extends Script {
         await this.#write(this.#production);
         const { cluster, values } = this.#production;
         const last = cluster.history.at(-1)!;
-        const restored = await restoreUnderNewId(this, last.revision, ({ keys }) =>
-          isDeepStrictEqual(keys, last.keys),
-        );
+        const restored = await restoreUnderNewId(this, last.revision, {
+          isWanted: ({ keys }) => isDeepStrictEqual(keys, last.keys),
+        });
         await this.#replaceProduction(
           await this.#machineWith(values, { restored, values: [...values] }),
         );

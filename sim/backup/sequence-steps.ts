@@ -1,6 +1,5 @@
 // The steps that several written sequences share.
 import { inspectStore } from "../../src/backup/index.ts";
-import { clusterNames } from "../member/settings.ts";
 import { restoreContext } from "./restore-checks.ts";
 import { type Restored, restoreState } from "./restored-state.ts";
 import type { Script } from "./script.ts";
@@ -16,15 +15,21 @@ export async function backedUp(script: Script, options?: WriterOptions): Promise
   return cluster;
 }
 
+interface NewId {
+  readonly isWanted?: (state: Restored["state"]) => boolean;
+  readonly token?: string;
+  readonly host?: string;
+}
+
 /** Restores the member under a new cluster ID. Revision 1 stands for a bootstrap under the autopilot. */
 export async function restoreUnderNewId(
   script: Script,
   revision: number,
-  isWanted: (state: Restored["state"]) => boolean = () => true,
+  { isWanted = () => true, token = `token${script.clusters.length}`, host = "m0" }: NewId = {},
 ): Promise<Restored> {
-  const { name, initialCluster, peerUrls } = clusterNames(1, 0);
-  const members = [{ name, peerUrls, dataDirectory: "/data" }];
-  const token = `token${script.clusters.length}`;
+  const peerUrl = `http://${host}:2380`;
+  const members = [{ name: "m0", peerUrls: [peerUrl], dataDirectory: "/data" }];
+  const initialCluster = `m0=${peerUrl}`;
   const cluster = { initialCluster, token, members, revisionBump: revision === 1 ? 0 : 1000 };
   return (await restoreState(script, { revision }, { cluster, isWanted }))!;
 }
