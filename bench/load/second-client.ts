@@ -1,4 +1,4 @@
-// A real cluster never has a single client, and a member gives a lone one larger limits (server/load/scheduler.ts).
+// A real cluster never has a single client, and a member gives a lone one larger limits (server/extensions/load/scheduler.ts).
 // So the rows at full speed run beside a second client, which makes one transaction a second.
 import * as proto from "../../src/core/proto/index.ts";
 import { callUnary, type GrpcConnection } from "../../src/io/grpc-client/index.ts";

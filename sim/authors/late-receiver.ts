@@ -3,7 +3,7 @@
 import type { Job } from "../../src/base/index.ts";
 import { drive } from "../../src/io/host/index.ts";
 import type { AskPeer } from "../../src/io/rafthttp/index.ts";
-import { fetchingAuthors } from "../../src/server/authors/index.ts";
+import { fetchingAuthors } from "../../src/server/extensions/authors/index.ts";
 import type { EtcdMember } from "../../src/server/member/index.ts";
 import { hold } from "../judge/violation.ts";
 import { authorsResponse } from "../member/author-requests.ts";

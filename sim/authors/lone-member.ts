@@ -3,7 +3,7 @@ import { type Job, type RandomSource, seededRandom } from "../../src/base/index.
 import { existsOn, repeatableRandom } from "../../src/io/host/index.ts";
 import type { SparseBytes } from "../../src/io/memory-disk/index.ts";
 import type { EtcdMember } from "../../src/server/member/index.ts";
-import { Healer } from "../../src/server/healing/index.ts";
+import { Healer } from "../../src/server/extensions/healing/index.ts";
 import { openingFiles, type StartDeps, starting } from "../../src/server/startup/index.ts";
 import { SimDisk, type SimDiskOptions } from "../disk/disk.ts";
 import { hold } from "../judge/violation.ts";

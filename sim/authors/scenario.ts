@@ -3,7 +3,7 @@
 // differs, so no checksum of the data can tell the histories apart.
 import { bytesFromLatin1, id64, type RandomSource, seededRandom } from "../../src/base/index.ts";
 import * as proto from "../../src/core/proto/index.ts";
-import { endOfLease } from "../../src/server/authors/index.ts";
+import { endOfLease } from "../../src/server/extensions/authors/index.ts";
 import { hold, Violation } from "../judge/violation.ts";
 import { seedFor } from "../plan.ts";
 import { planFrom } from "../swarm.ts";

@@ -3,7 +3,7 @@ import { encodeUtf8, type RandomSource, seededRandom } from "../../src/base/inde
 import { EtcdError } from "../../src/core/errors/index.ts";
 import { encodePutRequest, makePutRequest } from "../../src/core/proto/index.ts";
 import { type Log, type LogFields, silentLog } from "../../src/io/host/index.ts";
-import type { AutopilotSettings } from "../../src/server/autopilot/index.ts";
+import type { AutopilotSettings } from "../../src/server/extensions/autopilot/index.ts";
 import { Violation } from "../judge/violation.ts";
 import { Loop, runEvent } from "../loop.ts";
 import { Network } from "../network/network.ts";

@@ -6,9 +6,9 @@ import {
   type Admission,
   Autopilot,
   type AutopilotSettings,
-} from "../../src/server/autopilot/index.ts";
+} from "../../src/server/extensions/autopilot/index.ts";
 import type { EtcdMember, ServerOptions } from "../../src/server/member/index.ts";
-import { Healer } from "../../src/server/healing/index.ts";
+import { Healer } from "../../src/server/extensions/healing/index.ts";
 import {
   openingAutopilot,
   openingFiles,

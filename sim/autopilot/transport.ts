@@ -9,7 +9,7 @@ import type {
   RaftPort,
 } from "../../src/io/rafthttp/index.ts";
 import type { Snapshotter } from "../../src/io/snap/index.ts";
-import type { Autopilot } from "../../src/server/autopilot/index.ts";
+import type { Autopilot } from "../../src/server/extensions/autopilot/index.ts";
 import type { EtcdMember, PeerTransport } from "../../src/server/member/index.ts";
 import type { Process } from "../loop.ts";
 import type { Network } from "../network/network.ts";

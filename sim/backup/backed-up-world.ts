@@ -19,8 +19,8 @@ import {
   repeatableRandom,
   silentLog,
 } from "../../src/io/host/index.ts";
-import { LeaderBackup } from "../../src/server/backup/index.ts";
-import { localWire, type Methods } from "../../src/server/backup/local-wire.ts";
+import { LeaderBackup } from "../../src/server/extensions/backup/index.ts";
+import { localWire, type Methods } from "../../src/server/extensions/backup/local-wire.ts";
 import type { EtcdMember } from "../../src/server/member/index.ts";
 import { services } from "../../src/server/rpc/index.ts";
 import type { SimDiskOptions } from "../disk/disk.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { methods } from "../../src/client/wire/index.ts";
 import { type Random, repeatableRandom } from "../../src/io/host/index.ts";
-import { localWire } from "../../src/server/backup/local-wire.ts";
+import { localWire } from "../../src/server/extensions/backup/local-wire.ts";
 import { methodsOf, promisesSettled } from "../backup/backed-up-world.ts";
 import { RaftChecks } from "../judge/raft-checks.ts";
 import { Loop, runEvent } from "../loop.ts";

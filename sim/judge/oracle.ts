@@ -25,7 +25,7 @@ import {
   type ResponseHeader,
 } from "../../src/core/proto/index.ts";
 import { type Entry, EntryType } from "../../src/core/raft/index.ts";
-import { endOfLease } from "../../src/server/authors/index.ts";
+import { endOfLease } from "../../src/server/extensions/authors/index.ts";
 import { isLogged, isSerializable, type Reply } from "../load/calls.ts";
 import type { Request } from "../load/request.ts";
 import { AuthChecks, authTexts } from "./auth-checks.ts";

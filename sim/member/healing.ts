@@ -7,7 +7,7 @@ import {
   type HealingOptions,
   type Repair,
   type RepairLink,
-} from "../../src/server/healing/index.ts";
+} from "../../src/server/extensions/healing/index.ts";
 import type { EtcdMember } from "../../src/server/member/index.ts";
 import type { Interruption } from "../plan.ts";
 import { hold } from "../judge/violation.ts";

@@ -11,7 +11,7 @@ import type {
   EtcdMember,
 } from "../../src/server/member/index.ts";
 import { initialMembers } from "../../src/io/initial-cluster/index.ts";
-import type { Healer } from "../../src/server/healing/index.ts";
+import type { Healer } from "../../src/server/extensions/healing/index.ts";
 import {
   type FirstCluster,
   openingFiles,

@@ -1,6 +1,6 @@
 // What a simulated member is started with: its paths, its options and its cluster.
 import { type Host, silentLog } from "../../src/io/host/index.ts";
-import type { HealingOptions } from "../../src/server/healing/index.ts";
+import type { HealingOptions } from "../../src/server/extensions/healing/index.ts";
 import type { ServerOptions } from "../../src/server/member/index.ts";
 import type { Plan } from "../plan.ts";
 

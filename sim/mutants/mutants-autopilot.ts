@@ -171,5 +171,5 @@ export const autopilotMutants: readonly Mutant[] = mutantsOf(
       "names",
     ],
   ],
-  "src/server/autopilot/",
+  "src/server/extensions/autopilot/",
 );

@@ -39,7 +39,7 @@ export const operatorMutants: readonly Mutant[] = [
     [
       "operator-replaced-resumes",
       "replaced members serve again when the restored member loses its disk",
-      "server/autopilot/standing.ts",
+      "server/extensions/autopilot/standing.ts",
       "if (isReplaced) return false;",
       "",
     ],

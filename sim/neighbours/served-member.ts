@@ -5,10 +5,10 @@ import type { RecordLoader } from "../../src/core/mvcc/index.ts";
 import { ByteAccount } from "../../src/io/byte-account/index.ts";
 import { DeadlineWheel } from "../../src/io/grpc/deadline-wheel.ts";
 import { KeptRequests } from "../../src/io/grpc/kept-requests.ts";
-import type { Scheduler } from "../../src/server/load/index.ts";
+import type { Scheduler } from "../../src/server/extensions/load/index.ts";
 import type { EtcdMember } from "../../src/server/member/index.ts";
 import { services } from "../../src/server/rpc/index.ts";
-import { TrafficAccounts } from "../../src/server/traffic/index.ts";
+import { TrafficAccounts } from "../../src/server/extensions/traffic/index.ts";
 import type { Served } from "./link.ts";
 
 export function serve(server: EtcdMember, budgetBytes: number): Served & { scheduler: Scheduler } {

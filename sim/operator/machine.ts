@@ -2,8 +2,8 @@
 import type { Id64 } from "../../src/base/index.ts";
 import type { Member } from "../../src/core/membership/index.ts";
 import type { ForceRecord, OwnData, RestoreChoice } from "../../src/operations/recovery/facts.ts";
-import type { Fork, Listed, Restore, Split } from "../../src/server/autopilot/report.ts";
-import type { Wait } from "../../src/server/autopilot/waits.ts";
+import type { Fork, Listed, Restore, Split } from "../../src/server/extensions/autopilot/report.ts";
+import type { Wait } from "../../src/server/extensions/autopilot/waits.ts";
 
 export interface Write {
   readonly revision: number;

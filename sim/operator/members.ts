@@ -1,19 +1,19 @@
 // Runs the members. Raft is reduced to "a connected quorum shares one log". Whether a member bootstraps,
 // joins, stops or is removed is decided by the autopilot's real functions.
 import { quorumOf } from "../../src/core/membership/index.ts";
-import { decideEmpty } from "../../src/server/autopilot/admission.ts";
-import { observeMembers } from "../../src/server/autopilot/member-observations.ts";
-import type { Rules } from "../../src/server/autopilot/options.ts";
-import { type Change, reconcile } from "../../src/server/autopilot/reconcile.ts";
-import type { Fork, Report } from "../../src/server/autopilot/report.ts";
+import { decideEmpty } from "../../src/server/extensions/autopilot/admission.ts";
+import { observeMembers } from "../../src/server/extensions/autopilot/member-observations.ts";
+import type { Rules } from "../../src/server/extensions/autopilot/options.ts";
+import { type Change, reconcile } from "../../src/server/extensions/autopilot/reconcile.ts";
+import type { Fork, Report } from "../../src/server/extensions/autopilot/report.ts";
 import {
   currentSplit,
   isSplitOver,
   splitOf,
   standingOf,
-} from "../../src/server/autopilot/standing.ts";
-import { type Answers, reportsOf } from "../../src/server/autopilot/survey.ts";
-import { leaderlessWait, splitWaits } from "../../src/server/autopilot/waits.ts";
+} from "../../src/server/extensions/autopilot/standing.ts";
+import { type Answers, reportsOf } from "../../src/server/extensions/autopilot/survey.ts";
+import { leaderlessWait, splitWaits } from "../../src/server/extensions/autopilot/waits.ts";
 import type { Data, Lineage, Log, Machine } from "./machine.ts";
 import { answersFor, reportOf } from "./reports.ts";
 import type { Storage } from "./storage.ts";

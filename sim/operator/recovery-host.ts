@@ -13,7 +13,7 @@ import {
 import type { Plan, Step } from "../../src/operations/recovery/plan.ts";
 import type { RecoveryHost } from "../../src/operations/recovery/recover.ts";
 import { formerUrls, requestedMoment } from "../../src/operations/recovery/restore-scope.ts";
-import { lastForceMs } from "../../src/server/autopilot/lineage.ts";
+import { lastForceMs } from "../../src/server/extensions/autopilot/lineage.ts";
 import { hold, Violation } from "../judge/violation.ts";
 import { invariants } from "./judge.ts";
 import type { Machine } from "./machine.ts";

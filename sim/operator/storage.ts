@@ -4,7 +4,7 @@ import type { RunEnd } from "../../src/backup/archive/run-ends.ts";
 import { candidatesOf, hasPeerUrl } from "../../src/backup/candidates.ts";
 import type { TimelineReport } from "../../src/backup/inspect.ts";
 import { id64Hex } from "../../src/base/index.ts";
-import { wait, type Wait } from "../../src/server/autopilot/waits.ts";
+import { wait, type Wait } from "../../src/server/extensions/autopilot/waits.ts";
 import type { Log, Settings } from "./machine.ts";
 
 export interface Timeline {

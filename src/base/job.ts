@@ -1,6 +1,6 @@
 // All long-running work is a job: a generator that yields after each short step. Its runner decides
 // when the next step begins. That is `drive` (io/host) for a member's own work, the scheduler
-// (server/load) for a client's request, and `runToEnd` for a tool that has nothing else to do.
+// (server/extensions/load) for a client's request, and `runToEnd` for a tool that has nothing else to do.
 
 /**
  * Each `yield` ends a step. If the job yields a `Suspension`, the next step does not begin until

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { drainPath } from "../../src/server/autopilot/index.ts";
+import { drainPath } from "../../src/server/extensions/autopilot/index.ts";
 import { ask, startTestConsole } from "../console/test-console.ts";
 import { etcdctl } from "../e2e/command.ts";
 import { PutLoad } from "../e2e/put-load.ts";

@@ -8,15 +8,15 @@ import { nodeHost } from "../../src/io/host/node/index.ts";
 import { WalError } from "../../src/io/wal/index.ts";
 import { configFrom, parseFlags } from "../../src/server/config/index.ts";
 import { Supervisor } from "../../src/server/embed/index.ts";
-import { verdictOf } from "../../src/server/healing/alarm-check.ts";
+import { verdictOf } from "../../src/server/extensions/healing/alarm-check.ts";
 import {
   Healer,
   type HealingOptions,
   type Repair,
   type Roster,
-} from "../../src/server/healing/index.ts";
-import { RecordFile } from "../../src/server/healing/records.ts";
-import { keptPaths, setAside } from "../../src/server/healing/set-aside.ts";
+} from "../../src/server/extensions/healing/index.ts";
+import { RecordFile } from "../../src/server/extensions/healing/records.ts";
+import { keptPaths, setAside } from "../../src/server/extensions/healing/set-aside.ts";
 import { DamageError } from "../../src/server/member/index.ts";
 import { MemoryDisk } from "../../src/io/memory-disk/index.ts";
 

@@ -6,8 +6,8 @@ import { encodeMetadata } from "../../src/core/proto/index.ts";
 import { MemoryStorage } from "../../src/core/raft/index.ts";
 import { DiskError, repeatableRandom, silentLog, writeWholeFile } from "../../src/io/host/index.ts";
 import { createWal } from "../../src/io/wal/index.ts";
-import { Memory } from "../../src/server/autopilot/memory.ts";
-import { Healer, RecordFile, type Repair } from "../../src/server/healing/index.ts";
+import { Memory } from "../../src/server/extensions/autopilot/memory.ts";
+import { Healer, RecordFile, type Repair } from "../../src/server/extensions/healing/index.ts";
 import { DamageError } from "../../src/server/member/index.ts";
 
 const members = [1n, 2n, 3n].map((id) => ({

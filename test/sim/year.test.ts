@@ -7,12 +7,12 @@ import { Cluster } from "../../src/core/membership/index.ts";
 import { silentLog } from "../../src/io/host/index.ts";
 import { MemoryDisk } from "../../src/io/memory-disk/index.ts";
 import { TransportCounters } from "../../src/io/rafthttp/index.ts";
-import { AuditFile } from "../../src/server/audit/audit-file.ts";
+import { AuditFile } from "../../src/server/extensions/audit/audit-file.ts";
 import { etcdFamilies, MetricsRegistry, NetworkMeters } from "../../src/server/metrics/index.ts";
-import { RevisionTimes } from "../../src/server/revision-times/index.ts";
-import { spansMax } from "../../src/server/revision-times/timeline.ts";
+import { RevisionTimes } from "../../src/server/extensions/revision-times/index.ts";
+import { spansMax } from "../../src/server/extensions/revision-times/timeline.ts";
 import { startTestEtcd } from "../../src/testing/index.ts";
-import { anchorsMax } from "../../src/server/revision-times/anchors.ts";
+import { anchorsMax } from "../../src/server/extensions/revision-times/anchors.ts";
 import { ManualClock } from "../manual-clock.ts";
 import { waitMsMax } from "../wait-limit.ts";
 

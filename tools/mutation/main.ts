@@ -10,7 +10,7 @@ import { type Mutant, mutantsOf, relocated } from "./mutants.ts";
 const areas: Readonly<Record<string, string>> = {
   "src/core/mvcc": "src/core/{mvcc,apply}",
   "src/{core/lease,server/member/leases}": "src/{core/lease,server/member/leases,server/rpc/lease}",
-  "src/server/load": "src/server/{load,rpc/kv}",
+  "src/server/extensions/load": "src/server/{extensions/load,rpc/kv}",
   "src/server/member/turn": "src/server/{member,rpc/kv}",
   "src/server/rpc/kv": "src/server/rpc",
 };

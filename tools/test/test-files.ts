@@ -107,7 +107,9 @@ export const testStage = (
 
 /** The module of a source file, such as src/io/wal/ or src/client/. Another file is its own. */
 export const moduleOf = (file: string): string =>
-  /^(src\/(core|io|server)\/[^/]+|src\/[^/]+|sim|bench|tools)\//.exec(file)?.[0] ?? file;
+  /^(src\/(core|io|server\/extensions|server)\/[^/]+|src\/[^/]+|sim|bench|tools)\//.exec(
+    file,
+  )?.[0] ?? file;
 
 /** Makes a stage for the unit tests of each module, and one for each file of test/. */
 export const basicStages = (

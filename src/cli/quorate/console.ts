@@ -6,7 +6,7 @@ import {
   type ConsoleAddress,
   readSharing,
   type Sharing,
-} from "../../server/console-settings/index.ts";
+} from "../../server/extensions/console-settings/index.ts";
 import { type Call, ExitError } from "../../io/command-line/index.ts";
 import { readSettings } from "../../ctl/etcdctl/cluster/index.ts";
 import { failureText, nodeClock } from "../../io/host/node/index.ts";

@@ -7,7 +7,7 @@ import { pipeline } from "node:stream/promises";
 import { httpUrlOf, parseEndpoints } from "../../base/index.ts";
 import type { ClusterAccess } from "../../operations/connection/index.ts";
 import type { Clock } from "../../io/host/index.ts";
-import type { ConsoleAddress } from "../../server/console-settings/index.ts";
+import type { ConsoleAddress } from "../../server/extensions/console-settings/index.ts";
 import { answerLines, failureLine } from "./calls.ts";
 import type { ConsoleOptions, Context } from "./context.ts";
 import { failureOf } from "./failure.ts";

@@ -18,7 +18,7 @@ import {
 } from "../../operations/history/index.ts";
 import type { Clock } from "../../io/host/index.ts";
 import { unescaped } from "../../operations/values/index.ts";
-import type { Sharing } from "../../server/console-settings/index.ts";
+import type { Sharing } from "../../server/extensions/console-settings/index.ts";
 import type { Downloads } from "./downloads.ts";
 
 export type Selection = { readonly key: string } | { readonly prefix: string };

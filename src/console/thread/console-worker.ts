@@ -1,7 +1,7 @@
 // The thread of a member's console. It posts the console's URL once it listens, and then the errors that are bugs.
 import { parentPort, workerData } from "node:worker_threads";
 import { type ConsoleOptions, startConsole } from "../server/index.ts";
-import type { ConsoleAddress } from "../../server/console-settings/index.ts";
+import type { ConsoleAddress } from "../../server/extensions/console-settings/index.ts";
 import { nodeClock } from "../../io/host/node/index.ts";
 import type { ClusterAccess } from "../../operations/connection/index.ts";
 

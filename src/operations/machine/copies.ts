@@ -1,5 +1,5 @@
 // Recognizes a machine that is a copy of a member's machine, such as a clone of its VM. These are pure functions.
-import { type Lineage, supersedes } from "../../server/autopilot/index.ts";
+import { type Lineage, supersedes } from "../../server/extensions/autopilot/index.ts";
 import { type Advice, type Refusal, refusal } from "./decision.ts";
 import { isRunning, type Peer, type RunningPeer } from "./peers.ts";
 

@@ -1,6 +1,10 @@
 import { join } from "node:path";
 import { nodeDisk } from "../../io/host/node/index.ts";
-import { type Lineage, readLineage, recordedClusterId } from "../../server/autopilot/index.ts";
+import {
+  type Lineage,
+  readLineage,
+  recordedClusterId,
+} from "../../server/extensions/autopilot/index.ts";
 import type { Config } from "../../server/config/index.ts";
 
 /** What the autopilot has recorded about this machine's data. Throws if its file cannot be read. */

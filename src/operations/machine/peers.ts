@@ -15,7 +15,7 @@ import {
   type Report,
   reportPath,
   supersedes,
-} from "../../server/autopilot/index.ts";
+} from "../../server/extensions/autopilot/index.ts";
 import type { Config } from "../../server/config/index.ts";
 import { fetchPage, Metrics, type Page } from "../metrics/index.ts";
 import { lineageIn } from "./lineage.ts";

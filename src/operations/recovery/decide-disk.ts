@@ -1,5 +1,5 @@
 // Decides `recover disk`: a member gives up its own data, and gets the cluster's data from the others.
-import { replaces, supersedes } from "../../server/autopilot/index.ts";
+import { replaces, supersedes } from "../../server/extensions/autopilot/index.ts";
 import {
   lineageAt,
   isRunning,

@@ -2,7 +2,7 @@
 import { candidatesOf, hasPeerUrl, type TimelineReport } from "../../backup/index.ts";
 import { id64FromHex, id64Hex, type Observed } from "../../base/index.ts";
 import { quorumOf } from "../../core/membership/index.ts";
-import { chosenMs, replaces } from "../../server/autopilot/index.ts";
+import { chosenMs, replaces } from "../../server/extensions/autopilot/index.ts";
 import {
   type Advice,
   lineageAt,

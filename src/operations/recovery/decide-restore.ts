@@ -8,7 +8,7 @@ import {
   timelineText,
   timeText,
 } from "../../backup/index.ts";
-import { replaces, type Restore } from "../../server/autopilot/index.ts";
+import { replaces, type Restore } from "../../server/extensions/autopilot/index.ts";
 import {
   lineageAt,
   isRunning,

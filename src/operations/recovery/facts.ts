@@ -8,12 +8,12 @@
 //   --force-new-cluster, and the others then join it.
 // - restore: all data is lost, and comes back from the backup.
 //
-// Several steps differ with the autopilot (server/autopilot), which lets an empty member join by
+// Several steps differ with the autopilot (server/extensions/autopilot), which lets an empty member join by
 // itself. The glossary in docs/ARCHITECTURE.md defines timeline, lineage and revision bump.
 import type { Moment, TimelineReport } from "../../backup/index.ts";
 import type { Observed } from "../../base/index.ts";
 import type { Member } from "../../core/membership/index.ts";
-import type { Lineage } from "../../server/autopilot/index.ts";
+import type { Lineage } from "../../server/extensions/autopilot/index.ts";
 import { type DataPaths, lineageAt, type Peer, type Peers } from "../machine/index.ts";
 
 interface CommonRequest {

@@ -3,7 +3,7 @@ import { pointText, resolveMoment, restoreCluster, type UsersChoice } from "../.
 import type { Observed } from "../../base/index.ts";
 import { nodeDisk } from "../../io/host/node/index.ts";
 import { readIdentity } from "../../io/wal/index.ts";
-import { recordRestore } from "../../server/autopilot/index.ts";
+import { recordRestore } from "../../server/extensions/autopilot/index.ts";
 import { type Peer, type Peers, peerText, refuse, run } from "../machine/index.ts";
 import type { Backup, Facts, Request } from "./facts.ts";
 import { type LocalMember, ownUrlsOf } from "./local-member.ts";

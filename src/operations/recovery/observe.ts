@@ -4,7 +4,7 @@ import { errorText, id64FromHex, type Observed } from "../../base/index.ts";
 import { nodeDisk } from "../../io/host/node/index.ts";
 import { after } from "../../io/timer/index.ts";
 import { newestRevision } from "../../offline/index.ts";
-import { readLineage } from "../../server/autopilot/index.ts";
+import { readLineage } from "../../server/extensions/autopilot/index.ts";
 import { askPeers, askSelf, canListenAt, type Peer, type Peers } from "../machine/index.ts";
 import type { Facts, OwnData } from "./facts.ts";
 import { listedUrlsOf, type LocalMember, ownUrlsOf } from "./local-member.ts";

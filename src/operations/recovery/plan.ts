@@ -1,5 +1,5 @@
 // What the decisions return, and the advice that they share.
-import { type Restore, supersedes } from "../../server/autopilot/index.ts";
+import { type Restore, supersedes } from "../../server/extensions/autopilot/index.ts";
 import {
   type Advice,
   copyRefusal,

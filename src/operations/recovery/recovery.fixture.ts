@@ -2,7 +2,7 @@
 import type { TimelineReport } from "../../backup/index.ts";
 import { id64FromHex, type Observed } from "../../base/index.ts";
 import type { Member } from "../../core/membership/index.ts";
-import type { Lineage } from "../../server/autopilot/index.ts";
+import type { Lineage } from "../../server/extensions/autopilot/index.ts";
 import { adviceText, type Peer, type RunningPeer } from "../machine/index.ts";
 import type { Backup, Facts, OwnData, Target } from "./facts.ts";
 import type { Outcome } from "./plan.ts";

@@ -1,7 +1,7 @@
 // Decides the moment that a restore goes back to, and which lineages it replaces. These are pure
 // functions.
 import { hasPeerUrl, type TimelineReport } from "../../backup/index.ts";
-import { chosenMs, type Restore } from "../../server/autopilot/index.ts";
+import { chosenMs, type Restore } from "../../server/extensions/autopilot/index.ts";
 import {
   type Facts,
   knownRevision,

@@ -1,7 +1,7 @@
 // The flags of the autopilot.
 import { peerUrls } from "../../base/index.ts";
 import { parseInitialCluster } from "../../io/initial-cluster/index.ts";
-import type { AutopilotSettings } from "../autopilot/index.ts";
+import type { AutopilotSettings } from "../extensions/autopilot/index.ts";
 import { namesInitialMembers } from "./config-cluster.ts";
 import { type Flags, flagTable } from "./flag-table.ts";
 import type { FlagValues } from "./flags.ts";

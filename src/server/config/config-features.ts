@@ -1,8 +1,12 @@
 // Reads the flags of tracing, backups, the audit log and the console.
 import { memberFlagPrefix, backupMemberFlags } from "../../backup/flags/index.ts";
 import { errorText, parseLoopbackAddress } from "../../base/index.ts";
-import { type ConsoleAddress, readSharing, type Sharing } from "../console-settings/index.ts";
-import type { AuditOptions } from "../audit/index.ts";
+import {
+  type ConsoleAddress,
+  readSharing,
+  type Sharing,
+} from "../extensions/console-settings/index.ts";
+import type { AuditOptions } from "../extensions/audit/index.ts";
 import type { TracingOptions } from "../tracing/index.ts";
 import { declared, type Flags } from "./flag-table.ts";
 import { type FlagValues, UsageError } from "./flags.ts";

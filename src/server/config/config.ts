@@ -1,7 +1,7 @@
 // The configuration of a member. Most fields come from the declarations of flags. Those below are
 // derived from several flags, or need more parsing; read-config.ts fills them, and validate.ts checks all.
-import type { AuditOptions } from "../audit/index.ts";
-import type { AutopilotSettings } from "../autopilot/index.ts";
+import type { AuditOptions } from "../extensions/audit/index.ts";
+import type { AutopilotSettings } from "../extensions/autopilot/index.ts";
 import type { TracingOptions } from "../tracing/index.ts";
 import type { DiscoveryConfig, DnsConfig } from "./config-discovery.ts";
 import type { ConsoleConfig } from "./config-features.ts";

@@ -1,6 +1,6 @@
 // server/http: the plain HTTP endpoints for probes, dashboards and peers.
 import type { RequestListener } from "../../io/http/index.ts";
-import { authorsPeerPath } from "../authors/index.ts";
+import { authorsPeerPath } from "../extensions/authors/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 import { debugVars, type ProcessVariables } from "./debug-vars.ts";
 import { hashKv } from "./hash-kv.ts";

@@ -1,5 +1,5 @@
-// Serves this member's authors to a peer that has installed its snapshot (server/authors/transfer.ts).
-import { authorsRequestBytes } from "../authors/index.ts";
+// Serves this member's authors to a peer that has installed its snapshot (server/extensions/authors/transfer.ts).
+import { authorsRequestBytes } from "../extensions/authors/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 import { type Handler, replyError } from "./reply.ts";
 import { readBody } from "./request-body.ts";

@@ -12,7 +12,7 @@ import { AlarmType } from "../../core/proto/index.ts";
 import { type Message, type RawNode, type Snapshot, snapshotIndex } from "../../core/raft/index.ts";
 import { committingUntil } from "../../io/backend/index.ts";
 import { type Cancel, type Clock, drive, type Log } from "../../io/host/index.ts";
-import { AuthorRecord } from "../authors/index.ts";
+import { AuthorRecord } from "../extensions/authors/index.ts";
 import { Authenticator } from "./authenticator.ts";
 import type { BackendDone, BackendHost, DurableBackend } from "./backend-host.ts";
 import { checkDatabaseReaches, checkLogReaches } from "./snapshot/committed-state.ts";

@@ -3,7 +3,7 @@ import type { Clock, Failpoint, Log, Random, Thresholds } from "../../io/host/in
 import type { Message } from "../../core/raft/index.ts";
 import type { AskPeer, RaftPort } from "../../io/rafthttp/index.ts";
 import type { Snapshotter } from "../../io/snap/index.ts";
-import type { AuthorsLocation } from "../authors/index.ts";
+import type { AuthorsLocation } from "../extensions/authors/index.ts";
 import type { DatabaseFile } from "./backend-host.ts";
 import type { Booted } from "./start/bootstrap.ts";
 import type { Credentials } from "./credentials.ts";

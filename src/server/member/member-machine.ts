@@ -5,7 +5,7 @@ import type { Store } from "../../core/mvcc/index.ts";
 import type { WatchHub } from "../../core/mvcc/watch/index.ts";
 import { type AlarmMember, AlarmType } from "../../core/proto/index.ts";
 import type { Log } from "../../io/host/index.ts";
-import type { AuthorRecord } from "../authors/index.ts";
+import type { AuthorRecord } from "../extensions/authors/index.ts";
 import { clusterVersionChanged } from "./cluster/cluster-version.ts";
 import { logMemberChange } from "./cluster/membership-log.ts";
 import type { MemberState } from "./member-state.ts";

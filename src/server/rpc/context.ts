@@ -9,7 +9,7 @@ import {
 } from "../../core/proto/index.ts";
 import { ByteAccount } from "../../io/byte-account/index.ts";
 import type { ServerCall } from "../../io/grpc/index.ts";
-import { LoginQueue, Scheduler } from "../load/index.ts";
+import { LoginQueue, Scheduler } from "../extensions/load/index.ts";
 import type { EtcdMember } from "../member/index.ts";
 
 export interface ServerContext {

@@ -2,14 +2,14 @@
 // it to the member, and encodes the response. The services hold no replicated state.
 //
 // All clients share one thread and one memory budget, so a handler must neither block nor run for
-// long. Anything that may be slow is a "job": a generator whose steps the scheduler (server/load)
+// long. Anything that may be slow is a "job": a generator whose steps the scheduler (server/extensions/load)
 // runs. waits.ts has the things that a job can wait for, and large-answer.ts sends responses that
 // are too large to build at once.
 import type { ByteAccount } from "../../io/byte-account/index.ts";
 import type { MethodHandler } from "../../io/grpc/index.ts";
-import type { LoginQueue, Scheduler } from "../load/index.ts";
+import type { LoginQueue, Scheduler } from "../extensions/load/index.ts";
 import type { Digest, EtcdMember } from "../member/index.ts";
-import type { RevisionTimeline } from "../revision-times/index.ts";
+import type { RevisionTimeline } from "../extensions/revision-times/index.ts";
 import { authHandlers } from "./auth/auth.ts";
 import { authorsHandlers } from "./maintenance/authors.ts";
 import { backendHandlers } from "./maintenance/backend-methods.ts";

@@ -7,7 +7,7 @@ import { Code, EtcdError } from "../../core/errors/index.ts";
 import { PiecedWriter, type PinnedRange, ReadAttempts, type Store } from "../../core/mvcc/index.ts";
 import type { MethodPath, ResponseBytes } from "../../core/proto/index.ts";
 import type { ServerCall } from "../../io/grpc/index.ts";
-import type { Job } from "../load/index.ts";
+import type { Job } from "../extensions/load/index.ts";
 import type { Settled } from "../member/index.ts";
 import { untilDrained, untilPagesLoaded } from "./waits.ts";
 import { headerOf, type RpcContext } from "./context.ts";

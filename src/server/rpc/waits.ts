@@ -3,7 +3,7 @@
 import { type Operation, visitRecordsRead } from "../../core/apply/index.ts";
 import { ReadAttempts, type Store, whenLoaded } from "../../core/mvcc/index.ts";
 import type { ServerCall } from "../../io/grpc/index.ts";
-import type { Job, Suspension } from "../load/index.ts";
+import type { Job, Suspension } from "../extensions/load/index.ts";
 import type { RpcContext } from "./context.ts";
 
 /** Ends the step. If the step needed a cold record, the job resumes once that record is loaded. */

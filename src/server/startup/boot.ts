@@ -4,8 +4,12 @@ import { ClusterRecords } from "../../core/apply/index.ts";
 import type { Log } from "../../io/host/index.ts";
 import { dropForeignMark, walExists } from "../../io/wal/index.ts";
 import { etcdVersion } from "../../release/index.ts";
-import { type Admission, type Autopilot, bootstrapOptionsOf } from "../autopilot/index.ts";
-import type { Healer } from "../healing/index.ts";
+import {
+  type Admission,
+  type Autopilot,
+  bootstrapOptionsOf,
+} from "../extensions/autopilot/index.ts";
+import type { Healer } from "../extensions/healing/index.ts";
 import {
   type Booted,
   bootstrap,

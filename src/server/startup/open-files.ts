@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { Job } from "../../base/index.ts";
 import type { DiskLock } from "../../io/host/index.ts";
 import { Snapshotter, type StoredMembership } from "../../io/snap/index.ts";
-import type { Autopilot } from "../autopilot/index.ts";
+import type { Autopilot } from "../extensions/autopilot/index.ts";
 import { makeDirectories } from "./directories.ts";
 import { lockingDataDirectory } from "./locks.ts";
 import { checkingOldDirectory } from "./old-directory.ts";

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { Job } from "../../base/index.ts";
 import { calledBack } from "../../io/host/index.ts";
 import type { AskPeer } from "../../io/rafthttp/index.ts";
-import type { AuthorsLocation } from "../authors/index.ts";
+import type { AuthorsLocation } from "../extensions/authors/index.ts";
 import { type Booted, EtcdMember, type MemberDeps } from "../member/index.ts";
 import { type BootDeps, booting } from "./boot.ts";
 import { defragmentingAtStart } from "./bootstrap-defrag.ts";

@@ -4,7 +4,7 @@ import { createServer, type Server } from "node:https";
 import { createSecureContext } from "node:tls";
 import { errorText } from "../../../base/index.ts";
 import type { Clock } from "../../../io/host/index.ts";
-import type { Sharing } from "../../../server/console-settings/index.ts";
+import type { Sharing } from "../../../server/extensions/console-settings/index.ts";
 
 const reloadMs = 60_000;
 const handshakeMs = 10_000;

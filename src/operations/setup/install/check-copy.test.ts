@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Lineage } from "../../../server/autopilot/index.ts";
+import type { Lineage } from "../../../server/extensions/autopilot/index.ts";
 import type { Peer, RunningPeer, UnitState } from "../../machine/index.ts";
 import { initCommand, known } from "../memory-folder.fixture.ts";
 import { refuses, restarts, serving, set, TestSetup } from "../setup.fixture.ts";

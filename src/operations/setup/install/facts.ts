@@ -1,6 +1,6 @@
 // What `quorate install` observes, and the steps that it can take. All of it is plain data.
 import type { Observed } from "../../../base/index.ts";
-import type { Lineage } from "../../../server/autopilot/index.ts";
+import type { Lineage } from "../../../server/extensions/autopilot/index.ts";
 import {
   type Directory,
   type Peer,

@@ -1,5 +1,5 @@
 // Decides whether the member may be restarted, and whether it has come back.
-import { chosenMs } from "../../../server/autopilot/index.ts";
+import { chosenMs } from "../../../server/extensions/autopilot/index.ts";
 import {
   isRunning,
   onMachine,

@@ -15,7 +15,7 @@ import {
   HistoryRetention,
   type RetainedStore,
   type RevisionTimeline,
-} from "../../revision-times/index.ts";
+} from "../../extensions/revision-times/index.ts";
 
 const checkMs = 100;
 /** The index may take this share of the memory limit. Calls, caches and the heap need the rest. */

@@ -54,7 +54,7 @@ async function openAudit(
   member: EtcdMember,
 ): Promise<Audit> {
   if (config.audit === undefined) return { close: () => Promise.resolve() };
-  const { AuditFile, AuditLog } = await import("../../audit/index.ts");
+  const { AuditFile, AuditLog } = await import("../../extensions/audit/index.ts");
   try {
     const file = new AuditFile(config.audit, { ...host, log });
     const audit = new AuditLog(member, file);

@@ -9,8 +9,8 @@ import {
 } from "../../../io/host/index.ts";
 import { nodeClock, nodeHost, nodeProcessStats } from "../../../io/host/node/index.ts";
 import type { RequestListener } from "../../../io/http/index.ts";
-import type { Autopilot } from "../../autopilot/index.ts";
-import type { Healer } from "../../healing/index.ts";
+import type { Autopilot } from "../../extensions/autopilot/index.ts";
+import type { Healer } from "../../extensions/healing/index.ts";
 import type { HealthCounts, ProcessVariables } from "../../http/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
 import {

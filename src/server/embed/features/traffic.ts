@@ -14,7 +14,7 @@ import { memoryLimitBytes, threadCpuMs } from "../../../io/host/node/index.ts";
 import { type Config, UsageError } from "../../config/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
 import { counter, gauge } from "../../metrics/index.ts";
-import { parseLimits, TrafficAccounts, trafficTickMs } from "../../traffic/index.ts";
+import { parseLimits, TrafficAccounts, trafficTickMs } from "../../extensions/traffic/index.ts";
 import type { MemberRun } from "../start/member-run.ts";
 import type { ServerMetrics } from "./metrics.ts";
 

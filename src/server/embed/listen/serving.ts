@@ -19,7 +19,7 @@ import {
   type HttpOptions,
   metricsHttp,
 } from "../../http/index.ts";
-import { anonymousUsage } from "../../load/index.ts";
+import { anonymousUsage } from "../../extensions/load/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
 import { grpcOverheadBytes, type Services, requiresLeader } from "../../rpc/index.ts";
 import { type ClientHttp, clientHttpOf } from "./client-http.ts";

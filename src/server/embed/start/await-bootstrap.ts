@@ -3,8 +3,8 @@
 import { every } from "../../../io/host/index.ts";
 import type { RequestListener } from "../../../io/http/index.ts";
 import { parseInitialCluster } from "../../../io/initial-cluster/index.ts";
-import type { AutopilotStatus, Objection, Wait } from "../../autopilot/index.ts";
-import type { MemberBackup } from "../../backup/index.ts";
+import type { AutopilotStatus, Objection, Wait } from "../../extensions/autopilot/index.ts";
+import type { MemberBackup } from "../../extensions/backup/index.ts";
 import { repairingHttp } from "../../http/index.ts";
 import { isInServingCluster } from "../../member/index.ts";
 import {

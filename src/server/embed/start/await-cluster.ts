@@ -1,5 +1,5 @@
 // The part of startup before the member opens its log and database. Three things can make it wait:
-// - A damaged member waits for a healthy quorum, and then sets its files aside (server/healing).
+// - A damaged member waits for a healthy quorum, and then sets its files aside (server/extensions/healing).
 // - With --quorate-backup-guard-bootstrap, a member does not bootstrap an empty cluster while the
 //   backup shows that an earlier cluster has lost its data.
 // - With the autopilot, a member without data waits until it has been admitted to a cluster.
@@ -13,9 +13,9 @@ import {
   type Objection,
   reportPath,
   senderOf,
-} from "../../autopilot/index.ts";
-import type { MemberBackup } from "../../backup/index.ts";
-import { RemovedError } from "../../healing/index.ts";
+} from "../../extensions/autopilot/index.ts";
+import type { MemberBackup } from "../../extensions/backup/index.ts";
+import { RemovedError } from "../../extensions/healing/index.ts";
 import { isProbeUrl } from "../../http/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
 import { openingAutopilot, walDirectoryOf } from "../../startup/index.ts";

@@ -27,9 +27,9 @@ import {
   namedMembers,
   requestTimeoutMs,
 } from "../../member/index.ts";
-import { type Autopilot, runHeader } from "../../autopilot/index.ts";
+import { type Autopilot, runHeader } from "../../extensions/autopilot/index.ts";
 import { type Config, discovers } from "../../config/index.ts";
-import type { Healer } from "../../healing/index.ts";
+import type { Healer } from "../../extensions/healing/index.ts";
 import { type FirstCluster, isInitialized, walDirectoryOf } from "../../startup/index.ts";
 import { localAddressOf } from "./local-address.ts";
 import { etcdVersion } from "../version.ts";

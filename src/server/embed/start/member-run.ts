@@ -3,7 +3,7 @@
 import { join } from "node:path";
 import { Fence, type Host, type Log } from "../../../io/host/index.ts";
 import type { Config } from "../../config/index.ts";
-import { Healer, type Repair } from "../../healing/index.ts";
+import { Healer, type Repair } from "../../extensions/healing/index.ts";
 import { walDirectoryOf } from "../../startup/index.ts";
 
 export interface RunDeps {

@@ -8,7 +8,7 @@ import {
   type Healer,
   type RepairLink,
   type Roster,
-} from "../../healing/index.ts";
+} from "../../extensions/healing/index.ts";
 import { isProbeUrl, repairingHttp } from "../../http/index.ts";
 import { addRepairMetrics, metricsListener, MetricsRegistry } from "../../metrics/index.ts";
 import type { ListenContext } from "../listen/listen-context.ts";

@@ -5,7 +5,7 @@ import { ClusterRecords } from "../../../core/apply/index.ts";
 import { awaited } from "../../../io/host/index.ts";
 import type { Failpoints } from "../../debugging/index.ts";
 import type { Booted, Credentials, Digest, EtcdMember } from "../../member/index.ts";
-import { recordSum, RevisionTimes } from "../../revision-times/index.ts";
+import { recordSum, RevisionTimes } from "../../extensions/revision-times/index.ts";
 import type { MemberFiles, MemberPorts, StartPorts } from "../../startup/index.ts";
 import { openMethods } from "../features/methods.ts";
 import type { ServerMetrics } from "../features/metrics.ts";

@@ -27,7 +27,7 @@ import { openCredentials, type TokenClock } from "../features/auth-token.ts";
 import { awaitCluster } from "./await-cluster.ts";
 import { ClientDrain } from "../stop/client-drain.ts";
 import { openClientPorts } from "../listen/client-ports.ts";
-import type { MemberBackup } from "../../backup/index.ts";
+import type { MemberBackup } from "../../extensions/backup/index.ts";
 import type { Config } from "../../config/index.ts";
 import { type Failpoints, loadFailpoints } from "../../debugging/index.ts";
 import { listenContext, prepareClientListeners, listenForMetrics } from "../listen/listeners.ts";
@@ -154,7 +154,7 @@ async function loadBackup(
   log: Log,
 ): Promise<MemberBackup | undefined> {
   if (backup === undefined) return undefined;
-  const { memberBackup } = await import("../../backup/index.ts");
+  const { memberBackup } = await import("../../extensions/backup/index.ts");
   const text = (name: string): string => backup[name]!;
   return run.closeOnAbort(
     memberBackup({ text, environment: process.env, host: run.host, log, dataDirectory }),

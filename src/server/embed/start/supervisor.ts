@@ -1,6 +1,6 @@
 // Starts a member, and starts it again in the same process when a repair or the autopilot needs
 // that. Each such start is a "run" (member-run.ts).
-import type { Repair } from "../../healing/index.ts";
+import type { Repair } from "../../extensions/healing/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
 import { MemberRun, type RunDeps } from "./member-run.ts";
 

@@ -5,7 +5,7 @@ import { admitsLegacyMembers, ClusterRecords } from "../../../core/apply/index.t
 import type { Member } from "../../../core/membership/index.ts";
 import { type Message, type Snapshot, snapshotIndex } from "../../../core/raft/index.ts";
 import { readV2Store, type StoredMembership, type V2Content } from "../../../io/snap/index.ts";
-import type { AuthorRecord } from "../../authors/index.ts";
+import type { AuthorRecord } from "../../extensions/authors/index.ts";
 import type { BackendHost } from "../backend-host.ts";
 import { correctMembers } from "./old-members.ts";
 import { lessorFor } from "../leases/lease-clock.ts";
@@ -29,7 +29,7 @@ export type ReceivedCheck = (members: readonly Member[] | undefined) => Error | 
 export class SnapshotService {
   /**
    * Healing sets this, to reject a snapshot from peers that have bootstrapped the cluster again
-   * without this member's data (server/healing/founding.ts).
+   * without this member's data (server/extensions/healing/founding.ts).
    */
   checkReceived: ReceivedCheck = () => undefined;
   readonly #owner: Owner;

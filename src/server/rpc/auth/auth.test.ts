@@ -49,7 +49,7 @@ import {
   type TxnRequest,
 } from "../../../core/proto/index.ts";
 import { ByteAccount } from "../../../io/byte-account/index.ts";
-import { LoginQueue } from "../../load/index.ts";
+import { LoginQueue } from "../../extensions/load/index.ts";
 import { leadingServer, type TestServer } from "../../member/member.fixture.ts";
 import type { Services } from "../index.ts";
 import { testServices } from "../services.fixture.ts";

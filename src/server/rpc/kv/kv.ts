@@ -20,7 +20,7 @@ import {
   type TxnRequest,
 } from "../../../core/proto/index.ts";
 import type { ServerCall } from "../../../io/grpc/index.ts";
-import type { Job } from "../../load/index.ts";
+import type { Job } from "../../extensions/load/index.ts";
 import type { Settled } from "../../member/index.ts";
 import { fail, type RpcContext } from "../context.ts";
 import { identify, requireAdmin } from "../auth/identity.ts";

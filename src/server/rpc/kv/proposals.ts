@@ -8,7 +8,7 @@ import type { AuthInfo } from "../../../core/auth/index.ts";
 import { errors } from "../../../core/errors/index.ts";
 import type { Store } from "../../../core/mvcc/index.ts";
 import { type ServerCall, whenCancelled } from "../../../io/grpc/index.ts";
-import type { Job } from "../../load/index.ts";
+import type { Job } from "../../extensions/load/index.ts";
 import type { Proposal, ProposalKind } from "../../member/index.ts";
 import { fits, untilBudgetHasRoom, withRecords } from "../waits.ts";
 import { fail, type RpcContext } from "../context.ts";

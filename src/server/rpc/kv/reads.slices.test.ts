@@ -30,7 +30,7 @@ import {
   makeTxnRequest,
 } from "../../../core/proto/index.ts";
 import type { ServerCall } from "../../../io/grpc/index.ts";
-import { anonymousUsage } from "../../load/index.ts";
+import { anonymousUsage } from "../../extensions/load/index.ts";
 import { invoke } from "../call.fixture.ts";
 import { MiB, span, Turns } from "./slices.fixture.ts";
 import { compactStep } from "../../../../test/jobs.ts";

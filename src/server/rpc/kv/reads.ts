@@ -14,7 +14,7 @@ import { Code, errors, EtcdError } from "../../../core/errors/index.ts";
 import { RangeStream, SlicedSort, type Store } from "../../../core/mvcc/index.ts";
 import type { RangeRequest, TxnRequest } from "../../../core/proto/index.ts";
 import type { ServerCall } from "../../../io/grpc/index.ts";
-import { type Job, stepMs } from "../../load/index.ts";
+import { type Job, stepMs } from "../../extensions/load/index.ts";
 import type { AnswerSize } from "../../member/index.ts";
 import { charge, untilDrained, untilPagesLoaded, withRecords } from "../waits.ts";
 import type { RpcContext } from "../context.ts";

@@ -10,7 +10,7 @@ import {
   type WatchCreateRequest,
 } from "../../../core/proto/index.ts";
 import type { ServerCall } from "../../../io/grpc/index.ts";
-import { anonymousUsage } from "../../load/index.ts";
+import { anonymousUsage } from "../../extensions/load/index.ts";
 import { leadingServer, type TestServer } from "../../member/member.fixture.ts";
 import { FakeCallEnd, invoke } from "../call.fixture.ts";
 import type { Services } from "../index.ts";

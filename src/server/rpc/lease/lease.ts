@@ -20,7 +20,7 @@ import {
   makeLeaseTimeToLiveResponse,
 } from "../../../core/proto/index.ts";
 import type { ServerCall } from "../../../io/grpc/index.ts";
-import type { Job } from "../../load/index.ts";
+import type { Job } from "../../extensions/load/index.ts";
 import type { LeaseTime, EtcdMember } from "../../member/index.ts";
 import { awaited, charge } from "../waits.ts";
 import type { RpcContext } from "../context.ts";

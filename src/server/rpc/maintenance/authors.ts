@@ -11,8 +11,8 @@ import {
   encodeAuthorsResponse,
   type KeyChange,
 } from "../../../core/proto/index.ts";
-import { endOfLease } from "../../authors/index.ts";
-import { stepMs } from "../../load/index.ts";
+import { endOfLease } from "../../extensions/authors/index.ts";
+import { stepMs } from "../../extensions/load/index.ts";
 import { requireKeys, requireUser } from "../auth/identity.ts";
 import { fail, headerOf, type RpcContext } from "../context.ts";
 import type { Handlers, MethodCall } from "../service.ts";

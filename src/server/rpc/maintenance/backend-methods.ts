@@ -8,7 +8,7 @@ import {
   makeSnapshotResponse,
 } from "../../../core/proto/index.ts";
 import type { ServerCall } from "../../../io/grpc/index.ts";
-import type { Job } from "../../load/index.ts";
+import type { Job } from "../../extensions/load/index.ts";
 import {
   type BackendCopy,
   type Digest,

@@ -7,7 +7,7 @@ import {
   type ResponseBytes,
   type ResponseHeader,
 } from "../../../core/proto/index.ts";
-import { isExact, type RevisionTimeline } from "../../revision-times/index.ts";
+import { isExact, type RevisionTimeline } from "../../extensions/revision-times/index.ts";
 import { fail, headerOf, type RpcContext } from "../context.ts";
 import { requireUser } from "../auth/identity.ts";
 import type { Handlers, RequestHandler } from "../service.ts";

@@ -12,7 +12,7 @@ import {
   makeMoveLeaderResponse,
 } from "../../../core/proto/index.ts";
 import type { ServerCall } from "../../../io/grpc/index.ts";
-import { type Job, stepMs } from "../../load/index.ts";
+import { type Job, stepMs } from "../../extensions/load/index.ts";
 import { hashingAt, hashingBackend } from "../../member/index.ts";
 import { fail, headerOf, type RpcContext } from "../context.ts";
 import { requireAdmin, requireUser } from "../auth/identity.ts";

@@ -2,7 +2,7 @@ import type { ResponseHeader } from "../../../core/proto/index.ts";
 import type { CallUsage, ServerCall } from "../../../io/grpc/index.ts";
 import type { WatchHub } from "../../../core/mvcc/watch/index.ts";
 import type { ByteAccount } from "../../../io/byte-account/index.ts";
-import type { Scheduler } from "../../load/index.ts";
+import type { Scheduler } from "../../extensions/load/index.ts";
 import type { LeaderStreams } from "../cluster/leader-streams.ts";
 
 /** The failpoint by which fault tests delay streams. It is reached before each response with events. */

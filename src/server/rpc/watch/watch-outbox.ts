@@ -4,7 +4,7 @@
 import { BoundedQueue, ownBytes } from "../../../base/index.ts";
 import type { EventRun } from "../../../core/mvcc/watch/index.ts";
 import type { ServerCall } from "../../../io/grpc/index.ts";
-import type { Scheduler } from "../../load/index.ts";
+import type { Scheduler } from "../../extensions/load/index.ts";
 import { partBytesMin } from "../large-answer.ts";
 import type { ResponsePiece } from "./watch-response.ts";
 
