@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { describe, test, type TestContext } from "node:test";
 import type { Etcd, LeaseOptions } from "../../src/client/index.ts";
 import { nodeClock } from "../../src/io/host/node/index.ts";
-import { recordsPerNameMax, Reporter } from "../../src/operations/delivery/index.ts";
+import { recordsPerNameMax, Reporter } from "../../src/configuration/delivery/index.ts";
 import { bothKinds, type Kind } from "../e2e/server-process.ts";
 import { untilTrue } from "../until.ts";
 import { brief, forged, lookAt, reports, startFleet } from "./fleet.ts";

@@ -10,7 +10,7 @@ import { runInNewContext } from "node:vm";
 import { gzipSync } from "node:zlib";
 import { connect, op, when } from "../../src/client/index.ts";
 import type { ChangeSet, TreeEntry } from "../../src/console/server/index.ts";
-import { escapeBytes } from "../../src/operations/values/index.ts";
+import { escapeBytes } from "../../src/values/index.ts";
 import { run } from "../e2e/command.ts";
 import { freePorts, ServerProcess } from "../e2e/server-process.ts";
 import { waitMsMax } from "../wait-limit.ts";

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import type { TestContext } from "node:test";
 import type { Page } from "playwright-core";
 import { connect, type Etcd } from "../../src/client/index.ts";
-import { readAuthors } from "../../src/operations/history/index.ts";
+import { readAuthors } from "../../src/configuration/history/index.ts";
 import { assertAccessible, launchBrowser, openPage, screenshot } from "../browser.ts";
 import { Workspace } from "../operations/render-workspace.ts";
 import { projectRoot } from "../project-root.ts";

@@ -5,7 +5,7 @@ import { cpSync, existsSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { connect } from "../../src/client/index.ts";
-import { readAuthors } from "../../src/operations/history/index.ts";
+import { readAuthors } from "../../src/configuration/history/index.ts";
 import { damages, repairedLine } from "../healing/damage.ts";
 import { CertificateFolder } from "../integration/tls/certificates.ts";
 import { outputOf } from "../operations/quorate.ts";

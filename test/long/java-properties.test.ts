@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { imported } from "../../src/operations/transfer/imported.fixture.ts";
+import { imported } from "../../src/configuration/transfer/imported.fixture.ts";
 import { fc } from "../fast-check.ts";
 
 /** Reads one file in base64 from each line, and prints its pairs in base64. etcd has no empty key. */

@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { Code, connect, op } from "../../src/client/index.ts";
-import { readAuthors } from "../../src/operations/history/index.ts";
+import { readAuthors } from "../../src/configuration/history/index.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { startProxy } from "../proxy/proxy-process.ts";
 import { waitMsMax } from "../wait-limit.ts";

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { test } from "node:test";
 import { parse } from "dotenv";
-import { OperationError } from "../../src/operations/connection/index.ts";
-import { type ImportFormat, parseImport } from "../../src/operations/transfer/index.ts";
+import { OperationError } from "../../src/connection/index.ts";
+import { type ImportFormat, parseImport } from "../../src/configuration/transfer/index.ts";
 import { fc } from "../fast-check.ts";
 import { seedOf } from "../seed.ts";
 

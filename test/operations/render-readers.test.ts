@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { test } from "node:test";
-import { samplesOf } from "../../src/operations/render/rendered.fixture.ts";
+import { samplesOf } from "../../src/configuration/render/rendered.fixture.ts";
 import { pythonParsers, whyNoPytest } from "../client/recipe-tools.ts";
 import { scaled } from "../scale.ts";
 import { Workspace } from "./render-workspace.ts";

@@ -1,6 +1,6 @@
 // A cluster with auth on and several users, for the tests of authors.
 import { connect, type Etcd } from "../../src/client/index.ts";
-import { describeAuthor, readAuthors } from "../../src/operations/history/index.ts";
+import { describeAuthor, readAuthors } from "../../src/configuration/history/index.ts";
 import { waitMsMax } from "../wait-limit.ts";
 
 export const cheapPasswords = "--bcrypt-cost=4";

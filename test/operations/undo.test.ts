@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { after, test as testOnce } from "node:test";
 import { connect, type Etcd, op } from "../../src/client/index.ts";
-import { applyPlan, planRevert, reportNotes, scan } from "../../src/operations/history/index.ts";
+import { applyPlan, planRevert, reportNotes, scan } from "../../src/configuration/history/index.ts";
 import { startTestEtcd } from "../../src/testing/index.ts";
 import { FaultyProxy, testsOnEachServer } from "../client/servers.ts";
 import { waitMsMax } from "../wait-limit.ts";

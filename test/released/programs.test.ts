@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { parseImport } from "../../src/operations/transfer/index.ts";
+import { parseImport } from "../../src/configuration/transfer/index.ts";
 import { checkExamples, programOf } from "../client/page-examples.ts";
 import { assertCompiles } from "../type-check.ts";
 import { withAutopilot } from "./released-data.ts";

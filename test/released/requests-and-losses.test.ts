@@ -9,7 +9,7 @@ import {
   planApproval,
   readRequest,
   reviewOf,
-} from "../../src/operations/requests/index.ts";
+} from "../../src/configuration/requests/index.ts";
 import { longTimeouts } from "../e2e/command.ts";
 import { untilTrue } from "../until.ts";
 import { ctl, quorate, releasesSince, startOn, unpack } from "./released-data.ts";

@@ -4,7 +4,7 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { test } from "node:test";
 import { seededRandom } from "../../src/base/index.ts";
-import { combineFiles, parseImport } from "../../src/operations/transfer/index.ts";
+import { combineFiles, parseImport } from "../../src/configuration/transfer/index.ts";
 import { pythonParsers, whyNoPytest } from "../client/recipe-tools.ts";
 import { seedsFrom } from "../seed.ts";
 import { deliver, directoryWith } from "./delivery.ts";

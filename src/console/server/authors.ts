@@ -1,6 +1,6 @@
 // Who made changes, as far as the members and the audit logs on this machine know.
-import { describeAuthor, readAuthors } from "../../operations/history/index.ts";
-import { unescaped } from "../../operations/values/index.ts";
+import { describeAuthor, readAuthors } from "../../configuration/history/index.ts";
+import { unescaped } from "../../values/index.ts";
 import { auditSlackMs, findAuthors } from "./audit-search.ts";
 import type { Context } from "./context.ts";
 import { mayReadEverything } from "./reads/access.ts";

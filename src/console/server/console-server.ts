@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { httpUrlOf, parseEndpoints } from "../../base/index.ts";
-import type { ClusterAccess } from "../../operations/connection/index.ts";
+import type { ClusterAccess } from "../../connection/index.ts";
 import type { Clock } from "../../io/host/index.ts";
 import type { ConsoleAddress } from "../../server/extensions/console-settings/index.ts";
 import { answerLines, failureLine } from "./calls.ts";

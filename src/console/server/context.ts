@@ -9,15 +9,15 @@ import {
   prefixEnd,
 } from "../../base/index.ts";
 import type { Etcd, WatchEvent } from "../../client/index.ts";
-import type { ClusterAccess } from "../../operations/connection/index.ts";
+import type { ClusterAccess } from "../../connection/index.ts";
 import {
   contains,
   historyOf,
   type KeyRange,
   type RangeSet,
-} from "../../operations/history/index.ts";
+} from "../../configuration/history/index.ts";
 import type { Clock } from "../../io/host/index.ts";
-import { unescaped } from "../../operations/values/index.ts";
+import { unescaped } from "../../values/index.ts";
 import type { Sharing } from "../../server/extensions/console-settings/index.ts";
 import type { Downloads } from "./downloads.ts";
 

@@ -1,6 +1,6 @@
 // Keeps a live view within its user's rights. etcd checks them only when a watch begins.
 import { Code, op, type WatchEvent, type WatchOptions } from "../../client/index.ts";
-import type { RangeSet } from "../../operations/history/index.ts";
+import type { RangeSet } from "../../configuration/history/index.ts";
 import type { Context } from "./context.ts";
 
 const liveIntervalMs = 200;

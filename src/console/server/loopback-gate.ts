@@ -4,7 +4,7 @@ import type { IncomingMessage } from "node:http";
 import { isLoopbackHost } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
 import type { Clock } from "../../io/host/index.ts";
-import { type ClusterAccess, connectWith } from "../../operations/connection/index.ts";
+import { type ClusterAccess, connectWith } from "../../connection/index.ts";
 import { Downloads } from "./downloads.ts";
 import { callBytesMax, type Gate } from "./gate.ts";
 

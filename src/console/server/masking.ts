@@ -1,12 +1,6 @@
 // What a page gets in place of a value that looks like a secret.
 import { equalBytes } from "../../base/index.ts";
-import {
-  difference,
-  type DiffLine,
-  type DiffSize,
-  formatted,
-  textOf,
-} from "../../operations/values/index.ts";
+import { difference, type DiffLine, type DiffSize, formatted, textOf } from "../../values/index.ts";
 import {
   containsSecret,
   hasSecretSection,

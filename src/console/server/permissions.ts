@@ -1,7 +1,7 @@
 // Narrows a selection to the keys that the page's user may read.
 import { isOpenEnd, openEnd } from "../../base/index.ts";
 import { type Etcd, isPermissionDenied, op, type Target } from "../../client/index.ts";
-import { userNameOf } from "../../operations/connection/index.ts";
+import { userNameOf } from "../../connection/index.ts";
 import {
   covers,
   intersect,
@@ -11,8 +11,8 @@ import {
   type RangeSet,
   readableParts,
   readPermissions,
-} from "../../operations/history/index.ts";
-import { escapeBytes, unescaped } from "../../operations/values/index.ts";
+} from "../../configuration/history/index.ts";
+import { escapeBytes, unescaped } from "../../values/index.ts";
 import { type Context, prefixOf, rangeOf, type Selection } from "./context.ts";
 import { cachedForPolls } from "./role-cache.ts";
 

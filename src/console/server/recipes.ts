@@ -1,12 +1,7 @@
 // Reads and writes of keys, as commands to copy.
 import { id64Hex, id64Signed, isOpenEnd, quoteBytes } from "../../base/index.ts";
-import { isOneKey, type KeyRange } from "../../operations/history/index.ts";
-import {
-  bytesLiteral,
-  type Commands,
-  commandsOf,
-  type Recipe,
-} from "../../operations/values/index.ts";
+import { isOneKey, type KeyRange } from "../../configuration/history/index.ts";
+import { bytesLiteral, type Commands, commandsOf, type Recipe } from "../../values/index.ts";
 import { type Context, prefixOf } from "./context.ts";
 
 export function commandsFor(

@@ -4,7 +4,7 @@
 // publish it as a metric, so a poll reads the roles again only if that revision is different or unknown. The
 // roles only decide which requests are sent, and etcd checks each of them.
 import type { Etcd } from "../../client/index.ts";
-import type { ClusterAccess } from "../../operations/connection/index.ts";
+import type { ClusterAccess } from "../../connection/index.ts";
 import { fetchMetrics } from "../../operations/metrics/index.ts";
 import type { Context } from "./context.ts";
 

@@ -1,8 +1,8 @@
 // Guesses which values are secrets, so that no page shows them to everyone near the screen.
 // This is not access control: whoever may read a key can ask for its value.
 import { latin1FromBytes } from "../../base/index.ts";
-import { isRecordKey, requestsPrefix } from "../../operations/history/index.ts";
-import { parseRequest } from "../../operations/requests/index.ts";
+import { isRecordKey, requestsPrefix } from "../../configuration/history/index.ts";
+import { parseRequest } from "../../configuration/requests/index.ts";
 
 /** These count anywhere in a name, as in `PGPASSWORD` or `clientsecret`. */
 const secretPart =

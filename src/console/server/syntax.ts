@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { type Document, isCollection, isScalar, parseAllDocuments, visit } from "yaml";
 import { errorText } from "../../base/index.ts";
-import { indentJson } from "../../operations/values/index.ts";
+import { indentJson } from "../../values/index.ts";
 
 export type Syntax = "Text" | "JSON" | "YAML";
 export type Layout = "JSON" | "compact JSON" | "YAML";

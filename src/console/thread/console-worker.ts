@@ -3,7 +3,7 @@ import { parentPort, workerData } from "node:worker_threads";
 import { type ConsoleOptions, startConsole } from "../server/index.ts";
 import type { ConsoleAddress } from "../../server/extensions/console-settings/index.ts";
 import { nodeClock } from "../../io/host/node/index.ts";
-import type { ClusterAccess } from "../../operations/connection/index.ts";
+import type { ClusterAccess } from "../../connection/index.ts";
 
 const { endpoint, tls, address, ...options } = workerData as ConsoleOptions & {
   endpoint: string;

@@ -17,8 +17,8 @@ import {
 import { Wire } from "../../client/wire/index.ts";
 import { failureText, nodeHost, nodeLog } from "../../io/host/node/index.ts";
 import { type Call, ExitError } from "../../io/command-line/index.ts";
-import type { ClusterAccess } from "../../operations/connection/index.ts";
-import { momentForms, parseMoment } from "../../operations/history/index.ts";
+import type { ClusterAccess } from "../../connection/index.ts";
+import { momentForms, parseMoment } from "../../configuration/history/index.ts";
 import {
   loadTls,
   pause,

@@ -1,11 +1,7 @@
 // Reads the arguments and flags that several commands share.
 import { escapeForTerminal } from "../../base/index.ts";
 import type { Etcd, Target } from "../../client/index.ts";
-import {
-  summarizeValue,
-  describeValue,
-  furtherDifferences,
-} from "../../operations/values/index.ts";
+import { summarizeValue, describeValue, furtherDifferences } from "../../values/index.ts";
 import { type Call, ExitError } from "../../io/command-line/index.ts";
 
 /** The key that a command names, or its prefix with `--prefix`. */

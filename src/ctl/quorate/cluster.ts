@@ -3,7 +3,7 @@ import { escapeForTerminal } from "../../base/index.ts";
 import { type Etcd, EtcdError, isCompacted } from "../../client/index.ts";
 import { type Call, ExitError } from "../../io/command-line/index.ts";
 import { hintFor, readSettings, type Settings } from "../etcdctl/cluster/index.ts";
-import { connectWith, OperationError } from "../../operations/connection/index.ts";
+import { connectWith, OperationError } from "../../connection/index.ts";
 
 /** Runs `work` with a client. A failure prints one line, with advice where possible. */
 export async function withEtcd(

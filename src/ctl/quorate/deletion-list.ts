@@ -8,7 +8,7 @@ import {
   type OpenDeletion,
   rangeOf,
   timesFrom,
-} from "../../operations/history/index.ts";
+} from "../../configuration/history/index.ts";
 import { repeatedFlag, suggestedCommand } from "../printing/index.ts";
 import { exclusionsOf } from "./exclusions.ts";
 import { timeWords } from "./moments.ts";

@@ -1,7 +1,7 @@
 // The flag `--exclude`.
 import { type Etcd, isPermissionDenied } from "../../client/index.ts";
-import { contains, type Plan, rangeOf } from "../../operations/history/index.ts";
-import { escapeBytes, unescaped } from "../../operations/values/index.ts";
+import { contains, type Plan, rangeOf } from "../../configuration/history/index.ts";
+import { escapeBytes, unescaped } from "../../values/index.ts";
 import { type Call, ExitError } from "../../io/command-line/index.ts";
 
 type Exclusion = Uint8Array | { readonly prefix: Uint8Array };

@@ -2,8 +2,8 @@
 import { errorText } from "../../base/index.ts";
 import { type Etcd, isPermissionDenied, type Pair } from "../../client/index.ts";
 import { type Call, ExitError } from "../../io/command-line/index.ts";
-import { type ClusterAccess, userNameOf } from "../../operations/connection/index.ts";
-import { mayHideKeys, readableParts, readPermissions } from "../../operations/history/index.ts";
+import { type ClusterAccess, userNameOf } from "../../connection/index.ts";
+import { mayHideKeys, readableParts, readPermissions } from "../../configuration/history/index.ts";
 import { pagesAt, revisionOf } from "./moments.ts";
 
 /** Only `--readable` allows an incomplete export. A script must fail when it loses a permission. */

@@ -3,8 +3,8 @@ import { isUtf8 } from "node:buffer";
 import { readdir, readFile, realpath, stat } from "node:fs/promises";
 import { join, sep } from "node:path";
 import { escapeForTerminal } from "../../base/index.ts";
-import type { WantedKey } from "../../operations/history/index.ts";
-import { escapeBytes } from "../../operations/values/index.ts";
+import type { WantedKey } from "../../configuration/history/index.ts";
+import { escapeBytes } from "../../values/index.ts";
 
 interface DirectoryOptions {
   readonly prefix: Uint8Array;

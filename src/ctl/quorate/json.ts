@@ -8,8 +8,8 @@ import {
   type Plan,
   planNotes,
   type Report,
-} from "../../operations/history/index.ts";
-import { textOf } from "../../operations/values/index.ts";
+} from "../../configuration/history/index.ts";
+import { textOf } from "../../values/index.ts";
 
 /** `{ key: "text" }`, or `{ keyBase64: "…" }` for bytes that are not UTF-8. */
 export function bytesJson(name: "key" | "name" | "value", bytes: Uint8Array): object {

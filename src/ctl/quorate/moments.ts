@@ -9,7 +9,7 @@ import {
   type RevisionTime,
   scan,
   timeText,
-} from "../../operations/history/index.ts";
+} from "../../configuration/history/index.ts";
 import { type Call, ExitError } from "../../io/command-line/index.ts";
 
 /** The revision that a flag names, directly or by a time; undefined if the flag is not given. */

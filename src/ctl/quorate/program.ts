@@ -1,7 +1,7 @@
 // The arguments and flags of the commands.
 import { storeFlagSpecs } from "../backup/index.ts";
 import { atLeast, between, type CommandSpec, exactly, flags } from "../../io/command-line/index.ts";
-import type { ImportFormat } from "../../operations/transfer/index.ts";
+import type { ImportFormat } from "../../configuration/transfer/index.ts";
 import { render, run } from "./render/commands.ts";
 
 const { bool, int64, string } = flags;

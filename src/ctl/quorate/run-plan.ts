@@ -21,8 +21,8 @@ import {
   reportNotes,
   splitText,
   unwritable,
-} from "../../operations/history/index.ts";
-import { escapeBytes } from "../../operations/values/index.ts";
+} from "../../configuration/history/index.ts";
+import { escapeBytes } from "../../values/index.ts";
 import { type Call, ExitError } from "../../io/command-line/index.ts";
 import { differenceLines, valueFormatter } from "./arguments.ts";
 import { planJson } from "./json.ts";

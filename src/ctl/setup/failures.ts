@@ -1,6 +1,6 @@
 import { errorText, escapeForTerminal } from "../../base/index.ts";
 import { ExitError } from "../../io/command-line/index.ts";
-import { OperationError } from "../../operations/connection/index.ts";
+import { OperationError } from "../../connection/index.ts";
 import { RefusalError, refusalText } from "../../operations/machine/index.ts";
 
 /** Runs `work`, and turns its failure into a message. */

@@ -1,6 +1,6 @@
 // Reports what the autopilot waits for (docs/autopilot.md), from the metrics of Quorate's members.
 import { escapeForTerminal } from "../../base/index.ts";
-import type { ClusterAccess } from "../connection/index.ts";
+import type { ClusterAccess } from "../../connection/index.ts";
 import type { Metrics } from "../metrics/index.ts";
 import {
   type Finding,

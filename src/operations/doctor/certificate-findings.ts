@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { connect } from "node:tls";
 import { type Certificate, CertificatePool, peerCertificates } from "../../io/x509/index.ts";
-import type { ClusterAccess } from "../connection/index.ts";
+import type { ClusterAccess } from "../../connection/index.ts";
 import { nameOf, type SeenMember } from "../members/index.ts";
 import { urlOf } from "../metrics/index.ts";
 import { type Finding, membersText, notApplicable, type Outcome, unchecked } from "./finding.ts";

@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { counted, errorText } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
 import { hashTimeoutMs } from "../../client/wire/index.ts";
-import { type ClusterAccess, connectWith } from "../connection/index.ts";
+import { type ClusterAccess, connectWith } from "../../connection/index.ts";
 import { nameOf, namesOf, refreshMembers } from "../members/index.ts";
 import {
   type Finding,

@@ -1,6 +1,6 @@
 // Looks for a recent loss of most keys, as by a wrong `del --prefix`. An overwritten value is not noticed.
 import { Code, EtcdError } from "../../client/index.ts";
-import { type ClusterAccess, connectWith } from "../connection/index.ts";
+import { type ClusterAccess, connectWith } from "../../connection/index.ts";
 import type { SeenMember } from "../members/index.ts";
 import type { Outcome } from "./finding.ts";
 import { answering, type AnsweringMember } from "./observation.ts";

@@ -2,7 +2,7 @@
 import { counted, errorText, escapeForTerminal } from "../../base/index.ts";
 import { Code, type Etcd, EtcdError } from "../../client/index.ts";
 import { connectionFailureOf, HandshakeError } from "../../client/wire/index.ts";
-import type { ClusterAccess } from "../connection/index.ts";
+import type { ClusterAccess } from "../../connection/index.ts";
 import { type EndpointAnswer, namesOf, surveyMembers } from "../members/index.ts";
 import { autopilotOf } from "./autopilot-findings.ts";
 import { backupFindings, eventFindings, writesBackup } from "./backup-findings.ts";

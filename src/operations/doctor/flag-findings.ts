@@ -1,6 +1,6 @@
 // Finds flags that cause trouble. Go's etcd reports its command line, but not its environment or
 // its configuration file, so a flag that is missing there may still be set.
-import type { ClusterAccess } from "../connection/index.ts";
+import type { ClusterAccess } from "../../connection/index.ts";
 import { nameOf } from "../members/index.ts";
 import { Metrics } from "../metrics/index.ts";
 import { type Finding, membersText, type Outcome, unchecked } from "./finding.ts";

@@ -1,6 +1,6 @@
 // Reads /metrics and /debug/vars of a member, for the checks that need more than its status.
 import { errorText, escapeForTerminal } from "../../base/index.ts";
-import type { ClusterAccess } from "../connection/index.ts";
+import type { ClusterAccess } from "../../connection/index.ts";
 import { fetchMetrics, fetchPage, type MetricsPage, pageOptions, urlOf } from "../metrics/index.ts";
 
 export interface MemberMetrics extends MetricsPage {

@@ -1,6 +1,6 @@
 // Reads the members' plain pages once, and makes the findings that several checks share.
 import { escapeForTerminal } from "../../base/index.ts";
-import type { ClusterAccess } from "../connection/index.ts";
+import type { ClusterAccess } from "../../connection/index.ts";
 import { type EndpointAnswer, nameOf, type SeenMember } from "../members/index.ts";
 import { notListening, notServing } from "./cluster-findings.ts";
 import { type Finding, unchecked } from "./finding.ts";

@@ -3,7 +3,7 @@
 import type { Etcd, PrefixQuota } from "../../client/index.ts";
 import type { SeenMember } from "../members/index.ts";
 import { culpritText, trafficOfMembers } from "../traffic/index.ts";
-import { escapeBytes } from "../values/index.ts";
+import { escapeBytes } from "../../values/index.ts";
 import { type Finding, membersText, notApplicable, type Outcome, unchecked } from "./finding.ts";
 import type { MemberMetrics } from "./pages.ts";
 

@@ -2,7 +2,7 @@
 import { readFileSync, statSync } from "node:fs";
 import { errorText, escapeForTerminal } from "../../base/index.ts";
 import { yamlText } from "../../server/config/index.ts";
-import { OperationError } from "../connection/index.ts";
+import { OperationError } from "../../connection/index.ts";
 
 const fileBytesMax = 1024 * 1024;
 

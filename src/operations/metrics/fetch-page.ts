@@ -7,7 +7,7 @@ import { silentLog } from "../../io/host/index.ts";
 import { nodeClock } from "../../io/host/node/index.ts";
 import { clientTls, defaultTls, noTls } from "../../io/http/index.ts";
 import { connectTls, type TlsDialOptions } from "../../io/x509/index.ts";
-import type { ClusterAccess } from "../connection/index.ts";
+import type { ClusterAccess } from "../../connection/index.ts";
 import { Metrics } from "./metrics.ts";
 
 const answerBytesMax = 64 * 1024 * 1024;

@@ -1,7 +1,7 @@
 // Asks the running cluster for its health and auth, and each member for its version, flags and v2 clients.
 import { errorText } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
-import type { ClusterAccess } from "../connection/index.ts";
+import type { ClusterAccess } from "../../connection/index.ts";
 import {
   checkNames,
   examine,

@@ -5,7 +5,7 @@ import type { Etcd } from "../../client/index.ts";
 import { nodeDisk } from "../../io/host/node/index.ts";
 import { inspectDataDirectory } from "../../offline/inspect/index.ts";
 import type { Config } from "../../server/config/index.ts";
-import type { ClusterAccess } from "../connection/index.ts";
+import type { ClusterAccess } from "../../connection/index.ts";
 import {
   configFileProblem,
   configOf,

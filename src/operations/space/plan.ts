@@ -1,7 +1,7 @@
 // Orders the steps that recover space: compact, defragment the followers, transfer the leadership
 // and defragment the old leader, and disarm the alarms.
 import type { Etcd } from "../../client/index.ts";
-import { OperationError } from "../connection/index.ts";
+import { OperationError } from "../../connection/index.ts";
 import { nameOf } from "../members/index.ts";
 import { successorOf, Recovery } from "./recovery.ts";
 

@@ -1,7 +1,7 @@
 // What each step of a recovery does.
 import { humanSize } from "../../base/index.ts";
 import { type Etcd, isCompacted, type MemberStatus } from "../../client/index.ts";
-import { OperationError } from "../connection/index.ts";
+import { OperationError } from "../../connection/index.ts";
 import { nextPoll, pollMs, namesOf, type SeenMember, seenMembers } from "../members/index.ts";
 
 type HealthyMember = SeenMember & { readonly status: MemberStatus };

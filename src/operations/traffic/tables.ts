@@ -1,7 +1,7 @@
 // Traffic as text. Clients choose their names and keys, so both are escaped.
 import { escapeForTerminal, humanSize } from "../../base/index.ts";
 import type { TrafficDimension, TrafficReport, TrafficRow } from "../../client/index.ts";
-import { escapeBytes } from "../values/index.ts";
+import { escapeBytes } from "../../values/index.ts";
 
 export interface Table {
   readonly header: readonly string[];

@@ -6,7 +6,7 @@ import { ByteWriter } from "../../core/mvcc/index.ts";
 import { decodeKeyValue, decodeRangeResponse, makeRangeRequest } from "../../core/proto/index.ts";
 import { type EtcdMember, hashAt } from "../../server/member/index.ts";
 import { nextPoll } from "../members/index.ts";
-import { summarizeValue } from "../values/index.ts";
+import { summarizeValue } from "../../values/index.ts";
 
 const samplesMax = 200;
 const attemptsMax = 3;

@@ -2,7 +2,7 @@
 import { errorText } from "../../base/index.ts";
 import { residentBytes } from "../../io/host/node/index.ts";
 import { parseFlags } from "../../server/embed/index.ts";
-import type { ClusterAccess } from "../connection/index.ts";
+import type { ClusterAccess } from "../../connection/index.ts";
 import { readCommandLine } from "../doctor/index.ts";
 import { nameOf, type SeenMember } from "../members/index.ts";
 import { fetchMetrics } from "../metrics/index.ts";

@@ -1,7 +1,7 @@
 // Adds the trial's learner to the cluster, and removes it.
 import { errorText, escapeForTerminal } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
-import { OperationError } from "../connection/index.ts";
+import { OperationError } from "../../connection/index.ts";
 import { nextPoll } from "../members/index.ts";
 import { learnerName } from "./learner.ts";
 import type { TrialOptions, TrialPlan } from "./plan.ts";

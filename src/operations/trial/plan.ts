@@ -3,7 +3,7 @@ import { createServer } from "node:net";
 import { errorText, escapeForTerminal, formatDuration, humanSize } from "../../base/index.ts";
 import type { ClusterMember, Etcd } from "../../client/index.ts";
 import type { Config } from "../../server/embed/index.ts";
-import { type ClusterAccess, OperationError } from "../connection/index.ts";
+import { type ClusterAccess, OperationError } from "../../connection/index.ts";
 import { checkNames, examine } from "../doctor/index.ts";
 import { nameOf, namesOf, type SeenMember, seenMembers } from "../members/index.ts";
 import { learnerConfig, learnerName, type LearnerOptions } from "./learner.ts";

@@ -3,7 +3,7 @@ import { errorText, escapeForTerminal, formatDuration } from "../../base/index.t
 import type { Etcd } from "../../client/index.ts";
 import { nodeClock } from "../../io/host/node/index.ts";
 import type { RunningMember } from "../../server/embed/index.ts";
-import { connectWith } from "../connection/index.ts";
+import { connectWith } from "../../connection/index.ts";
 import { nextPoll } from "../members/index.ts";
 import { compare, type Comparison } from "./compare.ts";
 import { learnerName, startLearner } from "./learner.ts";

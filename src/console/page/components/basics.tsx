@@ -1,7 +1,7 @@
 // Small components that every view uses.
 import type { ComponentChildren } from "preact";
 import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
-import type { Commands } from "../../../operations/values/index.ts";
+import type { Commands } from "../../../values/index.ts";
 import { type Loaded, refresh } from "../loading.ts";
 import { linkTo } from "../route.ts";
 import { announceError } from "./toast.tsx";

@@ -1,7 +1,7 @@
 // Differences between values.
 import type { ComponentChildren } from "preact";
 import type { Edit } from "../../server/index.ts";
-import type { DiffLine } from "../../../operations/values/index.ts";
+import type { DiffLine } from "../../../values/index.ts";
 import { counted, KeyLink } from "./basics.tsx";
 import { Revealable, sidesOf } from "./secrets.tsx";
 

@@ -1,7 +1,7 @@
 // The inputs of an action's dialog.
 import { useState } from "preact/hooks";
 import { errorText } from "../../../base/index.ts";
-import type { Draft } from "../../../operations/values/index.ts";
+import type { Draft } from "../../../values/index.ts";
 import { ValueEditor } from "../editor/value-editor.tsx";
 import { encodedFile } from "../files.ts";
 

@@ -1,7 +1,7 @@
 // The editor of a value, with its syntax check and its choice of encoding.
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { errorText } from "../../../base/index.ts";
-import type { Draft } from "../../../operations/values/index.ts";
+import type { Draft } from "../../../values/index.ts";
 import type { Layout, Syntax } from "../../server/index.ts";
 import { call } from "../api.ts";
 import { mayDiscardDraft } from "../draft.ts";

@@ -1,7 +1,7 @@
 // One key: its value and its history.
 import { useState } from "preact/hooks";
 import { humanSize } from "../../../base/index.ts";
-import type { Format } from "../../../operations/values/index.ts";
+import type { Format } from "../../../values/index.ts";
 import { type Answer, call, download } from "../api.ts";
 import { useCall } from "../loading.ts";
 import { Action } from "../components/action-dialog.tsx";

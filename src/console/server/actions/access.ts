@@ -1,7 +1,7 @@
 // Changes to users, roles and permissions.
 import type { Access, Target } from "../../../client/index.ts";
-import { isOneKey, type KeyRange } from "../../../operations/history/index.ts";
-import { unescaped } from "../../../operations/values/index.ts";
+import { isOneKey, type KeyRange } from "../../../configuration/history/index.ts";
+import { unescaped } from "../../../values/index.ts";
 import { type Context, rangeOf } from "../context.ts";
 import { rangeForms } from "../recipes.ts";
 import type { Plan } from "./plan.ts";

@@ -1,8 +1,8 @@
 // Takes a renderer that has died out of the count of machines, by deleting its record.
 import { op, when } from "../../../client/index.ts";
-import { decodeRecord, revokeIfUnused } from "../../../operations/delivery/index.ts";
-import { unwritable } from "../../../operations/history/index.ts";
-import { escapeBytes, unescaped } from "../../../operations/values/index.ts";
+import { decodeRecord, revokeIfUnused } from "../../../configuration/delivery/index.ts";
+import { unwritable } from "../../../configuration/history/index.ts";
+import { escapeBytes, unescaped } from "../../../values/index.ts";
 import type { Context } from "../context.ts";
 import { permissionsOf } from "../permissions.ts";
 import { forbiddenText } from "./key-changes.ts";

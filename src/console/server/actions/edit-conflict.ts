@@ -1,7 +1,7 @@
 // What an editor is offered when somebody else has written the key meanwhile.
 import { id64FromHex, id64Hex } from "../../../base/index.ts";
 import type { Pair } from "../../../client/index.ts";
-import { bytesOfDraft, type Draft, draftOf, textOf } from "../../../operations/values/index.ts";
+import { bytesOfDraft, type Draft, draftOf, textOf } from "../../../values/index.ts";
 import { editOfVersions, type EditOptions } from "../reads/edit.ts";
 import { mergeTexts } from "./merge.ts";
 import type { Conflict } from "./plan.ts";

@@ -4,9 +4,9 @@ import {
   applyPromotion,
   planPromotion,
   whyTooLarge,
-} from "../../../operations/environments/index.ts";
-import { keysWrittenSince } from "../../../operations/history/index.ts";
-import { unescaped } from "../../../operations/values/index.ts";
+} from "../../../configuration/environments/index.ts";
+import { keysWrittenSince } from "../../../configuration/history/index.ts";
+import { unescaped } from "../../../values/index.ts";
 import type { Context } from "../context.ts";
 import { permissionsOf } from "../permissions.ts";
 import { type Prefixes, readPrefixes } from "../reads/environments.ts";

@@ -12,7 +12,7 @@ import {
   readableParts,
   timeText,
   unwritable,
-} from "../../../operations/history/index.ts";
+} from "../../../configuration/history/index.ts";
 import { type ChangeFilter, passes } from "../change-filter.ts";
 import {
   type Context,

@@ -1,6 +1,6 @@
 // Everything the page can change. Each action makes a plan, which the page shows before it asks to run it.
 import { isCompacted } from "../../../client/index.ts";
-import { keyList } from "../../../operations/history/index.ts";
+import { keyList } from "../../../configuration/history/index.ts";
 import type { Context } from "../context.ts";
 import { commandsFor } from "../recipes.ts";
 import { accessActions } from "./access.ts";

@@ -1,4 +1,4 @@
-// Shows and applies a plan of `operations/history`. Undo, restore, copy, rename and import all use
+// Shows and applies a plan of `configuration/history`. Undo, restore, copy, rename and import all use
 // it.
 import {
   applyPlan,
@@ -23,8 +23,8 @@ import {
   reportNotes,
   splitText,
   unwritable,
-} from "../../../operations/history/index.ts";
-import { escapeBytes } from "../../../operations/values/index.ts";
+} from "../../../configuration/history/index.ts";
+import { escapeBytes } from "../../../values/index.ts";
 import type { Context } from "../context.ts";
 import { secrecyOfAll } from "../masking.ts";
 import { editOf } from "../reads/edit.ts";

@@ -1,8 +1,8 @@
 // Writing and deleting keys. Nothing is overwritten that the user has not seen.
 import { id64FromHex, parseDuration } from "../../../base/index.ts";
 import type { Etcd } from "../../../client/index.ts";
-import { currentOf } from "../../../operations/history/index.ts";
-import { bytesOfDraft, type Draft, isJson, unescaped } from "../../../operations/values/index.ts";
+import { currentOf } from "../../../configuration/history/index.ts";
+import { bytesOfDraft, type Draft, isJson, unescaped } from "../../../values/index.ts";
 import type { Context } from "../context.ts";
 import { permissionsOf } from "../permissions.ts";
 import { editOfVersions } from "../reads/edit.ts";

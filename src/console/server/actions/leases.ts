@@ -1,6 +1,6 @@
 // Granting, renewing and revoking leases.
 import { compareBytes, id64FromHex, id64Signed } from "../../../base/index.ts";
-import { withPairs } from "../../../operations/history/index.ts";
+import { withPairs } from "../../../configuration/history/index.ts";
 import type { Context } from "../context.ts";
 import { editOf } from "../reads/edit.ts";
 import type { Plan } from "./plan.ts";

@@ -1,5 +1,5 @@
 // Merges two edits of one text, line by line.
-import { isJson } from "../../../operations/values/index.ts";
+import { isJson } from "../../../values/index.ts";
 import { layOut } from "../syntax.ts";
 import { hasCheckedFields, keepsBothChanges } from "./merge-check.ts";
 import {

@@ -1,5 +1,5 @@
-import type { Change, Permissions } from "../../../operations/history/index.ts";
-import type { Recipe } from "../../../operations/values/index.ts";
+import type { Change, Permissions } from "../../../configuration/history/index.ts";
+import type { Recipe } from "../../../values/index.ts";
 import type { Edit, EditOptions } from "../reads/edit.ts";
 import type { TypeWarning } from "./type-warnings.ts";
 

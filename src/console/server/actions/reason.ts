@@ -1,6 +1,6 @@
 // Gives an edit or a promotion a reason, or turns it into a change request.
 import { randomUUID } from "node:crypto";
-import { unwritable } from "../../../operations/history/index.ts";
+import { unwritable } from "../../../configuration/history/index.ts";
 import {
   commit,
   commonTarget,
@@ -11,8 +11,8 @@ import {
   requestKeyOf,
   type Statement,
   whyUnrecordable,
-} from "../../../operations/requests/index.ts";
-import { escapeBytes } from "../../../operations/values/index.ts";
+} from "../../../configuration/requests/index.ts";
+import { escapeBytes } from "../../../values/index.ts";
 import type { Context } from "../context.ts";
 import { userOf } from "../permissions.ts";
 import type { Plan, Progress } from "./plan.ts";

@@ -7,7 +7,7 @@ import {
   type RangeSet,
   readableParts,
   sideBySide,
-} from "../../../operations/history/index.ts";
+} from "../../../configuration/history/index.ts";
 import { type Context, currentRevision, rangeOf, type Selection } from "../context.ts";
 import { hiddenKeyWarnings, labelOf, permissionsOf } from "../permissions.ts";
 import { type Edit, editOfVersions } from "../reads/edit.ts";

@@ -7,8 +7,8 @@ import {
   planWithdrawal,
   type Review,
   targetOf,
-} from "../../../operations/requests/index.ts";
-import { escapeBytes, unescaped } from "../../../operations/values/index.ts";
+} from "../../../configuration/requests/index.ts";
+import { escapeBytes, unescaped } from "../../../values/index.ts";
 import type { Context } from "../context.ts";
 import { permissionsOf } from "../permissions.ts";
 import { readReview } from "../reads/requests.ts";

@@ -2,7 +2,7 @@
 //
 // The server keeps no plans. It makes the plan again at the reviewed revision, and compares the fingerprints.
 import { createHash } from "node:crypto";
-import { keyList } from "../../../operations/history/index.ts";
+import { keyList } from "../../../configuration/history/index.ts";
 import type { Plan } from "./plan.ts";
 
 export function fingerprintOf(parts: Iterable<Uint8Array | string>): string {

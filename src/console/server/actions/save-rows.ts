@@ -1,7 +1,7 @@
 // Saves the edited rows of a table in one transaction.
 import { equalBytes } from "../../../base/index.ts";
 import { type Etcd, op, type Pair, when } from "../../../client/index.ts";
-import { whyTooLarge } from "../../../operations/environments/index.ts";
+import { whyTooLarge } from "../../../configuration/environments/index.ts";
 import {
   type Change,
   changesMax,
@@ -10,8 +10,8 @@ import {
   isTooManyOperations,
   keyCount,
   withPairs,
-} from "../../../operations/history/index.ts";
-import { bytesOfDraft, type Draft, unescaped } from "../../../operations/values/index.ts";
+} from "../../../configuration/history/index.ts";
+import { bytesOfDraft, type Draft, unescaped } from "../../../values/index.ts";
 import type { Context } from "../context.ts";
 import { permissionsOf } from "../permissions.ts";
 import { conflictOf, type OpenedVersion } from "./edit-conflict.ts";

@@ -9,7 +9,7 @@ import {
   type RangeSet,
   readableParts,
   type WantedKey,
-} from "../../../operations/history/index.ts";
+} from "../../../configuration/history/index.ts";
 import {
   combineFiles,
   type Imported,
@@ -18,8 +18,8 @@ import {
   parseImport,
   storedKeyNotes,
   warningsLast,
-} from "../../../operations/transfer/index.ts";
-import { escapeBytes, unescaped } from "../../../operations/values/index.ts";
+} from "../../../configuration/transfer/index.ts";
+import { escapeBytes, unescaped } from "../../../values/index.ts";
 import { type Context, currentRevision, rangeOf, type Selection } from "../context.ts";
 import { hiddenKeyWarnings, permissionsOf } from "../permissions.ts";
 import { commandsFor, deleteRecipe } from "../recipes.ts";

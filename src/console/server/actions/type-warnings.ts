@@ -1,8 +1,8 @@
 // Warns of a value that looks like a list, number or boolean, but that `render` would deliver as text.
-// The rules for types are those of `operations/settings`. This file only decides when to mention them.
-import { formatOfFile } from "../../../operations/render/index.ts";
-import { isTypedValue, whyText } from "../../../operations/settings/index.ts";
-import { escapeBytes, textOf } from "../../../operations/values/index.ts";
+// The rules for types are those of `settings`. This file only decides when to mention them.
+import { formatOfFile } from "../../../configuration/render/index.ts";
+import { isTypedValue, whyText } from "../../../settings/index.ts";
+import { escapeBytes, textOf } from "../../../values/index.ts";
 import { looksSecret } from "../secrets.ts";
 
 export interface TypeWarning {

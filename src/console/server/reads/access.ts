@@ -6,8 +6,8 @@ import {
   isOneKey,
   rangeOfGrant,
   readGrants,
-} from "../../../operations/history/index.ts";
-import { escapeBytes, unescaped } from "../../../operations/values/index.ts";
+} from "../../../configuration/history/index.ts";
+import { escapeBytes, unescaped } from "../../../values/index.ts";
 import { type Context, prefixOf, type Scope, type Selection } from "../context.ts";
 import { labelOf, mayRead, userOf } from "../permissions.ts";
 import { cachedForPolls } from "../role-cache.ts";

@@ -1,7 +1,7 @@
 // Changes by revision, newest first, from history and as they happen.
 import { isCompacted, type WatchEvent } from "../../../client/index.ts";
 import type { Clock } from "../../../io/host/index.ts";
-import { escapeBytes, unescaped } from "../../../operations/values/index.ts";
+import { escapeBytes, unescaped } from "../../../values/index.ts";
 import { type ChangeFilter, passes } from "../change-filter.ts";
 import { type Context, currentRevision, eventsBetween, rangeOf } from "../context.ts";
 import { liveAnswers } from "../live.ts";
@@ -13,7 +13,7 @@ import { reasonsOf, type RequestSummary } from "./requests.ts";
 import { compactedLine } from "./reveal.ts";
 import { type RevisionTime, withTimes } from "./times.ts";
 import { versionDigest } from "./version-digest.ts";
-import { isClaimKey, type RangeSet } from "../../../operations/history/index.ts";
+import { isClaimKey, type RangeSet } from "../../../configuration/history/index.ts";
 
 /** What one revision did to the keys that pass the filter. */
 export interface ChangeSet {

@@ -18,7 +18,7 @@ import {
   releaseOf,
 } from "../../../operations/doctor/index.ts";
 import { nameOf, type SeenMember, seenMembers } from "../../../operations/members/index.ts";
-import { storedSizes } from "../../../operations/sizes/index.ts";
+import { storedSizes } from "../../../configuration/sizes/index.ts";
 import {
   culpritText,
   quotaTable,

@@ -1,6 +1,6 @@
 // What differs between two revisions.
-import { changesBetween, isOwnTarget, isRecordKey } from "../../../operations/history/index.ts";
-import { escapeBytes } from "../../../operations/values/index.ts";
+import { changesBetween, isOwnTarget, isRecordKey } from "../../../configuration/history/index.ts";
+import { escapeBytes } from "../../../values/index.ts";
 import { type Context, currentRevision, rangeOf, type Selection } from "../context.ts";
 import { fromCursor, readableRanges } from "../permissions.ts";
 import { commandsFor, listRecipe } from "../recipes.ts";

@@ -13,7 +13,7 @@ import {
   type RendererDelivery,
   ReportSet,
   reportsPrefix,
-} from "../../../operations/delivery/index.ts";
+} from "../../../configuration/delivery/index.ts";
 import {
   covers,
   isRecordKey,
@@ -22,9 +22,9 @@ import {
   type RangeSet,
   revisionAt,
   UnknownRevisionError,
-} from "../../../operations/history/index.ts";
-import { staleCodes } from "../../../operations/render/index.ts";
-import { escapeBytes } from "../../../operations/values/index.ts";
+} from "../../../configuration/history/index.ts";
+import { staleCodes } from "../../../configuration/render/index.ts";
+import { escapeBytes } from "../../../values/index.ts";
 import { type Context, currentRevision, eventsBetween, type Selection } from "../context.ts";
 import { liveAnswers } from "../live.ts";
 import { mayRead, permissionsOf, readableRanges } from "../permissions.ts";

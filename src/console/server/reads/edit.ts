@@ -9,7 +9,7 @@ import {
   draftOf,
   escapeBytes,
   isCut,
-} from "../../../operations/values/index.ts";
+} from "../../../values/index.ts";
 import type { Context } from "../context.ts";
 import { checkSyntax, layOut, type Layout, type Syntax } from "../syntax.ts";
 import { maskedDifference, secrecyOfAll } from "../masking.ts";

@@ -1,11 +1,14 @@
 // What differs between two prefixes.
 import type { Pair } from "../../../client/index.ts";
-import { compareEnvironments, type Environments } from "../../../operations/environments/index.ts";
-import { rangeOf } from "../../../operations/history/index.ts";
-import { escapeBytes, unescaped } from "../../../operations/values/index.ts";
+import {
+  compareEnvironments,
+  type Environments,
+} from "../../../configuration/environments/index.ts";
+import { rangeOf } from "../../../configuration/history/index.ts";
+import { escapeBytes, unescaped } from "../../../values/index.ts";
 import { type Context, currentRevision } from "../context.ts";
 import { type Edit, editOf } from "./edit.ts";
-import { explainDenied } from "../../../operations/connection/index.ts";
+import { explainDenied } from "../../../connection/index.ts";
 import type { Sides } from "./reveal.ts";
 
 const listedKeysMax = 128;

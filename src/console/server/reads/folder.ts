@@ -6,14 +6,8 @@ import {
   isOwnTarget,
   ownRange,
   type RangeSet,
-} from "../../../operations/history/index.ts";
-import {
-  draftOf,
-  escapeBytes,
-  render,
-  shortValue,
-  unescaped,
-} from "../../../operations/values/index.ts";
+} from "../../../configuration/history/index.ts";
+import { draftOf, escapeBytes, render, shortValue, unescaped } from "../../../values/index.ts";
 import type { Context } from "../context.ts";
 import { fromCursor, hiddenKeyWarnings, readableRanges } from "../permissions.ts";
 import { looksSecret } from "../secrets.ts";

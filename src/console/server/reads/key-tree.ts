@@ -1,8 +1,8 @@
 // One level of the key tree. etcd has no folders, so the listing jumps over the keys inside each one.
 import { isOpenEnd, keyAfter, openEnd } from "../../../base/index.ts";
 import { prefixEnd } from "../../../client/wire/index.ts";
-import { intersect, rangeOf } from "../../../operations/history/index.ts";
-import { escapeBytes, unescaped } from "../../../operations/values/index.ts";
+import { intersect, rangeOf } from "../../../configuration/history/index.ts";
+import { escapeBytes, unescaped } from "../../../values/index.ts";
 import type { Context } from "../context.ts";
 import { fromCursor, readableRanges } from "../permissions.ts";
 

@@ -1,15 +1,13 @@
 // Finding keys and reading their values.
 import { id64Hex, keyAfter } from "../../../base/index.ts";
 import { when } from "../../../client/index.ts";
-import { listRanges } from "../../../operations/history/index.ts";
-import { exporter, type ExportFormat, exportFormats } from "../../../operations/transfer/index.ts";
+import { listRanges } from "../../../configuration/history/index.ts";
 import {
-  draftOf,
-  type Format,
-  formatted,
-  escapeBytes,
-  unescaped,
-} from "../../../operations/values/index.ts";
+  exporter,
+  type ExportFormat,
+  exportFormats,
+} from "../../../configuration/transfer/index.ts";
+import { draftOf, type Format, formatted, escapeBytes, unescaped } from "../../../values/index.ts";
 import { typeNoteOf } from "../actions/type-warnings.ts";
 import { keyMentions, valueMentions } from "../change-filter.ts";
 import { type Context, currentRevision, rangeOf, type Selection } from "../context.ts";

@@ -1,8 +1,8 @@
 // Leases with their time left and their keys.
 import { compareBytes, id64Hex } from "../../../base/index.ts";
 import { isPermissionDenied } from "../../../client/index.ts";
-import { escapeBytes } from "../../../operations/values/index.ts";
-import { listRanges } from "../../../operations/history/index.ts";
+import { escapeBytes } from "../../../values/index.ts";
+import { listRanges } from "../../../configuration/history/index.ts";
 import type { Context } from "../context.ts";
 import { readableRanges } from "../permissions.ts";
 

@@ -2,7 +2,7 @@
 // machine has a value only if no later change has replaced that value.
 import { compareBytes, equalBytes, keyAfter, latin1FromBytes } from "../../../base/index.ts";
 import type { WatchEvent } from "../../../client/index.ts";
-import { intersect, type RangeSet } from "../../../operations/history/index.ts";
+import { intersect, type RangeSet } from "../../../configuration/history/index.ts";
 import { type Context, currentRevision, eventsBetween } from "../context.ts";
 
 interface KnownKeys {

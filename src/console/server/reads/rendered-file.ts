@@ -1,13 +1,13 @@
 // The file that `quorate render` would write, without the values that look like secrets.
 import { errorText } from "../../../base/index.ts";
-import { OperationError } from "../../../operations/connection/index.ts";
+import { OperationError } from "../../../connection/index.ts";
 import {
   lacksSeparator,
   readLayers,
   renderLayers,
   type RenderOptions,
-} from "../../../operations/render/index.ts";
-import { escapeBytes, render, textOf, unescaped } from "../../../operations/values/index.ts";
+} from "../../../configuration/render/index.ts";
+import { escapeBytes, render, textOf, unescaped } from "../../../values/index.ts";
 import type { Context } from "../context.ts";
 import { commandsFor } from "../recipes.ts";
 import { looksSecret } from "../secrets.ts";

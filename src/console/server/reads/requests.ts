@@ -10,7 +10,7 @@ import {
   type RangeSet,
   requestsPrefix,
   unwritable,
-} from "../../../operations/history/index.ts";
+} from "../../../configuration/history/index.ts";
 import {
   checkDecisions,
   type CheckedDecision,
@@ -29,8 +29,8 @@ import {
   reviewOf,
   targetOf,
   writersOf,
-} from "../../../operations/requests/index.ts";
-import { escapeBytes, unescaped } from "../../../operations/values/index.ts";
+} from "../../../configuration/requests/index.ts";
+import { escapeBytes, unescaped } from "../../../values/index.ts";
 import { forbiddenText } from "../actions/key-changes.ts";
 import { fingerprintOf } from "../actions/review.ts";
 import type { Context } from "../context.ts";

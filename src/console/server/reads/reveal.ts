@@ -1,6 +1,6 @@
 // One difference with its secrets, for a user who has pressed Show. The list around it is not read again.
 import { isCompacted } from "../../../client/index.ts";
-import { difference, type DiffLine, unescaped } from "../../../operations/values/index.ts";
+import { difference, type DiffLine, unescaped } from "../../../values/index.ts";
 import type { Context } from "../context.ts";
 
 interface Side {

@@ -1,7 +1,7 @@
 // Registered instances, locks and elections, live.
 import { latin1FromBytes } from "../../../base/index.ts";
 import type { Pair } from "../../../client/index.ts";
-import { listRanges } from "../../../operations/history/index.ts";
+import { listRanges } from "../../../configuration/history/index.ts";
 import { type Context, currentRevision } from "../context.ts";
 import { liveAnswers } from "../live.ts";
 import { readableRanges } from "../permissions.ts";

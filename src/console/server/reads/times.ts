@@ -5,7 +5,7 @@ import {
   parseMoment,
   revisionAt,
   timeText,
-} from "../../../operations/history/index.ts";
+} from "../../../configuration/history/index.ts";
 import type { Context } from "../context.ts";
 
 export interface RevisionTime {

@@ -8,7 +8,7 @@ import { randomBytes } from "node:crypto";
 import { type Etcd, EtcdError } from "../../../client/index.ts";
 import { errors } from "../../../core/errors/index.ts";
 import type { Cancel, Clock } from "../../../io/host/index.ts";
-import { type ClusterAccess, connectWith } from "../../../operations/connection/index.ts";
+import { type ClusterAccess, connectWith } from "../../../connection/index.ts";
 import { Downloads } from "../downloads.ts";
 import { SignInNeeded } from "../failure.ts";
 import { mayReadEverything } from "../reads/access.ts";

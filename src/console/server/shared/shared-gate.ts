@@ -6,7 +6,7 @@ import { type BlockList, isIP } from "node:net";
 import { type Etcd, EtcdError } from "../../../client/index.ts";
 import { errors } from "../../../core/errors/index.ts";
 import type { Clock } from "../../../io/host/index.ts";
-import { type ClusterAccess, connectWith } from "../../../operations/connection/index.ts";
+import { type ClusterAccess, connectWith } from "../../../connection/index.ts";
 import { type Sharing, subnetsOf } from "../../../server/extensions/console-settings/index.ts";
 import { SignInNeeded } from "../failure.ts";
 import { callBytesMax, type Caller, type CallRequest, type Gate } from "../gate.ts";

@@ -30,7 +30,7 @@ import {
 } from "../../../backup/index.ts";
 import { type Etcd, isCompacted } from "../../../client/index.ts";
 import { hashTimeoutMs } from "../../../client/wire/index.ts";
-import { connectWith } from "../../../operations/connection/index.ts";
+import { connectWith } from "../../../connection/index.ts";
 import { nameOf, nextPoll, pollMs, seenMembers } from "../../../operations/members/index.ts";
 import type { Call } from "../../../io/command-line/index.ts";
 import { isJson, ProgressLine, suggestedCommand } from "../../printing/index.ts";

@@ -10,7 +10,7 @@ import {
   type Source,
   type VariableOptions,
   whyUnsafe,
-} from "../../../operations/render/index.ts";
+} from "../../../configuration/render/index.ts";
 import { choiceOf } from "../arguments.ts";
 
 export function wrongUsage(message: string): never {

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { rm, writeFile } from "node:fs/promises";
 import { equalBytes, escapeForTerminal } from "../../../base/index.ts";
 import { type Call, childEnvironment } from "../../../io/command-line/index.ts";
-import { OperationError } from "../../../operations/connection/index.ts";
+import { OperationError } from "../../../connection/index.ts";
 import { digestOf, digestOfFile, ReloadRecord, unknown } from "./reload-record.ts";
 import { type FileAccess, followLinks, replaceFile, siblingOf } from "./replace-file.ts";
 import { runShellCommand } from "./shell-command.ts";

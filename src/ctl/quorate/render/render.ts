@@ -3,8 +3,12 @@ import { setMaxListeners } from "node:events";
 import { escapeForTerminal } from "../../../base/index.ts";
 import { Code, type Etcd, EtcdError } from "../../../client/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { OperationError } from "../../../operations/connection/index.ts";
-import { DeliveryProgress, type Renderer, Reporter } from "../../../operations/delivery/index.ts";
+import { OperationError } from "../../../connection/index.ts";
+import {
+  DeliveryProgress,
+  type Renderer,
+  Reporter,
+} from "../../../configuration/delivery/index.ts";
 import {
   keepCurrent,
   type KeysVersion,
@@ -16,7 +20,7 @@ import {
   type RenderResult,
   type Source,
   watchSource,
-} from "../../../operations/render/index.ts";
+} from "../../../configuration/render/index.ts";
 import { interruption, pause } from "../../etcdctl/cluster/index.ts";
 import { withEtcd } from "../cluster.ts";
 import { renderOptionsOf, sourcesOf } from "./options.ts";

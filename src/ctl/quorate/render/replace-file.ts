@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { lstat, open, readFile, readlink, realpath, rename, rm, stat } from "node:fs/promises";
 import { basename, dirname, isAbsolute, join, sep } from "node:path";
-import { OperationError } from "../../../operations/connection/index.ts";
+import { OperationError } from "../../../connection/index.ts";
 
 export interface FileAccess {
   readonly mode: number;

@@ -2,8 +2,12 @@
 import { hostname } from "node:os";
 import { resolve } from "node:path";
 import type { Call } from "../../../io/command-line/index.ts";
-import { type Renderer, rendererOf, whyCannotReport } from "../../../operations/delivery/index.ts";
-import type { RenderOptions, Source } from "../../../operations/render/index.ts";
+import {
+  type Renderer,
+  rendererOf,
+  whyCannotReport,
+} from "../../../configuration/delivery/index.ts";
+import type { RenderOptions, Source } from "../../../configuration/render/index.ts";
 import { wrongUsage } from "./options.ts";
 
 /** Returns what the reports say about this process, or undefined if it writes none. */

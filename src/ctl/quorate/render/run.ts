@@ -1,7 +1,7 @@
 // quorate run.
 import { type Call, childEnvironment, ExitError } from "../../../io/command-line/index.ts";
-import { readLayers, variablesOf } from "../../../operations/render/index.ts";
-import { escapeBytes } from "../../../operations/values/index.ts";
+import { readLayers, variablesOf } from "../../../configuration/render/index.ts";
+import { escapeBytes } from "../../../values/index.ts";
 import { withEtcd } from "../cluster.ts";
 import { runForeground } from "./foreground.ts";
 import { sourcesOf, variableOptionsOf, wrongUsage } from "./options.ts";

@@ -6,7 +6,7 @@ import { errorText, escapeForTerminal } from "../../../base/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { redactValue } from "../../../io/host/index.ts";
 import { nodeClock } from "../../../io/host/node/index.ts";
-import type { ClusterAccess } from "../../../operations/connection/index.ts";
+import type { ClusterAccess } from "../../../connection/index.ts";
 import { examine, readVariables } from "../../../operations/doctor/index.ts";
 import { fetchPage, pageOptions, urlOf } from "../../../operations/metrics/index.ts";
 import { profileSecondsMax, requestProfile } from "../../../server/debugging/index.ts";

@@ -9,22 +9,22 @@ import {
   type Environments,
   planPromotion,
   whyTooLarge,
-} from "../../../operations/environments/index.ts";
+} from "../../../configuration/environments/index.ts";
 import {
   type Change,
   keyCount,
   keyList,
   keysDifferentSince,
-} from "../../../operations/history/index.ts";
-import { commit } from "../../../operations/requests/index.ts";
-import { escapeBytes } from "../../../operations/values/index.ts";
+} from "../../../configuration/history/index.ts";
+import { commit } from "../../../configuration/requests/index.ts";
+import { escapeBytes } from "../../../values/index.ts";
 import { isJson, jsonLine, suggestedCommand } from "../../printing/index.ts";
 import { differenceLines, valueFormatter } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
 import { bytesJson, versionJson } from "../json.ts";
 import { revisionOf } from "../moments.ts";
 import { linesOf } from "../run-plan.ts";
-import { explainDenied } from "../../../operations/connection/index.ts";
+import { explainDenied } from "../../../connection/index.ts";
 import { checkReasonFlags, planRecord } from "./reasons.ts";
 
 function environmentsOf({ arguments: [source = "", target = ""], err }: Call): Environments {

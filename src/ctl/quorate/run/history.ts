@@ -11,9 +11,9 @@ import {
   timesFrom,
   timeText,
   UnknownRevisionError,
-} from "../../../operations/history/index.ts";
-import type { ReasonLine } from "../../../operations/requests/index.ts";
-import { escapeBytes } from "../../../operations/values/index.ts";
+} from "../../../configuration/history/index.ts";
+import type { ReasonLine } from "../../../configuration/requests/index.ts";
+import { escapeBytes } from "../../../values/index.ts";
 import type { Call } from "../../../io/command-line/index.ts";
 import { differenceLines, suggestPrefix, targetOf, valueFormatter } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";

@@ -1,6 +1,6 @@
 import { errorText, escapeForTerminal, variableOfFlag } from "../../../base/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { OperationError } from "../../../operations/connection/index.ts";
+import { OperationError } from "../../../connection/index.ts";
 import {
   argumentsOf,
   type MemberSettings,

@@ -2,18 +2,14 @@
 import { randomUUID } from "node:crypto";
 import type { Etcd } from "../../../client/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import {
-  type ClusterAccess,
-  explainDenied,
-  userNameOf,
-} from "../../../operations/connection/index.ts";
+import { type ClusterAccess, explainDenied, userNameOf } from "../../../connection/index.ts";
 import {
   type Change,
   decisionsPrefix,
   mayHideKeys,
   readableParts,
   readPermissions,
-} from "../../../operations/history/index.ts";
+} from "../../../configuration/history/index.ts";
 import {
   decisionKeyOf,
   decisionLines,
@@ -26,8 +22,8 @@ import {
   type ReasonLine,
   targetOf,
   type Transaction,
-} from "../../../operations/requests/index.ts";
-import { escapeBytes } from "../../../operations/values/index.ts";
+} from "../../../configuration/requests/index.ts";
+import { escapeBytes } from "../../../values/index.ts";
 
 export function checkReasonFlags({ flags }: Call): void {
   if (flags.string("reason").trim() !== "") return;

@@ -23,8 +23,8 @@ import {
   readPermissions,
   scan,
   type UndeletePlan,
-} from "../../../operations/history/index.ts";
-import { type ClusterAccess, userNameOf } from "../../../operations/connection/index.ts";
+} from "../../../configuration/history/index.ts";
+import { type ClusterAccess, userNameOf } from "../../../connection/index.ts";
 import { readNamedStore, type StoredMoment } from "../../backup/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { suggestPrefix, targetOf } from "../arguments.ts";

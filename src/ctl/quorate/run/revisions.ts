@@ -1,7 +1,7 @@
 // diff and show: keys as they were at earlier revisions.
 import type { Pair } from "../../../client/index.ts";
-import { changesBetween, leaseText } from "../../../operations/history/index.ts";
-import { escapeBytes } from "../../../operations/values/index.ts";
+import { changesBetween, leaseText } from "../../../configuration/history/index.ts";
+import { escapeBytes } from "../../../values/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { differenceLines, valueFormatter } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";

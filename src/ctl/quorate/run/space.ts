@@ -5,7 +5,7 @@ import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { isJson, jsonLine, tableText, withConnection } from "../../printing/index.ts";
 import { withEtcd } from "../cluster.ts";
 import { nameOf, seenMembers } from "../../../operations/members/index.ts";
-import { type StoredSize, storedSizes } from "../../../operations/sizes/index.ts";
+import { type StoredSize, storedSizes } from "../../../configuration/sizes/index.ts";
 import { revisionOf } from "../moments.ts";
 
 const prefixesShown = 5;

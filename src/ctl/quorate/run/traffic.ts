@@ -10,7 +10,7 @@ import {
   trafficOfMembers,
   trafficTable,
 } from "../../../operations/traffic/index.ts";
-import { escapeBytes } from "../../../operations/values/index.ts";
+import { escapeBytes } from "../../../values/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { pause } from "../../etcdctl/cluster/index.ts";
 import { isJson, jsonLine, tableText } from "../../printing/index.ts";

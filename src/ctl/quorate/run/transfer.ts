@@ -9,7 +9,7 @@ import {
   planWrites,
   readPermissions,
   type Report,
-} from "../../../operations/history/index.ts";
+} from "../../../configuration/history/index.ts";
 import {
   combineFiles,
   exporter,
@@ -23,8 +23,8 @@ import {
   overwriteNotes,
   parseImport,
   storedKeyNotes,
-} from "../../../operations/transfer/index.ts";
-import { escapeBytes } from "../../../operations/values/index.ts";
+} from "../../../configuration/transfer/index.ts";
+import { escapeBytes } from "../../../values/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { suggestedCommand } from "../../printing/index.ts";
 import { choiceOf } from "../arguments.ts";
@@ -33,7 +33,7 @@ import { readDirectory } from "../import-directory.ts";
 import { exportPages } from "../export-pages.ts";
 import { bytesJson } from "../json.ts";
 import { checkWritable, planOptionsOf, runPlan } from "../run-plan.ts";
-import { userNameOf } from "../../../operations/connection/index.ts";
+import { userNameOf } from "../../../connection/index.ts";
 
 /** All files are read and checked before the first key is put. */
 export const importKeys = (call: Call): Promise<number | void> =>

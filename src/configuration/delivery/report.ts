@@ -1,0 +1,153 @@
+// The format of a report, which docs/reference/render.md describes for users.
+import { createHash } from "node:crypto";
+import { encodeUtf8, equalBytes, escapeForTerminal } from "../../base/index.ts";
+import type { Pair } from "../../client/index.ts";
+import type { Source } from "../render/index.ts";
+import { textOf } from "../../values/index.ts";
+
+/** A report's key is this prefix, the machine's name, a slash, and an ID that each process chooses. */
+export const reportsPrefix = "_quorate/delivery/";
+/** Limits the required fields. The optional ones may take as much again. */
+const reportBytesMax = 8192;
+const nameLengthMax = 128;
+const formatVersion = 1;
+const prefixBytes = encodeUtf8(reportsPrefix);
+
+/** The part of a report that stays the same while the process runs. */
+export interface Renderer {
+  readonly name: string;
+  /** The host name and the absolute path tell apart renderers that have the same name. */
+  readonly host: string;
+  readonly file: string;
+  readonly prefixes: readonly string[];
+  /** The sources of the format raw are keys. A report must not name a key, so it has their hashes. */
+  readonly keyHashes: readonly string[];
+  /** These three decide which keys have the same name. Renderers of 0.7.0 do not report them. */
+  readonly format?: string;
+  readonly separator?: string;
+  readonly keepsCase?: boolean;
+}
+
+export interface DeliveryState {
+  /** All changes up to this revision are in the file, and its reload has succeeded. 0 if none is known to be. */
+  readonly revision: number;
+  /** The delivered content has been the same since this revision. */
+  readonly contentRevision: number;
+  /** The number of keys that each source had at `revision`. */
+  readonly keyCounts?: readonly number[] | undefined;
+  /** One of `staleCodes`. A report of a later version may have another code. */
+  readonly stale: string | null;
+  readonly reloadFailed: boolean;
+}
+
+export interface Report extends Renderer, DeliveryState {
+  /** True in the last report of a process that was asked to stop. */
+  readonly stopped: boolean;
+}
+
+export const isFailing = ({ stale, reloadFailed }: DeliveryState): boolean =>
+  stale !== null || reloadFailed;
+
+export const hashOfKey = (key: Uint8Array | string): string =>
+  createHash("sha256").update(key).digest("hex");
+
+export const isReportKey = (key: Uint8Array): boolean =>
+  equalBytes(key.subarray(0, prefixBytes.length), prefixBytes);
+
+export function rendererOf(
+  place: Pick<Renderer, "name" | "host" | "file">,
+  sources: readonly Source[],
+): Renderer {
+  const keysOf = (kind: Source["kind"]): string[] =>
+    sources.filter((source) => source.kind === kind).map(({ key }) => key);
+  return { ...place, prefixes: keysOf("prefix"), keyHashes: keysOf("key").map(hashOfKey) };
+}
+
+export const encodeReport = (report: Report): string =>
+  JSON.stringify({ version: formatVersion, ...report });
+
+const isName = (name: string): boolean =>
+  name.length <= nameLengthMax && /^[\w.:@-]+(?:\/[\w.:@-]+)*$/.test(name);
+
+/** Returns the reason if this renderer must not write reports. */
+export function whyCannotReport(
+  renderer: Renderer,
+  sources: readonly Source[],
+): string | undefined {
+  if (!isName(renderer.name))
+    return (
+      `--report needs a name for this machine, such as web1 or prod/web1. It may have up to ${nameLengthMax} ` +
+      'ASCII letters, digits and "_.:@-", with single slashes between them'
+    );
+  // The reports of others count too, because two renderers could trigger each other.
+  const overlapping = sources.find(
+    ({ kind, key }) =>
+      key.startsWith(reportsPrefix) || (kind === "prefix" && reportsPrefix.startsWith(key)),
+  );
+  if (overlapping !== undefined)
+    return (
+      `--report cannot be used with "${escapeForTerminal(overlapping.key)}", because reports are stored ` +
+      `below ${reportsPrefix}. Each report would cause another update`
+    );
+  const longest = encodeReport({
+    ...renderer,
+    revision: Number.MAX_SAFE_INTEGER,
+    contentRevision: Number.MAX_SAFE_INTEGER,
+    stale: "invalid-settings",
+    reloadFailed: false,
+    stopped: false,
+  });
+  if (Buffer.byteLength(longest) > reportBytesMax)
+    return "the report would be larger than 8 KiB. Use fewer or shorter prefixes";
+  return undefined;
+}
+
+const isString = (value: unknown): value is string => typeof value === "string";
+const isBoolean = (value: unknown): value is boolean => typeof value === "boolean";
+const isSources = (value: unknown): boolean =>
+  Array.isArray(value) && value.every((item) => isString(item) && item !== "");
+const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && Number(value) >= 0;
+
+const fieldRules: Readonly<Record<keyof Report, (value: unknown) => boolean>> = {
+  name: (value) => isString(value) && isName(value),
+  host: isString,
+  file: isString,
+  prefixes: isSources,
+  keyHashes: isSources,
+  revision: isCount,
+  contentRevision: isCount,
+  stale: (value) => value === null || isString(value),
+  reloadFailed: isBoolean,
+  stopped: isBoolean,
+  format: (value) => value === undefined || isString(value),
+  separator: (value) => value === undefined || (isString(value) && value !== ""),
+  keepsCase: (value) => value === undefined || isBoolean(value),
+  keyCounts: (value) => value === undefined || (Array.isArray(value) && value.every(isCount)),
+};
+
+export const isReport = (fields: object): fields is Report =>
+  Object.entries(fieldRules).every(([name, isValid]) => isValid(Reflect.get(fields, name)));
+
+function parseObject(bytes: Uint8Array): Record<string, unknown> {
+  try {
+    return Object(JSON.parse(textOf(bytes) ?? "")) as Record<string, unknown>;
+  } catch {
+    return {};
+  }
+}
+
+export type StoredReport = Pick<Pair, "keyBytes" | "bytes" | "lease" | "modRevision">;
+
+/** Returns undefined if the key is not a valid report. Fields that a later version adds are ignored. */
+export function decodeReport(stored: StoredReport): Report | undefined {
+  // A copy without a lease, such as an imported one, would stand for a running renderer forever.
+  if (stored.lease === 0n || stored.bytes.length > 2 * reportBytesMax) return undefined;
+  const report = parseObject(stored.bytes);
+  if (report["version"] !== formatVersion || !isReport(report)) return undefined;
+  // The name must match the key, because permissions protect only the key and anybody could write
+  // any name.
+  const folder = textOf(stored.keyBytes)?.replace(/\/[^/]+$/, "");
+  if (folder !== reportsPrefix + report.name) return undefined;
+  // Nobody can have delivered a revision before it existed.
+  return report.revision < stored.modRevision ? report : undefined;
+}

@@ -1,0 +1,108 @@
+import { Code, type Etcd, EtcdError, op, when } from "../../client/index.ts";
+import { OperationError } from "../../connection/index.ts";
+import { splitText } from "./notes.ts";
+import type { Change, Plan, Report } from "./plan.ts";
+import { batchesOf, isTooLarge, isTooManyOperations } from "./batches.ts";
+import { checkLimits, tooLargeError } from "./limits.ts";
+
+export interface ApplyOptions {
+  /**
+   * What to do when somebody changed a key after the plan read it: stop before its transaction,
+   * skip that key, or write it anyway. Default: `stop` for a plan of one transaction, which is then
+   * all or nothing, and `skip` for a larger one.
+   */
+  readonly onConflict?: "stop" | "skip" | "overwrite" | undefined;
+  /** Stops the work between two transactions. */
+  readonly signal?: AbortSignal | undefined;
+  /** Called after each transaction with the changes that it made. */
+  readonly onProgress?: ((changes: readonly Change[]) => void) | undefined;
+}
+
+/** After an error with one of these codes, the transaction was certainly not applied. */
+const refusalCodes = new Set<number>([
+  Code.InvalidArgument,
+  Code.NotFound,
+  Code.PermissionDenied,
+  Code.ResourceExhausted,
+  Code.FailedPrecondition,
+  Code.Unauthenticated,
+]);
+
+const isRefusal = (error: unknown): boolean =>
+  error instanceof EtcdError && (error.isRetryable || refusalCodes.has(error.code));
+
+/**
+ * Checks the server's limits, then writes the plan in as few transactions as the server accepts. It
+ * does not throw: the report says what happened. A new plan for the same request contains the
+ * remaining changes.
+ */
+export async function applyPlan(
+  etcd: Etcd,
+  plan: Plan,
+  options: ApplyOptions = {},
+): Promise<Report> {
+  const queue = [...batchesOf(plan.changes)];
+  const onConflict = options.onConflict ?? (queue.length > 1 ? "skip" : "stop");
+  const [done, conflicts, revisions]: [Change[], Change[], number[]] = [[], [], []];
+  let uncertain: readonly Change[] = [];
+  let error: Error | undefined;
+  try {
+    if (plan.splitKeys.length > 0) throw new OperationError(splitText(plan)!);
+    await checkLimits(etcd, plan);
+    while (queue.length > 0) {
+      options.signal?.throwIfAborted();
+      const batch = queue[0]!;
+      const outcome = await write(etcd, batch, onConflict !== "overwrite").catch(
+        (failure: unknown) => {
+          if (batch.length > 1 && (isTooManyOperations(failure) || isTooLarge(failure)))
+            return "split" as const;
+          if (!isRefusal(failure)) uncertain = queue.shift()!;
+          throw isTooLarge(failure) ? tooLargeError(batch[0]!, failure) : failure;
+        },
+      );
+      if (outcome === "split") {
+        const half = Math.ceil(batch.length / 2);
+        queue.splice(0, 1, batch.slice(0, half), batch.slice(half));
+      } else if (typeof outcome === "number") {
+        done.push(...queue.shift()!);
+        revisions.push(outcome);
+        options.onProgress?.(batch);
+      } else {
+        conflicts.push(...outcome);
+        const rest = batch.filter((change) => !outcome.includes(change));
+        queue.splice(0, 1, ...(rest.length > 0 ? [rest] : []));
+        if (onConflict === "stop") break;
+      }
+    }
+  } catch (failure) {
+    error = failure instanceof Error ? failure : new Error(String(failure));
+  }
+  const isComplete = done.length === plan.changes.length;
+  return { isComplete, done, conflicts, uncertain, remaining: queue.flat(), revisions, error };
+}
+
+/** Writes one batch in a transaction. Returns its revision, or the changes whose guards failed. */
+async function write(
+  etcd: Etcd,
+  batch: readonly Change[],
+  isGuarded: boolean,
+): Promise<number | Change[]> {
+  const guarded = isGuarded ? batch : [];
+  const expected = ({ current }: Change): number => current?.modRevision ?? 0;
+  const answer = await etcd
+    .txn()
+    .if(...guarded.map((change) => when.modRevision(change.key, "=", expected(change))))
+    .then(
+      ...batch.map(({ key, wanted }) =>
+        wanted === undefined ? op.delete(key) : op.put(key, wanted.value, { lease: wanted.lease }),
+      ),
+    )
+    .else(...guarded.map(({ key }) => op.list(key, { keysOnly: true })))
+    .commit();
+  if (answer.succeeded) return answer.revision;
+  const changed = batch.filter(
+    (change, at) => (answer.results[at]?.[0]?.modRevision ?? 0) !== expected(change),
+  );
+  // If no changed key is found, report the whole batch as conflicts. A retry could loop forever.
+  return changed.length > 0 ? changed : [...batch];
+}

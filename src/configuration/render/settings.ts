@@ -1,0 +1,84 @@
+// Turns the keys of prefixes into settings, and refuses those that cannot have a name.
+import { escapeForTerminal } from "../../base/index.ts";
+import { OperationError } from "../../connection/index.ts";
+import {
+  combineLayers,
+  type NameOf,
+  pathOf,
+  propertyOf,
+  quotedKey,
+  type Removal,
+  variableNameOf,
+} from "../../settings/index.ts";
+import { textOf } from "../../values/index.ts";
+import type { Layer, StoredKey } from "./layers.ts";
+
+interface StoredEntry {
+  readonly key: Uint8Array;
+  /** The parts of the key after its prefix. */
+  readonly path: readonly string[];
+  readonly value: Uint8Array;
+}
+
+export interface Setting extends StoredEntry {
+  readonly name: string;
+  /** The index of the layer that the value comes from. */
+  readonly layer: number;
+}
+
+export interface Naming {
+  readonly separator: string;
+  readonly nameOf: NameOf;
+}
+
+/** Returns the function that names the settings of a format. Overrides compare these names. */
+export const nameInFormat = (options: { format: string; keepsCase: boolean }): NameOf =>
+  options.format === "env"
+    ? (property) => variableNameOf(property, options)
+    : (property) => property;
+
+/** A message never quotes the value, which may be a secret. */
+export function refuse(stored: Pick<StoredKey, "key">, why: string): never {
+  throw new OperationError(`the key ${quotedKey(stored)} ${why}`);
+}
+
+export const valueText = (setting: Setting): string =>
+  textOf(setting.value) ??
+  refuse(setting, "has a value that is not UTF-8 text. Only the raw format supports such values");
+
+function entriesOf(keys: Layer, naming: Naming): StoredEntry[] {
+  const entries = new Map<string, StoredEntry>();
+  for (const stored of keys) {
+    const text = textOf(stored.name) ?? refuse(stored, "is not UTF-8 text");
+    if (text === "") refuse(stored, "has no name after its prefix");
+    const path = pathOf(text, naming.separator);
+    const name = naming.nameOf(propertyOf(path));
+    const other = entries.get(name);
+    if (other !== undefined)
+      refuse(
+        stored,
+        `collides with ${quotedKey(other)}: both are named ${escapeForTerminal(name)}`,
+      );
+    entries.set(name, { key: stored.key, path, value: stored.value });
+  }
+  return [...entries.values()];
+}
+
+export interface Settings {
+  /** Sorted by name. */
+  readonly settings: readonly Setting[];
+  readonly removals: readonly Removal<StoredEntry>[];
+  readonly notes: readonly string[];
+}
+
+export function settingsOf(layers: readonly Layer[], naming: Naming): Settings {
+  const entries = layers.map((layer) => entriesOf(layer, naming));
+  const { settings, removals, warnings } = combineLayers(entries, naming.nameOf);
+  return {
+    settings: settings
+      .map(({ entry, first, name, layer }) => ({ ...entry, path: first.path, name, layer }))
+      .sort((a, b) => (a.name < b.name ? -1 : 1)),
+    removals,
+    notes: warnings.map(({ text }) => text),
+  };
+}

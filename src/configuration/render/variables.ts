@@ -1,0 +1,111 @@
+// Settings as environment variables, and the rules for which of them may be set.
+import { escapeForTerminal } from "../../base/index.ts";
+import { isList, pathOf, propertyOf, quotedKey, quotedKeys } from "../../settings/index.ts";
+import { escapeBytes, textOf } from "../../values/index.ts";
+import type { Layer, StoredKey } from "./layers.ts";
+import { nameInFormat, type Naming, refuse, settingsOf, valueText } from "./settings.ts";
+
+export interface VariableOptions {
+  readonly separator: string;
+  /** Goes before every name. */
+  readonly envPrefix: string;
+  /** Names, and prefixes that end in `*`. An empty list allows every name. */
+  readonly allowed: readonly string[];
+  readonly keepsCase: boolean;
+}
+
+export interface Variable {
+  readonly key: Uint8Array;
+  readonly name: string;
+  readonly value: string;
+  /** The index of the layer that the value comes from. */
+  readonly layer: number;
+}
+
+interface Variables {
+  readonly variables: Variable[];
+  readonly notes: string[];
+}
+
+const variableName = /^[A-Za-z_]\w*$/;
+
+/** Matches where Next.js or dotenv-expand would expand a name, run a command or drop a backslash. */
+export const expansion = /\$[\w{(]|\\\$/;
+
+/** Moving a program to quorate run takes several steps, and one of them alone can corrupt a value. */
+export const expansionSection = '"Readers that expand or run a value" in docs/reference/render.md';
+
+/** Loaders, shells and runtimes take code to run from variables with these prefixes. */
+const runtimePrefix =
+  /^(?:(?:LD|DYLD|BASH|NPM_CONFIG|GIT_CONFIG|CORECLR)_.*|(?:|_JAVA|JAVA|JAVA_TOOL|JDK|JDK_JAVA|NODE|NPM|BUN|GCONV|GLIBC|OPENSSL|GIT|GIT_SSH|DOTNET|DOTNET_STARTUP|PYTHON|PERL|PHP|LUA|GEM|BUNDLE|ERL)_)$/i;
+
+/** Says why these options could let a stored key choose a dangerous variable, or are malformed. */
+export function whyUnsafe({ allowed, envPrefix }: VariableOptions): string | undefined {
+  const names = allowed.filter((each) => !each.endsWith("*"));
+  const malformed = names.find((name) => !variableName.test(name));
+  if (malformed !== undefined) return `"${escapeForTerminal(malformed)}" is not a variable name`;
+  const prefixes = allowed.filter((each) => each.endsWith("*")).map((each) => each.slice(0, -1));
+  if (allowed.length === 0 && envPrefix !== "") prefixes.push(envPrefix);
+  for (const prefix of prefixes) {
+    if (!variableName.test(prefix) || !prefix.endsWith("_"))
+      return (
+        "a variable prefix must be a name that ends in an underscore, " +
+        `such as APP_, not "${escapeForTerminal(prefix)}"`
+      );
+    if (runtimePrefix.test(prefix))
+      return `variables that begin with ${prefix} can make a program run other code. List each name with --allow`;
+  }
+  return undefined;
+}
+
+const matches = (pattern: string, name: string): boolean =>
+  pattern.endsWith("*") ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
+
+/** Returns the variables for a program's environment, in which nothing expands a reference. */
+export function variablesOf(layers: readonly Layer[], options: VariableOptions): Variables {
+  const { variables, notes } = allowedVariables(layers, options);
+  const expandable = variables.filter(({ value }) => expansion.test(value));
+  if (expandable.length > 0)
+    notes.push(
+      `a $ or \\$ is passed on without expanding or decoding it, in ${quotedKeys(expandable)}. ` +
+        `See ${expansionSection}`,
+    );
+  return { variables, notes };
+}
+
+/** A key that is not allowed is only reported, whatever its name and value are. */
+export function allowedVariables(layers: readonly Layer[], options: VariableOptions): Variables {
+  const { allowed, separator, envPrefix, keepsCase } = options;
+  const variableOf = nameInFormat({ format: "env", keepsCase });
+  const naming: Naming = {
+    separator,
+    nameOf: (property) => envPrefix + variableOf(property),
+  };
+  const notes: string[] = [];
+  const admit = (stored: StoredKey): boolean => {
+    if (allowed.length === 0) return true;
+    const path = pathOf(textOf(stored.name) ?? escapeBytes(stored.name), separator);
+    const name = naming.nameOf(propertyOf(path));
+    if (allowed.some((pattern) => matches(pattern, name))) return true;
+    notes.push(`skipped ${quotedKey(stored)}: --allow does not list ${escapeForTerminal(name)}`);
+    return false;
+  };
+  const admitted = layers.map((layer) => layer.filter(admit));
+  const combined = settingsOf(admitted, naming);
+  const variables = combined.settings.map((setting) => {
+    const { key, name, layer } = setting;
+    if (!variableName.test(name))
+      refuse(setting, `becomes "${escapeForTerminal(name)}", which is not a variable name`);
+    const value = valueText(setting);
+    if (value.includes("\0"))
+      refuse(setting, "has a zero byte, which is not allowed in an environment variable");
+    if (isList(value))
+      notes.push(
+        `${quotedKey(setting)} is a list, so ${name} contains JSON, and not a,b as Spring expects`,
+      );
+    return { key, name, value, layer };
+  });
+  for (const pattern of allowed)
+    if (!variables.some(({ name }) => matches(pattern, name))) notes.push(`no key sets ${pattern}`);
+  return { variables, notes: [...notes, ...combined.notes] };
+}

@@ -1,0 +1,226 @@
+// Decides what may be requested and approved, and what is written then. It reads and writes nothing.
+// Each `plan` function returns one transaction, or throws an OperationError with the reason for its refusal.
+import { concatBytes, equalBytes, latin1FromBytes } from "../../base/index.ts";
+import { OperationError } from "../../connection/index.ts";
+import { whyTooLarge } from "../environments/index.ts";
+import { type Change, isOwnTarget, keyList } from "../history/index.ts";
+import { escapeBytes } from "../../values/index.ts";
+import {
+  type ChangeRequest,
+  type Decision,
+  encodeDecision,
+  encodeRequest,
+  type Invalid,
+  keysMax,
+  type Statement,
+  textLengthMax,
+} from "./format.ts";
+import { commonTarget, decisionKeyOf, requestKeyOf, targetOf } from "./ids.ts";
+
+const requestBytesMax = 1024 * 1024;
+
+interface Guard {
+  readonly key: Uint8Array;
+  /** The modification revision that the key must have, or 0 if it must be absent. */
+  readonly replaces: number;
+}
+
+interface Write extends Guard {
+  /** Undefined deletes the key. */
+  readonly value: Uint8Array | undefined;
+}
+
+export interface Transaction {
+  readonly writes: readonly Write[];
+  /** Keys that must be unchanged, although they are not written. */
+  readonly guards?: readonly Guard[];
+  /** An absent key, which is compared only to make the transaction larger. */
+  readonly padding?: Uint8Array;
+}
+
+/** What is known about a stored request, at one revision. */
+export interface RequestFacts {
+  readonly id: Uint8Array;
+  readonly revision: number;
+  readonly request: ChangeRequest | Invalid;
+  /** Who wrote this version, if the record of authors knows. */
+  readonly author: string | undefined;
+  /** The state of each key of the request, in order. It is empty if `whyInvalid` has a reason. */
+  readonly current: readonly Change["current"][];
+  /** A decision is known to exist for this ID. */
+  readonly isDecided: boolean;
+}
+
+export interface Review extends RequestFacts {
+  /** From the values that are stored now to the requested ones. */
+  readonly changes: readonly Change[];
+  /** Why it cannot be approved. */
+  readonly refusal: string | undefined;
+  /** The only reason is that keys have changed, so it can be requested again. */
+  readonly isOutdated: boolean;
+}
+
+function whyOutside(
+  keys: readonly { readonly key: Uint8Array }[],
+  target: Uint8Array,
+): string | undefined {
+  if (keys.length === 0) return "it changes no key";
+  if (keys.some(({ key }) => key.length === 0)) return "it has an empty key";
+  const own = keys.filter(({ key }) => isOwnTarget(key));
+  if (own.length > 0) return `it changes Quorate's own keys: ${keyList(own)}`;
+  const outside = keys.filter(({ key }) => !equalBytes(key.subarray(0, target.length), target));
+  if (outside.length > 0)
+    return `it changes keys outside its target ${escapeBytes(target)}: ${keyList(outside)}`;
+  const names = new Set(keys.map(({ key }) => latin1FromBytes(key)));
+  return names.size < keys.length ? "it changes a key twice" : undefined;
+}
+
+/** Checks a request by itself. The keys of an invalid one are not even read with the reviewer's login. */
+export function whyInvalid(id: Uint8Array, request: ChangeRequest | Invalid): string | undefined {
+  if ("problem" in request) return request.problem;
+  const absent = request.changes.filter(
+    ({ value, replaces }) => value === undefined && replaces === 0,
+  );
+  if (absent.length > 0) return `it deletes keys that did not exist: ${keyList(absent)}`;
+  return whyOutside(request.changes, targetOf(id));
+}
+
+/** Says why these changes can neither be requested nor be given a reason. */
+export function whyUnrecordable(changes: readonly Change[]): string | undefined {
+  const leased = changes.filter(({ current, wanted }) => current?.lease || wanted?.lease);
+  if (leased.length > 0) return `it changes keys with a lease: ${keyList(leased)}`;
+  if (changes.length > keysMax)
+    return `it changes ${changes.length} keys, and at most ${keysMax} fit into one transaction with their record`;
+  if (whyTooLarge(changes) !== undefined) return "it has more than 1 MiB of new or replaced values";
+  return whyOutside(changes, commonTarget(changes));
+}
+
+const alreadyDecided =
+  "a request with this ID was already decided. Withdraw it, and make a new one";
+
+export function reviewOf(facts: RequestFacts): Review {
+  const { id, request, current, isDecided } = facts;
+  const invalid = whyInvalid(id, request);
+  if ("problem" in request || invalid !== undefined)
+    return { ...facts, changes: [], refusal: invalid, isOutdated: false };
+  const changes = request.changes.map(({ key, value }, at) => ({
+    key,
+    current: current[at],
+    wanted: value && { value, lease: 0n },
+  }));
+  const refusal = isDecided ? alreadyDecided : whyUnrecordable(changes);
+  const changed = request.changes.filter(
+    ({ replaces }, at) => replaces !== (current[at]?.modRevision ?? 0),
+  );
+  if (refusal !== undefined || changed.length === 0)
+    return { ...facts, changes, refusal, isOutdated: false };
+  return {
+    ...facts,
+    changes,
+    refusal: `${keyList(changed)} changed after it was requested`,
+    isOutdated: true,
+  };
+}
+
+function refuseIf(reason: string | undefined): void {
+  if (reason !== undefined) throw new OperationError(`nothing was written, because ${reason}`);
+}
+
+function checkStatement({ by, reason }: Statement, { needsReason } = { needsReason: true }): void {
+  if (needsReason && reason.trim() === "") refuseIf("the reason is empty");
+  if (Math.max(by.length, reason.length) > textLengthMax)
+    refuseIf(`a reason or a name is limited to ${textLengthMax} characters`);
+}
+
+const writeOf = ({ key, current, wanted }: Change): Write => ({
+  key,
+  replaces: current?.modRevision ?? 0,
+  value: wanted?.value,
+});
+
+/** A decision is only ever created, so a copy of an old request cannot replace one. */
+const decisionWrite = (id: Uint8Array, decision: Decision): Write => ({
+  key: decisionKeyOf(id),
+  replaces: 0,
+  value: encodeDecision(decision),
+});
+
+/** `replaces` is the revision of an earlier request with this ID. */
+export function planRequest(
+  id: Uint8Array,
+  changes: readonly Change[],
+  statement: Statement,
+  replaces = 0,
+): Transaction {
+  checkStatement(statement);
+  refuseIf(whyUnrecordable(changes));
+  const wanted = changes.map(writeOf);
+  const key = requestKeyOf(id);
+  const value = encodeRequest({ ...statement, changes: wanted });
+  if (value.length > requestBytesMax) refuseIf("the request would be larger than 1 MiB");
+  // etcd does not publish its limits. With the padding, this transaction has as many conditions and bytes as
+  // the approval, with its decision and its own reason. So a server refuses the request and not the approval.
+  const decision = encodeDecision({ ...statement, outcome: "applied", changes: wanted });
+  const paddingBytes = decision.length + 3 * key.length + 4 * textLengthMax;
+  const padding = concatBytes([key, Buffer.alloc(paddingBytes, "-")]);
+  return { writes: [{ key, replaces, value }], guards: wanted, padding };
+}
+
+/** Requests the same values in place of the current ones. The ID stays, so that its link keeps working. */
+export function planRenewal(review: Review, statement: Statement): Transaction {
+  if (!review.isOutdated) refuseIf(review.refusal);
+  const changes = review.changes.filter(({ current, wanted }) => current ?? wanted);
+  return planRequest(review.id, changes, statement, review.revision);
+}
+
+/** Makes the changes at once, and records the reason in the same revision. */
+export function planReasonedChange(
+  id: Uint8Array,
+  changes: readonly Change[],
+  statement: Statement,
+): Transaction {
+  checkStatement(statement);
+  refuseIf(whyUnrecordable(changes));
+  const writes = changes.map(writeOf);
+  return {
+    writes: [...writes, decisionWrite(id, { ...statement, outcome: "applied", changes: writes })],
+  };
+}
+
+export const planWithdrawal = ({ id, revision }: Review): Transaction => ({
+  writes: [{ key: requestKeyOf(id), replaces: revision, value: undefined }],
+});
+
+/** Deletes the request, and records the decision without any value. */
+function closingWrites(
+  review: Review,
+  outcome: Decision["outcome"],
+  statement: Statement,
+): Write[] {
+  const { id, revision, request, author } = review;
+  const decided =
+    "problem" in request
+      ? undefined
+      : { by: request.by, time: request.time, reason: request.reason, revision, author };
+  const decision = {
+    ...statement,
+    outcome,
+    request: decided,
+    changes: review.changes.map(writeOf),
+  };
+  return [...planWithdrawal(review).writes, decisionWrite(id, decision)];
+}
+
+export function planApproval(review: Review, statement: Statement): Transaction {
+  checkStatement(statement, { needsReason: false });
+  refuseIf(review.refusal);
+  return {
+    writes: [...review.changes.map(writeOf), ...closingWrites(review, "applied", statement)],
+  };
+}
+
+export function planRejection(review: Review, statement: Statement): Transaction {
+  checkStatement(statement);
+  if (review.isDecided) refuseIf(alreadyDecided);
+  return { writes: closingWrites(review, "rejected", statement) };
+}

@@ -1,0 +1,22 @@
+// configuration/requests: change requests and the reasons for changes, stored as ordinary keys on any etcd.
+// A request is untrusted input. `readRequest` collects the facts, the pure functions of decide.ts turn them
+// into one guarded transaction or a refusal, and `commit` sends it under the user's own login.
+export { commit } from "./commit.ts";
+export {
+  planApproval,
+  planReasonedChange,
+  planRejection,
+  planRenewal,
+  planRequest,
+  planWithdrawal,
+  type Review,
+  reviewOf,
+  type Transaction,
+  whyUnrecordable,
+} from "./decide.ts";
+export { type CheckedDecision, checkDecisions, decisionsOfChanges } from "./decisions.ts";
+export { parseRequest, type Statement } from "./format.ts";
+export { missingGrants } from "./grants.ts";
+export { commonTarget, decisionKeyOf, newId, requestKeyOf, targetOf } from "./ids.ts";
+export { type ListPosition, newestRecords, readRequest, writersOf } from "./read.ts";
+export { decisionLines, requestLine, type ReasonLine } from "./wording.ts";

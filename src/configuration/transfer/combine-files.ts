@@ -1,0 +1,230 @@
+// Combines the files of one import into the keys to write, by the rules that render has for prefixes.
+import { emptyBytes, equalBytes } from "../../base/index.ts";
+import type { WantedKey } from "../history/index.ts";
+import {
+  combineLayers,
+  type Entry,
+  pathOf,
+  propertyOf,
+  quotedKey,
+  referencesIn,
+  treeOf,
+  variableNameOf,
+} from "../../settings/index.ts";
+import { textOf } from "../../values/index.ts";
+import { checkProfiles, fileNameNotes } from "./file-names.ts";
+import type { Imported, ImportFormat, ImportOptions } from "./import.ts";
+import { listNote, type Note, type NoteKind } from "./notes.ts";
+import { omissionNotes, type OmittedKey, unwritten } from "./omitted-keys.ts";
+
+export type CombineOptions = Pick<ImportOptions, "prefix" | "separator" | "profiles" | "asWritten">;
+
+/** A key of a settings file. */
+export interface FileEntry extends Entry {
+  readonly key: Uint8Array;
+  readonly origin: string | undefined;
+  readonly wanted: WantedKey;
+  readonly file: Imported;
+}
+
+export interface CombinedFiles {
+  /** Ready for `planState`. A key may appear several times, and then its last value counts. */
+  readonly keys: readonly WantedKey[];
+  /** The keys that are settings, as opposed to records. */
+  readonly settings: readonly FileEntry[];
+  /** Each key of a file that is not in `keys`. */
+  readonly omitted: readonly OmittedKey[];
+  /** The omitted keys that the last settings file sets under the chosen profiles. */
+  readonly omittedFromLast: readonly OmittedKey[];
+  readonly notes: readonly Note[];
+}
+
+interface Combination extends Pick<CombinedFiles, "keys" | "settings" | "notes"> {
+  /** For each settings file, the keys that were dropped or renamed. */
+  readonly dropped: readonly (readonly OmittedKey[])[];
+}
+
+/** The other formats contain records, such as an export, which are written exactly as they are. */
+const settingsFormats = new Set<ImportFormat>(["nested", "properties", "toml", "env"]);
+
+/** Render refuses a prefix with more keys, and combining a million would take gigabytes. */
+const settingsMax = 100_000;
+
+/** @throws OperationError for a profile that none of the files knows. */
+export function combineFiles(files: readonly Imported[], options: CombineOptions): CombinedFiles {
+  const { profiles = [] } = options;
+  checkProfiles(files, profiles);
+  const { keys, settings, dropped, notes } = combinationOf(files, options);
+  const byFile = files
+    .filter(hasSettings)
+    .map((file, index) => [...file.omitted, ...(dropped[index] ?? [])]);
+  const omitted = unwritten(byFile.flat(), keys);
+  const ofLast = (byFile.at(-1) ?? []).filter(({ reason }) => reason !== "profile");
+  // An empty file has no format.
+  const namedFiles = files.filter((file) => hasSettings(file) || file.keys.length === 0);
+  return {
+    keys,
+    settings,
+    omitted,
+    omittedFromLast: unwritten(ofLast, keys),
+    notes: [
+      ...omissionNotes(omitted, options),
+      ...fileNameNotes(namedFiles, profiles),
+      ...notes,
+      ...renderNotes(settings, options),
+    ],
+  };
+}
+
+const hasSettings = ({ format }: Imported): boolean => settingsFormats.has(format);
+
+function combinationOf(files: readonly Imported[], options: CombineOptions): Combination {
+  const { prefix = emptyBytes, separator = "/", asWritten = false } = options;
+  const keys = files.flatMap((file) => file.keys);
+  const settingsFiles = files.filter(hasSettings);
+  if (settingsFiles.reduce((sum, file) => sum + file.keys.length, 0) > settingsMax) {
+    const text =
+      "more than 100,000 settings are too many for quorate render, " +
+      "so they are written without combining their lists or looking for obsolete keys";
+    return {
+      keys,
+      settings: [],
+      dropped: [],
+      notes: asWritten ? [] : [{ kind: "override", text }],
+    };
+  }
+  const layers = settingsFiles.map((file) =>
+    file.keys.map((wanted): FileEntry => {
+      const path = pathOf(textOf(wanted.key.subarray(prefix.length))!, separator);
+      return { key: wanted.key, origin: wanted.origin, path, wanted, file };
+    }),
+  );
+  if (asWritten) return { keys, settings: layers.flat(), dropped: [], notes: [] };
+  return applyOverrides(keys, layers);
+}
+
+/** `allKeys` also has the records, which keep their places among the settings. */
+function applyOverrides(
+  allKeys: readonly WantedKey[],
+  layers: readonly (readonly FileEntry[])[],
+): Combination {
+  const combined = combineLayers(layers);
+  const settings = combined.settings.map(({ entry, first }) => ({
+    ...entry,
+    key: first.key,
+    path: first.path,
+  }));
+  const finalKeys = new Map(combined.settings.map(({ name, first }) => [name, first.key]));
+  const keyOf = new Map<WantedKey, Uint8Array | undefined>();
+  // An overridden value stays in the list under the final key, so that the plan reports the override.
+  for (const { wanted, path } of layers.flat()) keyOf.set(wanted, finalKeys.get(propertyOf(path)));
+  for (const { wanted, key } of settings) keyOf.set(wanted, key);
+  const keys = allKeys.flatMap((wanted) => {
+    const key = keyOf.has(wanted) ? keyOf.get(wanted) : wanted.key;
+    return key === undefined ? [] : [{ ...wanted, key }];
+  });
+  const dropped = layers.map((layer) =>
+    layer.flatMap(({ key, origin, wanted }): OmittedKey[] => {
+      const finalKey = keyOf.get(wanted);
+      if (finalKey === undefined) return [{ key, origin, reason: "list" }];
+      return equalBytes(finalKey, key) ? [] : [{ key, origin, reason: "spelling" }];
+    }),
+  );
+  const notes = combined.warnings.map(({ entry, text }) => noteAt(entry, "override", text));
+  return { keys, settings, dropped, notes };
+}
+
+/** Finds the settings that render would refuse, rename or expand differently. */
+function renderNotes(
+  settings: readonly FileEntry[],
+  { prefix = emptyBytes, separator = "/" }: CombineOptions,
+): Note[] {
+  const variables = settings.filter(({ file }) => file.format === "env");
+  // Without a prefix, a name such as `/app/port` is a complete key.
+  const isInFolder = textOf(prefix)?.endsWith(separator) === true;
+  const doubled = settings.filter(({ path }) => isInFolder && path.length > 1 && path[0] === "");
+  return [
+    ...collisionNotes(settings),
+    ...listNote(
+      "name",
+      "these names begin with the separator, so quorate render may refuse the prefix",
+      doubled,
+    ),
+    ...referenceNotes(variables),
+    ...renamingNotes(variables),
+  ];
+}
+
+const noteAt = ({ origin }: FileEntry, kind: NoteKind, text: string): Note => ({
+  kind,
+  origin,
+  text,
+});
+
+/** A file of keys that are not meant for render can have thousands of collisions. */
+const collisionsMax = 20;
+
+/** Finds the keys that an import can store, but that cannot be rendered together. */
+function collisionNotes(settings: readonly FileEntry[]): Note[] {
+  const notes: Note[] = [];
+  const byName = new Map<string, FileEntry>();
+  for (const setting of settings) {
+    const name = propertyOf(setting.path);
+    const other = byName.get(name) ?? setting;
+    byName.set(name, other);
+    if (!equalBytes(other.key, setting.key))
+      notes.push(
+        noteAt(
+          setting,
+          "name",
+          `${quotedKey(setting)} and ${quotedKey(other)} are the same setting, ` +
+            "so quorate render will refuse the prefix while both are stored",
+        ),
+      );
+  }
+  treeOf(settings, (value, below) => {
+    const text =
+      `${quotedKey(value)} has a value, and also has ${quotedKey(below)} below it, ` +
+      "so quorate render will refuse to write JSON or YAML while both are stored";
+    notes.push(noteAt(value, "name", text));
+  });
+  if (notes.length <= collisionsMax) return notes;
+  return [
+    ...notes.slice(0, collisionsMax),
+    { kind: "name", text: `${notes.length - collisionsMax} more keys collide` },
+  ];
+}
+
+/** Properties on standard input and TOML without tables are also read as .env, but are not variables. */
+function isVariable({ path, file }: FileEntry): boolean {
+  if (path.length > 1 || /\.toml$/i.test(file.name)) return false;
+  return /\.env\b/i.test(file.name) || !path[0]!.includes(".");
+}
+
+function renamingNotes(settings: readonly FileEntry[]): Note[] {
+  const renamed = settings
+    .filter(isVariable)
+    .filter(({ path }) => variableNameOf(path[0]!) !== path[0]);
+  return listNote(
+    "name",
+    "quorate render and run write variables in upper case unless --keep-case turns that off for every key, " +
+      "and always write _ for a dot or hyphen, so these names would change",
+    renamed,
+  );
+}
+
+/** A .env file gives a reference the value from the lines above it, but etcd keeps only the last value. */
+function referenceNotes(variables: readonly FileEntry[]): Note[] {
+  const lastPositions = new Map(
+    variables.map(({ path }, position) => [propertyOf(path), position]),
+  );
+  const affected = variables.filter(({ wanted }, position) =>
+    referencesIn(textOf(wanted.value!)!).some((name) => (lastPositions.get(name) ?? -1) > position),
+  );
+  return listNote(
+    "expansion",
+    "these keys refer to a variable that is set later. " +
+      "Only the last value of each variable is stored, so they may expand differently after quorate render",
+    affected,
+  );
+}

@@ -1,0 +1,86 @@
+import { escapeForTerminal } from "../../base/index.ts";
+import { OperationError } from "../../connection/index.ts";
+import type { WantedKey } from "../history/index.ts";
+import { decodeFile, type EncodingOptions } from "./encodings.ts";
+import type { Note, NoteKind } from "./notes.ts";
+import type { OmissionReason, OmittedKey } from "./omitted-keys.ts";
+
+/** One file while it is read: its text, and the keys and notes found so far. */
+export class ImportFile {
+  /** Without byte order marks, and with LF as the only line ending. */
+  readonly text: string;
+  /** Each line ending as the file has it. */
+  readonly lineEndings: readonly string[];
+  readonly keys: WantedKey[] = [];
+  readonly omitted: OmittedKey[] = [];
+  readonly notes: Note[] = [];
+  /** The Spring profiles that its documents name. */
+  readonly profiles = new Set<string>();
+  readonly #name: string;
+  readonly #prefix: Uint8Array;
+  readonly #noted = new Set<string>();
+
+  constructor(bytes: Uint8Array, name: string, prefix: Uint8Array, encoding: EncodingOptions) {
+    this.#name = escapeForTerminal(name);
+    this.#prefix = prefix;
+    // Files that were joined have a byte order mark in the middle.
+    const ending = /(?:\r\n?|\n)\uFEFF*/g;
+    const text = this.#decode(bytes, encoding).replace(/^\uFEFF+/, "");
+    this.lineEndings = text.match(ending) ?? [];
+    this.text = text.replaceAll(ending, "\n");
+  }
+
+  /** `why` must have stored text escaped. */
+  refuse(line: number, why: string): never {
+    throw new OperationError(`${this.#originOf(line)}: ${why}`);
+  }
+
+  /** The same text is noted only for its first line. */
+  note(line: number, kind: NoteKind, text: string, keys?: Note["keys"]): void {
+    if (!this.#noted.has(text)) this.notes.push({ kind, origin: this.#originOf(line), text, keys });
+    this.#noted.add(text);
+  }
+
+  omit(line: number, name: string, reason: OmissionReason): void {
+    const key = Buffer.concat([this.#prefix, Buffer.from(name)]);
+    this.omitted.push({ key, origin: this.#originOf(line), reason });
+  }
+
+  add(line: number, key: string | Uint8Array, value: string | Uint8Array, lease?: bigint): void {
+    if (key.length === 0) this.refuse(line, "the key is empty");
+    const bytesOf = (part: string | Uint8Array): Uint8Array => {
+      if (typeof part !== "string") return part;
+      return part.isWellFormed()
+        ? Buffer.from(part)
+        : this.refuse(line, "the text contains an unpaired surrogate");
+    };
+    this.keys.push({
+      key: Buffer.concat([this.#prefix, bytesOf(key)]),
+      value: bytesOf(value),
+      lease,
+      origin: this.#originOf(line),
+    });
+  }
+
+  #originOf(line: number): string {
+    return `${this.#name}:${line}`;
+  }
+
+  #decode(bytes: Uint8Array, options: EncodingOptions): string {
+    const { text, note, fault } = decodeFile(bytes, options);
+    if (note !== undefined) this.note(1, "syntax", note);
+    if (fault === undefined) return text;
+    return this.refuse(
+      text.slice(0, fault.at).split("\n").length,
+      `${fault.what}. Save the file as UTF-8 text, or specify its encoding, ` +
+        "for example with --encoding gbk or --encoding latin1",
+    );
+  }
+}
+
+/** Text from the file, for a message. */
+export const quoted = (text: string): string =>
+  `"${escapeForTerminal(text.length > 60 ? `${text.slice(0, 60)}…` : text)}"`;
+
+export const lineFeedsIn = (text: string): number =>
+  text.includes("\n") ? text.split("\n").length - 1 : 0;

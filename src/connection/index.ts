@@ -1,0 +1,5 @@
+// connection: what all operations share: a client made from a tool's settings, and the error
+// for work that cannot be done as asked.
+export { type ClusterAccess, connectWith, OperationError } from "./cluster-access.ts";
+export { userNameOf } from "./user-name.ts";
+export { explainDenied } from "./denied.ts";

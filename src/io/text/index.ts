@@ -1,0 +1,2 @@
+// io/text: stored bytes as text, either exactly or escaped for one line of a message.
+export { escapeBytes, textOf } from "./escape.ts";

@@ -1,3 +1,0 @@
-// operations/sizes: measures how much of the database the keys and their versions occupy, by
-// prefix.
-export { type StoredSize, storedSizes } from "./stored-sizes.ts";
