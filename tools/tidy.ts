@@ -18,10 +18,10 @@ const timerFiles: Readonly<Record<string, string>> = {
   "src/server/debugging/pprof/profiler.ts": "300 s at most",
   "src/io/http/mux.ts": "a constant",
   "src/server/embed/discovery/discovery.ts": "256 s at most",
-  "src/server/embed/start/start-deps.ts": "a constant",
-  "src/server/embed/start/repair.ts": "a constant",
-  "src/server/embed/start/resolve-host.ts": "a constant",
-  "src/server/embed/start/start.ts": "a constant",
+  "src/server/embed/run/server-deps.ts": "a constant",
+  "src/server/embed/admission/repair.ts": "a constant",
+  "src/server/embed/peers/resolve-host.ts": "a constant",
+  "src/server/embed/run/start-server.ts": "a constant",
   "src/server/tracing/call-tracing.ts": "a constant",
 };
 

@@ -4,7 +4,7 @@ import { existsOn, repeatableRandom } from "../../src/io/host/index.ts";
 import type { SparseBytes } from "../../src/io/memory-disk/index.ts";
 import type { EtcdMember } from "../../src/server/member/index.ts";
 import { Healer } from "../../src/server/extensions/healing/index.ts";
-import { openingFiles, type StartDeps, starting } from "../../src/server/startup/index.ts";
+import { openingFiles, type StartDeps, starting } from "../../src/server/start/index.ts";
 import { SimDisk, type SimDiskOptions } from "../disk/disk.ts";
 import { hold } from "../judge/violation.ts";
 import { drainSoon, Loop, Process, runEvent } from "../loop.ts";

@@ -14,7 +14,7 @@ import {
   openingFiles,
   type StartDeps,
   starting,
-} from "../../src/server/startup/index.ts";
+} from "../../src/server/start/index.ts";
 import { SimDisk, type SimDiskOptions } from "../disk/disk.ts";
 import { PowerLoss, Violation } from "../judge/violation.ts";
 import { type Loop, Process } from "../loop.ts";

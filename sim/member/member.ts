@@ -17,7 +17,7 @@ import {
   openingFiles,
   type StartDeps,
   starting,
-} from "../../src/server/startup/index.ts";
+} from "../../src/server/start/index.ts";
 import { authorsAsker } from "./author-requests.ts";
 import { SimClock } from "./clock.ts";
 import { simCredentials } from "./credentials.ts";

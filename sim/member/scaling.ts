@@ -1,7 +1,7 @@
 // Applies a plan's thresholds to one member, and records those that it crosses.
 import { every, type ThresholdName } from "../../src/io/host/index.ts";
 import type { EtcdMember } from "../../src/server/member/index.ts";
-import type { StartDeps } from "../../src/server/startup/index.ts";
+import type { StartDeps } from "../../src/server/start/index.ts";
 import { SystemCache } from "../disk/system-cache.ts";
 import type { ThresholdsPlan } from "../plan.ts";
 import { databasePath } from "./settings.ts";

@@ -1,4 +1,4 @@
-// Runs the server's own startup (server/startup) with simulated ports.
+// Runs the server's own startup (server/start) with simulated ports.
 import { createHash } from "node:crypto";
 import type { Job } from "../../src/base/index.ts";
 import { drive, silentLog, sleep } from "../../src/io/host/index.ts";
@@ -9,7 +9,7 @@ import type {
   StartConfig,
   StartDeps,
   StartPorts,
-} from "../../src/server/startup/index.ts";
+} from "../../src/server/start/index.ts";
 import { hold } from "../judge/violation.ts";
 import { smallAuthorSizes, walDirectory } from "./settings.ts";
 

@@ -9,7 +9,7 @@ import { test } from "node:test";
 import { type LogFields, silentLog } from "../../src/io/host/index.ts";
 import { nodeDisk } from "../../src/io/host/node/index.ts";
 import { configFrom, readConfigFile, UsageError } from "../../src/server/config/index.ts";
-import { logStarting } from "../../src/server/embed/start/start-log.ts";
+import { logStarting } from "../../src/server/embed/run/log-lines.ts";
 import { peer } from "../peers/peers.ts";
 import { configSamples } from "./config-samples.ts";
 

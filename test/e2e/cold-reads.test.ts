@@ -11,7 +11,7 @@ import { nodeHost, nodeLog } from "../../src/io/host/node/index.ts";
 import { MemoryDisk } from "../../src/io/memory-disk/index.ts";
 import type { DiskFile, OpenOptions } from "../../src/io/host/index.ts";
 import { configFrom, parseFlags } from "../../src/server/config/index.ts";
-import { startServer } from "../../src/server/embed/start/start.ts";
+import { startServer } from "../../src/server/embed/run/start-server.ts";
 import { freePorts } from "../free-ports.ts";
 import { output } from "../proxy/proxy-process.ts";
 import { SystemCache } from "../../sim/disk/system-cache.ts";

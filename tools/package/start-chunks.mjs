@@ -6,7 +6,7 @@ import { root } from "../runtime.mjs";
 /** What every start of a server loads, in this order. */
 const serverModules = [
   "src/cli/etcd/run-etcd.ts",
-  "src/server/embed/start/start.ts",
+  "src/server/embed/run/start-server.ts",
   "src/server/debugging/index.ts",
 ];
 

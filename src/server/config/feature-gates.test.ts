@@ -4,7 +4,7 @@ import { type Log, silentLog } from "../../io/host/index.ts";
 import { configFrom } from "./read-config.ts";
 import { gatesText, parseFeatureGates } from "./feature-gates.ts";
 import { parseFlags } from "./flags.ts";
-import { localAddressOf } from "../embed/start/local-address.ts";
+import { localAddressOf } from "../embed/peers/local-address.ts";
 
 const configOf = (...argv: string[]) => configFrom(parseFlags(argv, {}));
 const whatIsOn = (text: string): string[] =>

@@ -29,7 +29,7 @@ import { ReplicatedState } from "./replicated-state.ts";
 import { RaftLoop } from "./turn/raft-loop.ts";
 import { endRemoved, membersConfState } from "./cluster/membership-log.ts";
 import { Peers } from "./cluster/peers.ts";
-import { publish, type Publishing } from "./start/publishing.ts";
+import { publish, type Publishing } from "./cluster/publishing.ts";
 import type { Prepared } from "./snapshot/received-database.ts";
 import type { ServerOptions, MemberDeps } from "./member-deps.ts";
 import type { MemberState } from "./member-state.ts";

@@ -19,7 +19,8 @@ export {
   type DatabaseFile,
   type ReceivedReader,
 } from "./backend-host.ts";
-export { type Booted, bootstrap, type BootstrapOptions } from "./start/bootstrap.ts";
+export type { Booted } from "./booted.ts";
+export type { ClusterOrigin, JoinedCluster } from "./cluster/origin.ts";
 export { logDefragmenting, sizeFields } from "../../io/backend/index.ts";
 export { hashAt, hashingAt, hashingBackend } from "./upkeep/hashing.ts";
 export type { Credentials, PasswordDone } from "./credentials.ts";
@@ -31,12 +32,6 @@ export {
   type Sha1,
 } from "../../io/initial-cluster/index.ts";
 export type { LeaseTime } from "./leases/lease-service.ts";
-export {
-  isAlreadyBootstrapped,
-  isInServingCluster,
-  joinCluster,
-  type JoinedCluster,
-} from "./start/join.ts";
 export { isLessMinor, isOneMinorBelow, minorOf, minorText } from "./cluster/cluster-version.ts";
 export type { ResolveHost } from "../../io/initial-cluster/index.ts";
 export { SnapshotPace } from "./snapshot/snapshot-pace.ts";

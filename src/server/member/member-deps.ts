@@ -5,7 +5,7 @@ import type { AskPeer, RaftPort } from "../../io/rafthttp/index.ts";
 import type { Snapshotter } from "../../io/snap/index.ts";
 import type { AuthorsLocation } from "../extensions/authors/index.ts";
 import type { DatabaseFile } from "./backend-host.ts";
-import type { Booted } from "./start/bootstrap.ts";
+import type { Booted } from "./booted.ts";
 import type { Credentials } from "./credentials.ts";
 import type { Sha1 } from "../../io/initial-cluster/index.ts";
 import type { PeerTransport } from "./cluster/peers.ts";

@@ -13,7 +13,7 @@ import {
 } from "../../io/host/index.ts";
 import type { Wal } from "../../io/wal/index.ts";
 import type { BackendHost } from "./backend-host.ts";
-import type { Booted } from "./start/bootstrap.ts";
+import type { Booted } from "./booted.ts";
 import { EtcdMember } from "./etcd-member.ts";
 import type { ServerOptions, MemberDeps } from "./member-deps.ts";
 

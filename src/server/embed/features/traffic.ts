@@ -15,7 +15,7 @@ import { type Config, UsageError } from "../../config/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
 import { counter, gauge } from "../../metrics/index.ts";
 import { parseLimits, TrafficAccounts, trafficTickMs } from "../../extensions/traffic/index.ts";
-import type { MemberRun } from "../start/member-run.ts";
+import type { MemberRun } from "../run/member-run.ts";
 import type { ServerMetrics } from "./metrics.ts";
 
 const reloadMs = 2000;

@@ -4,9 +4,9 @@
 import { type Cancel, every } from "../../../io/host/index.ts";
 import type { Config } from "../../config/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
-import { isInitialized } from "../../startup/index.ts";
+import { isInitialized } from "../../start/index.ts";
 import type { ClientListeners } from "./listeners.ts";
-import type { MemberRun } from "../start/member-run.ts";
+import type { MemberRun } from "../run/member-run.ts";
 
 const pollMs = 100;
 /** Without a leader for this long, the other members probably cannot serve clients either. */

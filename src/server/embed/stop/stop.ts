@@ -4,9 +4,9 @@
 import type { DiskLock } from "../../../io/host/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
 import type { ListenContext } from "../listen/listen-context.ts";
-import type { Admitted } from "../start/await-cluster.ts";
+import type { Admitted } from "../admission/await-cluster.ts";
 import type { ClientDrain } from "./client-drain.ts";
-import { closingFields } from "../start/start-log.ts";
+import { closingFields } from "../run/log-lines.ts";
 
 interface Parts {
   readonly member: EtcdMember;

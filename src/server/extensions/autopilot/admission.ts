@@ -2,7 +2,7 @@
 // function.
 import type { Id64 } from "../../../base/index.ts";
 import type { Member } from "../../../core/membership/index.ts";
-import type { BootstrapOptions } from "../../member/index.ts";
+import type { ClusterOrigin } from "../../member/index.ts";
 import { replacerOf, restoreOf } from "./lineage.ts";
 import { refusalOf } from "./lists.ts";
 import { addedIdOf } from "./manual-changes.ts";
@@ -35,9 +35,7 @@ export interface Admission extends InitialCluster {
  * Returns the options for `bootstrap`. Under the autopilot, the flags alone never bootstrap a
  * cluster.
  */
-export function bootstrapOptionsOf(
-  admission: Admission | undefined,
-): Pick<BootstrapOptions, "initialClusterState" | "initial" | "joined"> {
+export function clusterOriginOf(admission: Admission | undefined): ClusterOrigin {
   if (admission?.isBootstrapping) return { initialClusterState: "new", initial: admission };
   const joined = admission && { ...admission, remotes: admission.members };
   return { initialClusterState: "existing", joined };

@@ -15,7 +15,7 @@
 //
 // A "list" is a member's --initial-cluster. A "wait" is a reason for not acting, with advice for
 // the operator (waits.ts). What a member must remember across restarts is in memory.ts.
-export { type Admission, bootstrapOptionsOf } from "./admission.ts";
+export { type Admission, clusterOriginOf } from "./admission.ts";
 export { Autopilot } from "./autopilot.ts";
 export { chosenMs, type Lineage, lineageOf, replaces, supersedes } from "./lineage.ts";
 export { readLineage, recordedClusterId, recordRestore } from "./memory.ts";

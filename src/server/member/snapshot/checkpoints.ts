@@ -53,6 +53,10 @@ interface Deps {
  */
 export class Checkpoints {
   readonly #deps: Deps;
+  readonly #largeBytesMin: number;
+  readonly #keysMin: number;
+  readonly #revisionsBehindMax: number;
+  readonly #keysPerStep: number;
   /** The revision of the checkpoint that is being written. */
   #writing: number | undefined;
   #cancel: Cancel = () => {};
@@ -64,13 +68,18 @@ export class Checkpoints {
 
   /** `previous` belongs to the database that this one has replaced. Its interval continues. */
   constructor(deps: Deps, previous?: Checkpoints) {
+    const { thresholds } = deps;
     this.#deps = deps;
+    this.#largeBytesMin = thresholds?.checkpointLargeBytesMin ?? largeBytesMin;
+    this.#keysMin = thresholds?.checkpointKeysMin ?? keysMin;
+    this.#revisionsBehindMax = thresholds?.checkpointRevisionsBehindMax ?? revisionsBehindMax;
+    this.#keysPerStep = thresholds?.checkpointStepKeys ?? keysPerStep;
     this.#lastRevision = deps.store.checkpointRevision;
     this.#lastCompacted = deps.store.compactedRevision;
     this.#lastPutBytes = deps.store.counts.putBytes;
     this.#lastMs = previous === undefined ? deps.clock.nowMs() : previous.#lastMs;
     if (this.#lastRevision === 0) return;
-    deps.thresholds?.crossed("a checkpoint is loaded");
+    thresholds?.crossed("a checkpoint is loaded");
     deps.log.debug("loaded the index from a checkpoint", { revision: this.#lastRevision });
   }
 
@@ -103,22 +112,21 @@ export class Checkpoints {
    * crash would have to read all of it.
    */
   #isOvertaken(): boolean {
-    const { store, backend, thresholds } = this.#deps;
-    const isLarge = backend.sizeBytes() >= (thresholds?.checkpointLargeBytesMin ?? largeBytesMin);
+    const { store, backend } = this.#deps;
+    const isLarge = backend.sizeBytes() >= this.#largeBytesMin;
     if (backend.checkpoints === undefined || !isLarge) return false;
     return this.#lastRevision === 0 || store.compactedRevision > this.#lastRevision;
   }
 
   #isWanted(): boolean {
-    const { store, backend, thresholds } = this.#deps;
+    const { store, backend } = this.#deps;
     // During a compaction, the index is partly updated.
     if (backend.checkpoints === undefined || store.pendingCompactions > 0) return false;
-    const hasFewKeys = store.index.size < (thresholds?.checkpointKeysMin ?? keysMin);
-    const behindMax = thresholds?.checkpointRevisionsBehindMax ?? revisionsBehindMax;
+    const hasFewKeys = store.index.size < this.#keysMin;
     if (hasFewKeys && backend.sizeBytes() < databaseBytesMin) return false;
     return (
       this.#lastRevision === 0 ||
-      store.currentRevision - this.#lastRevision > behindMax ||
+      store.currentRevision - this.#lastRevision > this.#revisionsBehindMax ||
       store.counts.putBytes - this.#lastPutBytes > bytesBehindMax ||
       store.compactedRevision !== this.#lastCompacted
     );
@@ -138,8 +146,7 @@ export class Checkpoints {
 
   #start(): void {
     const { store, clock } = this.#deps;
-    const stepKeysMin = this.#deps.thresholds?.checkpointStepKeys ?? keysPerStep;
-    const keys = Math.max(stepKeysMin, Math.ceil(store.index.size / stepsMax));
+    const keys = Math.max(this.#keysPerStep, Math.ceil(store.index.size / stepsMax));
     this.#cancel = drive(clock, this.#saving(keys));
   }
 

@@ -2,7 +2,7 @@
 // and it is checked against the log at startup.
 import type { ConfState } from "../../../core/raft/index.ts";
 import { DamageError } from "../damage-error.ts";
-import type { Booted } from "../start/bootstrap.ts";
+import type { Booted } from "../booted.ts";
 import type { Member } from "../../../core/membership/index.ts";
 import { encodeV2Store, type StoredMembership } from "../../../io/snap/index.ts";
 

@@ -1,0 +1,98 @@
+// The order of a start. Paths without a module are in this one, and run in the simulator too.
+//
+// 1. Listen for peers, and wait for a repair or for admission to a cluster (server/embed/admission).
+// 2. Open the ports for clients, which accept no request yet (server/embed/listen).
+// 3. Lock and check the data directory, and open the database (files/open-files.ts).
+// 4. Ask the peers about the cluster, if the member has no log (join.ts).
+// 5. Open or create the log, and bring the database into line with it (log/recover.ts).
+// 6. Build the member, and compare its history and its hashes with those of its peers.
+// 7. Prepare the services, and start Raft.
+// 8. Publish the member to the cluster, which needs a quorum, and then serve clients.
+//
+// `starting` takes the steps from 4 on. Its caller takes the first three, because it decides what
+// to do with the opened files: server/embed/run/start-server.ts for a real member.
+import { join } from "node:path";
+import type { Job } from "../../base/index.ts";
+import { calledBack } from "../../io/host/index.ts";
+import type { AskPeer } from "../../io/rafthttp/index.ts";
+import type { AuthorsLocation } from "../extensions/authors/index.ts";
+import { type Booted, EtcdMember, type MemberDeps } from "../member/index.ts";
+import { type RecoveryDeps, recovering } from "./log/recover.ts";
+import { defragmentingAtStart } from "./files/defragment.ts";
+import type { FirstCluster } from "./start-deps.ts";
+
+/** The member's transport, and its other connections to the program around it. */
+export type MemberPorts = Partial<
+  Omit<MemberDeps, "options" | "booted" | "databaseFile" | "snapshotter" | "authors">
+> & { readonly authors?: Omit<AuthorsLocation, "disk" | "path"> };
+
+/** The steps that involve the network, in the order in which a start takes them. */
+export interface StartPorts<Served> {
+  readonly ask: AskPeer;
+  /** Finds the cluster of a member that has neither a log nor an autopilot. Others get an empty result. */
+  readonly findingCluster: () => Job<FirstCluster>;
+  readonly connecting: (booted: Booted) => Job<MemberPorts>;
+  /** From now on, peers may ask the member about its cluster. It takes no part in Raft yet. */
+  readonly built: (member: EtcdMember) => void;
+  /** Prepares the services for clients. Raft starts as soon as this returns. */
+  readonly openingServices: (member: EtcdMember, booted: Booted) => Job<Served>;
+  /** The member has published itself to the cluster, which needs a quorum, and may serve clients. */
+  readonly ready: (served: Served) => void;
+}
+
+/** Ends when Raft runs, which is before the member is ready. */
+export function* starting<Served>(deps: RecoveryDeps, ports: StartPorts<Served>): Job<Served> {
+  const { config, host, log, backend, healer, autopilot, fail } = deps;
+  const { ask } = ports;
+  const booted = yield* recovering(deps, ports.findingCluster);
+  yield* defragmentingAtStart(backend, config.bootstrapDefragMegabytes, { ...host, log });
+  const member = buildMember(deps, booted, yield* ports.connecting(booted));
+  ports.built(member);
+  // These two checks decide whether this member's log may meet those of its peers.
+  const refusal = yield* calledBack<Error | undefined>((done) =>
+    healer.checkFounding(member, ask, done),
+  );
+  if (refusal !== undefined) throw refusal;
+  if (config.checksInitially && booted.members === undefined) yield* checkingHashes(member);
+  const served = yield* ports.openingServices(member, booted);
+  const serve = (): void => ports.ready(served);
+  autopilot?.run(member, booted);
+  const serveIfMember = (): void => (autopilot ? autopilot.awaitStanding(serve) : serve());
+  healer.start(member, booted, { ask, fail, ready: serveIfMember });
+  return served;
+}
+
+function buildMember(deps: RecoveryDeps, booted: Booted, ports: MemberPorts): EtcdMember {
+  const { config, options, host, log, sha1, fail, failpoint, backend, snapshotter } = deps;
+  const authorsPath = join(config.dataDirectory, "member", "db.authors");
+  const member = new EtcdMember({
+    options,
+    booted,
+    databaseFile: backend,
+    snapshotter,
+    clock: host.clock,
+    random: host.random,
+    log,
+    sha1,
+    fail,
+    failpoint,
+    send: () => {},
+    endTurn: () => {},
+    ...ports,
+    authors: config.recordsAuthors
+      ? { ...ports.authors, disk: host.disk, path: authorsPath }
+      : undefined,
+  });
+  backend.wake = () => member.loop.wake();
+  return member;
+}
+
+/** The feature gate InitialCorruptCheck. Throws if a peer holds other data (embed/etcd.go StartEtcd). */
+function* checkingHashes({ duties, log }: EtcdMember): Job {
+  const error = yield* calledBack<Error | undefined>((done) =>
+    duties.corruption.initialCheck(done),
+  );
+  if (error === undefined) return;
+  log.error("checkInitialHashKV failed", { error });
+  throw error;
+}
