@@ -47,7 +47,7 @@ export const autopilotMutants: readonly Mutant[] = mutantsOf(
     [
       "autopilot-adds-voters",
       "a newcomer votes before it has any data",
-      "../member/cluster/membership-changes.ts",
+      "../../member/cluster/membership-changes.ts",
       addition(true, "ConfChangeAddLearnerNode"),
       addition(false, "ConfChangeAddNode"),
     ],
