@@ -86,6 +86,7 @@ const calls: Readonly<Record<string, readonly [call: Call, refused: string]>> = 
   observe: [(etcd, options) => etcd.election("a").observe(options).next(), ""],
   leader: [(etcd, options) => etcd.election("a").leader(options), ""],
   campaign: [(etcd, options) => etcd.election("a").campaign("1", options), ""],
+  run: [(etcd, options) => etcd.election("a").run("1", () => {}, options), ""],
   lock: [(etcd, options) => etcd.lock("a", options), ""],
   tryLock: [(etcd, options) => etcd.tryLock("a", options), ""],
   acquire: [(etcd, options) => etcd.semaphore("a", 2).acquire(options), ""],

@@ -43,6 +43,7 @@ const kinds: Readonly<Record<string, Kind>> = {
   lease: "lease",
   lock: "lease",
   tryLock: "lease",
+  run: "lease",
   connect: "connect",
   tls: "tls",
   sort: "part",

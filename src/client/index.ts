@@ -83,7 +83,7 @@ export {
 } from "./operations.ts";
 export type { Pair } from "./pair.ts";
 export type { Claim, Lock } from "./recipes/claim.ts";
-export type { Election, Leadership, ObserveOptions } from "./recipes/election.ts";
+export type { Election, Leadership, ObserveOptions, RunOptions } from "./recipes/election.ts";
 export type { LockOptions } from "./recipes/claim-queue.ts";
 export type { RegisterOptions, Registration, Registry } from "./recipes/registry.ts";
 export type { Permit, Semaphore } from "./recipes/semaphore.ts";

@@ -185,3 +185,13 @@ export async function take<Item>(from: AsyncIterable<Item>, count: number): Prom
   }
   return taken;
 }
+
+/** Collects the messages of the process's warnings with this code, until it is disposed of. */
+export function warningsOf(code: string): Disposable & { readonly messages: string[] } {
+  const messages: string[] = [];
+  const listener = (warning: Error & { code?: string }): void => {
+    if (warning.code === code) messages.push(warning.message);
+  };
+  process.on("warning", listener);
+  return { messages, [Symbol.dispose]: () => void process.off("warning", listener) };
+}

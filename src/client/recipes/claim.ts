@@ -81,6 +81,16 @@ export class Claim implements AsyncDisposable {
 /** A held lock. No other client holds it until `lost` aborts. */
 export class Lock extends Claim {}
 
+/** Returns false if the claim was released or lost. It asks the cluster, unless that is known. */
+export async function isStillHeld(claim: Claim): Promise<boolean> {
+  try {
+    await contenders.get(claim)?.checkTurn(releaseTimeoutMs);
+  } catch {
+    return false;
+  }
+  return claim.isHeld;
+}
+
 /** Runs `work` with a claim, and throws if the claim was lost before `work` ended. */
 export async function runWhileHeld<Held extends Claim, Result>(
   acquire: () => Promise<Held>,

@@ -1,8 +1,8 @@
 import { equalBytes } from "../../base/index.ts";
 import { Code } from "../../core/errors/index.ts";
-import type { Bytes } from "../keys.ts";
+import { type Bytes, toBytes } from "../keys.ts";
 import { op, rangeRequest } from "../operations.ts";
-import { type CallOptions, checkOptions, is } from "../options.ts";
+import { type CallOptions, checkArgument, checkOptions, is } from "../options.ts";
 import { type Pair, pairOf } from "../pair.ts";
 import { Retries } from "../retries.ts";
 import { Txn } from "../txn.ts";
@@ -11,6 +11,7 @@ import { CallError, isClosed, methods } from "../wire/index.ts";
 import type { ClaimQueue, LockOptions } from "./claim-queue.ts";
 import { Claim } from "./claim.ts";
 import type { Contender, QueueDeps } from "./contender.ts";
+import { lead } from "./lead.ts";
 
 /** The leadership of an election. No other candidate leads until `lost` aborts. */
 export class Leadership extends Claim {
@@ -41,6 +42,14 @@ export interface ObserveOptions {
   readonly vacancies?: boolean | undefined;
 }
 
+/** The options of `run`. */
+export interface RunOptions {
+  /** Aborting this signal ends the campaign, or aborts the work and resigns once it has ended. */
+  readonly signal?: AbortSignal | undefined;
+  /** The TTL of the lease, which is how long nobody leads if this process dies. Default: 30. */
+  readonly ttlSeconds?: number | undefined;
+}
+
 /** Elects one leader among the candidates, in the order in which they started to campaign. */
 export class Election {
   readonly name: string;
@@ -58,6 +67,29 @@ export class Election {
    */
   async campaign(value: Bytes, options: LockOptions = {}): Promise<Leadership> {
     return new Leadership(await this.#queue.acquire(value, options));
+  }
+
+  /**
+   * Campaigns, and runs `work` as the leader. If the leadership is lost, it aborts the work's
+   * signal, waits for the work to end, and campaigns again. If the work ends while this candidate
+   * still leads, it resigns, and resolves or rejects as the work did. It waits through outages.
+   *
+   * When `options.signal` aborts or the client is closed, it resolves with undefined, unless the
+   * work returns a result or throws something other than the abort.
+   * @throws {EtcdError} If the cluster rejects the first campaign, as for a missing permission.
+   * @example await election.run(hostname(), (signal) => schedule(signal), { signal: shutdown });
+   */
+  async run<Result>(
+    value: Bytes,
+    work: (signal: AbortSignal, leadership: Leadership) => Promise<Result> | Result,
+    options: RunOptions = {},
+  ): Promise<Result | undefined> {
+    const bytes = toBytes(value);
+    checkArgument("the work", work, is.function);
+    checkOptions("run", options, { signal: is.signal, ttlSeconds: is.finite });
+    const { signal, ttlSeconds } = options;
+    const campaign = (): Promise<Leadership> => this.campaign(bytes, { signal, ttlSeconds });
+    return await lead(this.#queue.deps, { campaign, work, stop: signal });
   }
 
   /**
