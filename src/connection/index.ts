@@ -2,4 +2,4 @@
 // for work that cannot be done as asked.
 export { type ClusterAccess, connectWith, OperationError } from "./cluster-access.ts";
 export { userNameOf } from "./user-name.ts";
-export { explainDenied } from "./denied.ts";
+export { explainDenied } from "../client/settings/denied.ts";

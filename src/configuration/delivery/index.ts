@@ -9,9 +9,9 @@ export {
   type RendererDelivery,
 } from "./decide.ts";
 export { Overrides } from "./overrides.ts";
-export { DeliveryProgress } from "./progress.ts";
-export { decodeRecord, recordsPerNameMax } from "./record.ts";
-export { revokeIfUnused } from "./record-writer.ts";
+export { DeliveryProgress } from "../../client/settings/progress.ts";
+export { decodeRecord, recordsPerNameMax } from "../../settings/record.ts";
+export { revokeIfUnused } from "../../client/settings/record-writer.ts";
 export {
   isFailing,
   isReportKey,
@@ -19,6 +19,6 @@ export {
   rendererOf,
   reportsPrefix,
   whyCannotReport,
-} from "./report.ts";
+} from "../../settings/report.ts";
 export { readReports, type RecordEntry, ReportSet } from "./report-set.ts";
-export { Reporter } from "./reporter.ts";
+export { Reporter } from "../../client/settings/reporter.ts";

@@ -12,7 +12,7 @@ import {
   propertyOf,
 } from "../../settings/index.ts";
 import { keysBelow } from "./keys-below.ts";
-import { hashOfKey, type Report } from "./report.ts";
+import { hashOfKey, type Report } from "../../settings/report.ts";
 
 /** These limit the work for one response. A key counts whenever it is read or combined. */
 const readsMax = 10_000;

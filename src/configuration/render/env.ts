@@ -2,8 +2,8 @@
 // A shell that sources the file expands nothing in it.
 import { OperationError } from "../../connection/index.ts";
 import { orderedByReferences, quotedKeys, referencesIn } from "../../settings/index.ts";
-import type { Layer } from "./layers.ts";
-import { refuse } from "./settings.ts";
+import type { Layer } from "../../client/settings/read-layers.ts";
+import { refuse } from "../../settings/settings.ts";
 import {
   allowedVariables,
   expansion,

@@ -8,10 +8,10 @@ import {
   whyText,
 } from "../../settings/index.ts";
 import { renderEnv } from "./env.ts";
-import type { Layer } from "./layers.ts";
-import { jsonText, yamlText } from "./nested.ts";
+import type { Layer } from "../../client/settings/read-layers.ts";
+import { jsonText, yamlText } from "../../settings/json.ts";
 import { propertiesText } from "./properties.ts";
-import { nameInFormat, type Setting, type Settings, settingsOf, valueText } from "./settings.ts";
+import { nameInFormat, type Setting, type Settings, settingsOf, valueText } from "../../settings/settings.ts";
 import type { VariableOptions } from "./variables.ts";
 
 export const renderFormats = ["env", "properties", "json", "yaml", "raw"] as const;

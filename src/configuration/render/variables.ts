@@ -2,8 +2,8 @@
 import { escapeForTerminal } from "../../base/index.ts";
 import { isList, pathOf, propertyOf, quotedKey, quotedKeys } from "../../settings/index.ts";
 import { escapeBytes, textOf } from "../../values/index.ts";
-import type { Layer, StoredKey } from "./layers.ts";
-import { nameInFormat, type Naming, refuse, settingsOf, valueText } from "./settings.ts";
+import type { Layer, StoredKey } from "../../client/settings/read-layers.ts";
+import { nameInFormat, type Naming, refuse, settingsOf, valueText } from "../../settings/settings.ts";
 
 export interface VariableOptions {
   readonly separator: string;

@@ -14,8 +14,8 @@ import {
   keysMax,
   type Statement,
   textLengthMax,
-} from "./format.ts";
-import { commonTarget, decisionKeyOf, requestKeyOf, targetOf } from "./ids.ts";
+} from "../../settings/request.ts";
+import { commonTarget, decisionKeyOf, requestKeyOf, targetOf } from "../../settings/request-ids.ts";
 
 const requestBytesMax = 1024 * 1024;
 

@@ -10,8 +10,8 @@ import {
   withPairs,
 } from "../history/index.ts";
 import { type RequestFacts, whyInvalid } from "./decide.ts";
-import { parseRequest } from "./format.ts";
-import { decisionKeyOf, requestKeyOf } from "./ids.ts";
+import { parseRequest } from "../../settings/request.ts";
+import { decisionKeyOf, requestKeyOf } from "../../settings/request-ids.ts";
 
 export interface ReadOptions {
   readonly signal?: AbortSignal | undefined;

@@ -2,7 +2,7 @@
 import { escapeForTerminal } from "../../base/index.ts";
 import { describeAuthor } from "../history/index.ts";
 import type { CheckedDecision } from "./decisions.ts";
-import type { Statement } from "./format.ts";
+import type { Statement } from "../../settings/request.ts";
 
 /** Each text is one line that is safe to print. */
 export interface ReasonLine {

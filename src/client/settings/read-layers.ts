@@ -1,6 +1,6 @@
 // Reads and watches the keys that settings come from.
 import { escapeForTerminal } from "../../base/index.ts";
-import { type Etcd, EtcdError, isPermissionDenied, op, type Target } from "../../client/index.ts";
+import { type Etcd, EtcdError, isPermissionDenied, op, type Target } from "../index.ts";
 import { explainDenied, OperationError } from "../../connection/index.ts";
 
 export interface Source {

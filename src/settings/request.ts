@@ -1,7 +1,7 @@
 // The stored form of requests and decisions, which docs/reference/requests.md describes. It is a released
 // format: a later release may add a field that this one can safely ignore, and otherwise needs a new version.
-import { changesMax } from "../history/index.ts";
-import { textOf } from "../../values/index.ts";
+import { changesMax } from "../configuration/history/index.ts";
+import { textOf } from "../values/index.ts";
 
 const version = 1;
 export const textLengthMax = 1000;

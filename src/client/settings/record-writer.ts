@@ -6,7 +6,7 @@ import {
   op,
   type Pair,
   when,
-} from "../../client/index.ts";
+} from "../index.ts";
 import {
   decodeRecord,
   encodeRecord,
@@ -15,8 +15,8 @@ import {
   recordsPerNameMax,
   recordsPrefixOf,
   recordTtlSeconds,
-} from "./record.ts";
-import type { Renderer, Report } from "./report.ts";
+} from "../../settings/record.ts";
+import type { Renderer, Report } from "../../settings/report.ts";
 
 type Put = ReturnType<typeof op.put>;
 

@@ -1,6 +1,6 @@
 // Turns the keys of prefixes into settings, and refuses those that cannot have a name.
-import { escapeForTerminal } from "../../base/index.ts";
-import { OperationError } from "../../connection/index.ts";
+import { escapeForTerminal } from "../base/index.ts";
+import { OperationError } from "../connection/index.ts";
 import {
   combineLayers,
   type NameOf,
@@ -9,9 +9,9 @@ import {
   quotedKey,
   type Removal,
   variableNameOf,
-} from "../../settings/index.ts";
-import { textOf } from "../../values/index.ts";
-import type { Layer, StoredKey } from "./layers.ts";
+} from "./index.ts";
+import { textOf } from "../values/index.ts";
+import type { Layer, StoredKey } from "../client/settings/read-layers.ts";
 
 interface StoredEntry {
   readonly key: Uint8Array;

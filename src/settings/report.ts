@@ -1,9 +1,9 @@
 // The format of a report, which docs/reference/render.md describes for users.
 import { createHash } from "node:crypto";
-import { encodeUtf8, equalBytes, escapeForTerminal } from "../../base/index.ts";
-import type { Pair } from "../../client/index.ts";
-import type { Source } from "../render/index.ts";
-import { textOf } from "../../values/index.ts";
+import { encodeUtf8, equalBytes, escapeForTerminal } from "../base/index.ts";
+import type { Pair } from "../client/index.ts";
+import type { Source } from "../configuration/render/index.ts";
+import { textOf } from "../values/index.ts";
 
 /** A report's key is this prefix, the machine's name, a slash, and an ID that each process chooses. */
 export const reportsPrefix = "_quorate/delivery/";

@@ -7,9 +7,9 @@ import {
   isPermissionDenied,
   type Lease,
   op,
-} from "../../client/index.ts";
+} from "../index.ts";
 import { RecordWriter } from "./record-writer.ts";
-import { type DeliveryState, encodeReport, type Renderer, reportsPrefix } from "./report.ts";
+import { type DeliveryState, encodeReport, type Renderer, reportsPrefix } from "../../settings/report.ts";
 
 /** A renderer that dies shows as gone after this time. */
 const leaseTtlSeconds = 15;

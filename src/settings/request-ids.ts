@@ -1,8 +1,8 @@
 // A request and its decision have the same ID, which follows the prefix in their keys. It is the target
 // and a unique ending, as in `prod/db/20270102-163000-1f2e3d4c`. The target is taken from the key and never
 // from the value, because etcd's roles limit only the keys that somebody may write.
-import { concatBytes, latin1FromBytes } from "../../base/index.ts";
-import { decisionsPrefix, requestsPrefix } from "../history/index.ts";
+import { concatBytes, latin1FromBytes } from "../base/index.ts";
+import { decisionsPrefix, requestsPrefix } from "../configuration/history/index.ts";
 
 type Keys = readonly { readonly key: Uint8Array }[];
 

@@ -1,7 +1,7 @@
 // Writes nested JSON and YAML. Every string in YAML is quoted, so YAML 1.1 and 1.2 read the same values.
-import { unicodeEscape } from "./properties.ts";
+import { unicodeEscape } from "../configuration/render/properties.ts";
 import { refuse, type Setting, valueText } from "./settings.ts";
-import { isTypedValue, jsonTokens, quotedKey, type Tree, treeOf } from "../../settings/index.ts";
+import { isTypedValue, jsonTokens, quotedKey, type Tree, treeOf } from "./index.ts";
 
 interface NestedOptions {
   readonly isAllStrings: boolean;

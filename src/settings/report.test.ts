@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Source } from "../render/index.ts";
+import type { Source } from "../configuration/render/index.ts";
 import { decodeReport, encodeReport, type Report, rendererOf, whyCannotReport } from "./report.ts";
 
 const place = { name: "prod/web1", host: "web1", file: "/etc/app.env" };
