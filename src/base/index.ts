@@ -76,6 +76,7 @@ export {
 } from "./varint.ts";
 export { isOpenEnd, keyAfter, openEnd, prefixEnd } from "./key-range.ts";
 export { parseVersion, type Version } from "./version.ts";
+export { OperationError } from "./operation-error.ts";
 export { ProtobufFields } from "./protobuf-fields.ts";
 export { MessageReader, type MessageSink, prefixBytes } from "./message-reader.ts";
 export { readUint32BE, readUint64BE, writeUint32BE, writeUint64BE } from "./big-endian.ts";

@@ -1,5 +1,5 @@
 // Where a cluster is, and how to sign in to it.
-import { errorText, escapeForTerminal } from "../base/index.ts";
+import { errorText, escapeForTerminal, OperationError } from "../base/index.ts";
 import { connect, type Etcd, type TlsOptions } from "../client/index.ts";
 import { defaultRoots } from "../io/http/index.ts";
 
@@ -55,9 +55,4 @@ function tlsOptionsOf({
     serverName: tls?.serverName || undefined,
     insecureSkipVerify: tls?.skipsVerification,
   };
-}
-
-/** An operation cannot be done as it was asked. The message is for a person and safe to print. */
-export class OperationError extends Error {
-  override readonly name: string = "OperationError";
 }

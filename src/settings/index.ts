@@ -1,6 +1,19 @@
-// settings: the rules for settings, without any I/O. Import, render, run and the console all
-// ask this module, so that they cannot disagree about what a program will get.
+// settings: the rules for settings, and the formats of delivery reports and change requests, without any
+// I/O. The client, import, render, run and the console all ask this module, so that they cannot disagree
+// about what a program will get. It is part of the client's bundle, so it imports no library.
 export { combineLayers, type Removal } from "./combine.ts";
+export { checkedTreeOf, jsonText, type NestedOptions, tokensOf } from "./json.ts";
+export {
+  isFolder,
+  type KeysVersion,
+  lacksSeparator,
+  type Layer,
+  layerKeysMax,
+  layerOf,
+  NoKeysError,
+  type Source,
+  type StoredKey,
+} from "./layers.ts";
 export {
   conditionKindOf,
   configImportNotes,
@@ -12,6 +25,64 @@ export {
   quotedKeys,
   variableNameOf,
 } from "./names.ts";
+export {
+  type DecodedRecord,
+  decodeRecord,
+  encodeRecord,
+  overflowKeyOf,
+  recordKeyOf,
+  recordsPerNameMax,
+  recordsPrefixOf,
+  recordTtlSeconds,
+} from "./record.ts";
 export { orderedByReferences, referencesIn } from "./references.ts";
+export {
+  decodeReport,
+  type DeliveryState,
+  encodeReport,
+  hashOfKey,
+  isFailing,
+  isReportKey,
+  type Renderer,
+  rendererOf,
+  type Report,
+  reportsPrefix,
+  type StaleCode,
+  staleCodes,
+  type StoredReport,
+  whyCannotReport,
+} from "./report.ts";
+export { whyInvalid, whyOutside } from "./request-check.ts";
+export {
+  commonTarget,
+  decisionKeyOf,
+  decisionsPrefix,
+  newId,
+  ownPrefix,
+  requestKeyOf,
+  requestsPrefix,
+  targetOf,
+} from "./request-ids.ts";
+export {
+  type ChangeRequest,
+  type Decision,
+  encodeDecision,
+  encodeRequest,
+  type Invalid,
+  keysMax,
+  parseDecision,
+  parseRequest,
+  type Statement,
+  textLengthMax,
+} from "./request.ts";
+export {
+  nameInFormat,
+  type Naming,
+  refuse,
+  type Setting,
+  type Settings,
+  settingsOf,
+  valueText,
+} from "./settings.ts";
 export { type Tree, treeOf } from "./tree.ts";
 export { isList, isTypedValue, jsonTokens, whyText } from "./value-types.ts";

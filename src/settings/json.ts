@@ -1,18 +1,17 @@
-// Writes nested JSON and YAML. Every string in YAML is quoted, so YAML 1.1 and 1.2 read the same values.
-import { unicodeEscape } from "../configuration/render/properties.ts";
+// Arranges settings as one JSON object, and refuses those that do not fit into one.
+import { quotedKey } from "./names.ts";
 import { refuse, type Setting, valueText } from "./settings.ts";
-import { isTypedValue, jsonTokens, quotedKey, type Tree, treeOf } from "./index.ts";
+import { type Tree, treeOf } from "./tree.ts";
+import { isTypedValue, jsonTokens } from "./value-types.ts";
 
-interface NestedOptions {
+export interface NestedOptions {
   readonly isAllStrings: boolean;
 }
 
 /** The limit of an import. */
 const depthMax = 100;
-/** YAML allows 1,024 characters between the start of a name and its colon. */
-const yamlNameLengthMax = 1000;
 
-function checkedTreeOf(settings: readonly Setting[]): Tree<Setting> {
+export function checkedTreeOf(settings: readonly Setting[]): Tree<Setting> {
   for (const setting of settings) {
     if (setting.path.includes("")) refuse(setting, "has an empty segment in its name");
     checkDepth(setting, setting.path.length);
@@ -31,7 +30,7 @@ function checkPlaceholder(leaf: Setting, below: Setting): void {
 }
 
 /** Returns the value as tokens of JSON. */
-function tokensOf(setting: Setting, { isAllStrings }: NestedOptions): string[] {
+export function tokensOf(setting: Setting, { isAllStrings }: NestedOptions): string[] {
   const text = valueText(setting);
   const isTyped = !isAllStrings && isTypedValue(text);
   const tokens = isTyped ? jsonTokens(text) : [JSON.stringify(text)];
@@ -57,35 +56,4 @@ export function jsonText(settings: readonly Setting[], options: NestedOptions): 
     return `{${members.join(",")}\n${indent}}`;
   };
   return `${write(checkedTreeOf(settings), "")}\n`;
-}
-
-export function yamlText(settings: readonly Setting[], options: NestedOptions): string {
-  const write = (tree: Tree<Setting>, indent: string): string => {
-    const members = [...tree].map(([name, { setting, children }]) => {
-      const start = `${indent}${yamlName(setting, name)}:`;
-      if (children) return `${start}\n${write(children, `${indent}  `)}`;
-      const tokens = tokensOf(setting, options).map((token, index, all) =>
-        all[index + 1] === ":" ? yamlName(setting, JSON.parse(token) as string) : yamlToken(token),
-      );
-      return `${start} ${tokens.join("")}\n`;
-    });
-    return members.join("");
-  };
-  return write(checkedTreeOf(settings), "") || "{}\n";
-}
-
-function yamlName(setting: Setting, name: string): string {
-  const isPlain =
-    /^[a-z][\w.-]*$/i.test(name) && !/^(?:y|n|yes|no|on|off|true|false|null)$/i.test(name);
-  const text = isPlain ? name : yamlToken(JSON.stringify(name));
-  if (text.length > yamlNameLengthMax) refuse(setting, "has a name that is too long for YAML");
-  return text;
-}
-
-function yamlToken(token: string): string {
-  if (token === "," || token === ":") return `${token} `;
-  // YAML 1.1 would read 1e3 as a string.
-  if (/^-?[\d.]+e/i.test(token)) return `!!float ${token}`;
-  // JSON leaves these characters as they are, but YAML forbids them or treats them as line breaks.
-  return token.replaceAll(/[\x7f-\x9f\u2028\u2029\ufeff\ufffe\uffff]/g, unicodeEscape);
 }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Source } from "../configuration/render/index.ts";
-import { decodeReport, encodeReport, type Report, rendererOf, whyCannotReport } from "./report.ts";
+import type { Source } from "./layers.ts";
+import { decodeReport, encodeReport, rendererOf, type Report, whyCannotReport } from "./report.ts";
 
 const place = { name: "prod/web1", host: "web1", file: "/etc/app.env" };
 const prefix = (key: string): Source => ({ kind: "prefix", key, isOptional: false });

@@ -1,9 +1,8 @@
 // The format of a report, which docs/reference/render.md describes for users.
 import { createHash } from "node:crypto";
 import { encodeUtf8, equalBytes, escapeForTerminal } from "../base/index.ts";
-import type { Pair } from "../client/index.ts";
-import type { Source } from "../configuration/render/index.ts";
-import { textOf } from "../values/index.ts";
+import { textOf } from "../io/text/index.ts";
+import type { Source } from "./layers.ts";
 
 /** A report's key is this prefix, the machine's name, a slash, and an ID that each process chooses. */
 export const reportsPrefix = "_quorate/delivery/";
@@ -27,6 +26,17 @@ export interface Renderer {
   readonly separator?: string;
   readonly keepsCase?: boolean;
 }
+
+/** Why a render left the file as it was. Delivery reports contain these codes, so they must not change. */
+export const staleCodes = [
+  "unreachable",
+  "read-refused",
+  "no-keys",
+  "invalid-settings",
+  "check-failed",
+  "write-failed",
+] as const;
+export type StaleCode = (typeof staleCodes)[number];
 
 export interface DeliveryState {
   /** All changes up to this revision are in the file, and its reload has succeeded. 0 if none is known to be. */
@@ -136,7 +146,13 @@ function parseObject(bytes: Uint8Array): Record<string, unknown> {
   }
 }
 
-export type StoredReport = Pick<Pair, "keyBytes" | "bytes" | "lease" | "modRevision">;
+/** The fields of a stored key that decide whether it is a valid report. */
+export interface StoredReport {
+  readonly keyBytes: Uint8Array;
+  readonly bytes: Uint8Array;
+  readonly lease: bigint;
+  readonly modRevision: number;
+}
 
 /** Returns undefined if the key is not a valid report. Fields that a later version adds are ignored. */
 export function decodeReport(stored: StoredReport): Report | undefined {

@@ -2,7 +2,11 @@
 // and a unique ending, as in `prod/db/20270102-163000-1f2e3d4c`. The target is taken from the key and never
 // from the value, because etcd's roles limit only the keys that somebody may write.
 import { concatBytes, latin1FromBytes } from "../base/index.ts";
-import { decisionsPrefix, requestsPrefix } from "../configuration/history/index.ts";
+
+/** Quorate's own keys, such as requests and reports, begin with this. */
+export const ownPrefix = "_quorate/";
+export const requestsPrefix = "_quorate/requests/";
+export const decisionsPrefix = "_quorate/decisions/";
 
 type Keys = readonly { readonly key: Uint8Array }[];
 

@@ -1,12 +1,11 @@
 // The stored form of requests and decisions, which docs/reference/requests.md describes. It is a released
 // format: a later release may add a field that this one can safely ignore, and otherwise needs a new version.
-import { changesMax } from "../configuration/history/index.ts";
-import { textOf } from "../values/index.ts";
+import { textOf } from "../io/text/index.ts";
 
 const version = 1;
 export const textLengthMax = 1000;
-/** An approval also deletes the request and writes the decision. */
-export const keysMax = changesMax - 2;
+/** etcd allows 128 operations in a transaction, and an approval also deletes the request and writes the decision. */
+export const keysMax = 126;
 
 /** Who did something, when and why, according to the writer of the key. */
 export interface Statement {

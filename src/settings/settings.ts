@@ -1,17 +1,9 @@
 // Turns the keys of prefixes into settings, and refuses those that cannot have a name.
-import { escapeForTerminal } from "../base/index.ts";
-import { OperationError } from "../connection/index.ts";
-import {
-  combineLayers,
-  type NameOf,
-  pathOf,
-  propertyOf,
-  quotedKey,
-  type Removal,
-  variableNameOf,
-} from "./index.ts";
-import { textOf } from "../values/index.ts";
-import type { Layer, StoredKey } from "../client/settings/read-layers.ts";
+import { escapeForTerminal, OperationError } from "../base/index.ts";
+import { textOf } from "../io/text/index.ts";
+import { combineLayers, type Removal } from "./combine.ts";
+import type { Layer, StoredKey } from "./layers.ts";
+import { type NameOf, pathOf, propertyOf, quotedKey, variableNameOf } from "./names.ts";
 
 interface StoredEntry {
   readonly key: Uint8Array;

@@ -2,8 +2,9 @@
 import assert from "node:assert/strict";
 import { describe, test, type TestContext } from "node:test";
 import type { Etcd, LeaseOptions } from "../../src/client/index.ts";
+import { Reporter } from "../../src/client/settings/reporter.ts";
 import { nodeClock } from "../../src/io/host/node/index.ts";
-import { recordsPerNameMax, Reporter } from "../../src/configuration/delivery/index.ts";
+import { recordsPerNameMax } from "../../src/settings/index.ts";
 import { bothKinds, type Kind } from "../e2e/server-process.ts";
 import { untilTrue } from "../until.ts";
 import { brief, forged, lookAt, reports, startFleet } from "./fleet.ts";
@@ -50,12 +51,15 @@ async function remembersDeaths(kind: Kind): Promise<void> {
 function reporterOf(etcd: Etcd, host: string) {
   const renderer = { name: "pod", host, file: "/a", prefixes: ["old/"], keyHashes: [] };
   const stop = new AbortController();
-  const reporter = new Reporter(etcd, renderer, {
-    state: () => ({ revision: 2, contentRevision: 2, stale: null, reloadFailed: false }),
-    onLost: () => {},
-    pause: async () => stop.abort(),
-    log: (message) => assert.fail(message),
-  });
+  const reporter = new Reporter(
+    { etcd, renderer, keepsRecord: true },
+    {
+      state: () => ({ revision: 2, contentRevision: 2, stale: null, reloadFailed: false }),
+      onLost: () => {},
+      pause: async () => stop.abort(),
+      log: (message) => assert.fail(message),
+    },
+  );
   return { reporter, stop, run: () => reporter.run(stop.signal) };
 }
 

@@ -69,6 +69,7 @@ const sharedInput = [
     ...snapshotWork,
   }),
   builtSeparately(libraries.client, "./client.js"),
+  builtSeparately("src/client/settings/client.ts", "./client.js"),
   embeddable(commit()),
   inlineWorkerFallback(),
 ];

@@ -1,5 +1,5 @@
-import { isPermissionDenied } from "../index.ts";
-import { OperationError } from "../../connection/cluster-access.ts";
+import { OperationError } from "../../base/index.ts";
+import { isPermissionDenied } from "./client.ts";
 
 /** Returns an error handler that adds what was denied, such as "read prod/". `action` must be safe to print. */
 export const explainDenied =

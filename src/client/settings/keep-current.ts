@@ -1,6 +1,7 @@
 // The loop of `render --watch`. It carries out the steps of a Schedule, and reports what goes wrong.
-import { OperationError } from "../../connection/index.ts";
-import { type RenderResult, Schedule, type StaleCode } from "./schedule.ts";
+import { OperationError } from "../../base/index.ts";
+import type { StaleCode } from "../../settings/index.ts";
+import { type RenderResult, Schedule } from "./schedule.ts";
 
 /** The state of the loop after a render or a reload. */
 export interface RenderStatus {

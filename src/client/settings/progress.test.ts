@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { RenderStatus } from "../../configuration/render/index.ts";
+import type { RenderStatus } from "./keep-current.ts";
 import { DeliveryProgress } from "./progress.ts";
 
 type Keys = readonly [keyCount: number, modRevisionMax: number, content: string];

@@ -1,7 +1,7 @@
 // Works out what a renderer has delivered, from its reads and their results. It does no I/O.
 import { equalBytes } from "../../base/index.ts";
-import type { KeysVersion, RenderStatus } from "../../configuration/render/index.ts";
-import type { DeliveryState } from "../../settings/report.ts";
+import type { DeliveryState, KeysVersion } from "../../settings/index.ts";
+import type { RenderStatus } from "./keep-current.ts";
 
 /** One read of all sources, and the file's content that it gave. */
 interface Rendering {

@@ -1,58 +1,29 @@
 // Reads and watches the keys that settings come from.
-import { escapeForTerminal } from "../../base/index.ts";
-import { type Etcd, EtcdError, isPermissionDenied, op, type Target } from "../index.ts";
-import { explainDenied, OperationError } from "../../connection/index.ts";
-
-export interface Source {
-  readonly kind: "prefix" | "key";
-  readonly key: string;
-  /** An optional source may be empty. */
-  readonly isOptional: boolean;
-}
-
-export interface StoredKey {
-  readonly key: Uint8Array;
-  /** The key without its prefix. */
-  readonly name: Uint8Array;
-  readonly value: Uint8Array;
-}
-
-/** The keys of one source. A later layer overrides an earlier one. */
-export type Layer = readonly StoredKey[];
-
-/**
- * Distinguishes two reads of the same sources: a put raises the revision, and a deletion lowers the
- * count.
- */
-export interface KeysVersion {
-  /** The number of keys of each source. */
-  readonly keyCounts: readonly number[];
-  readonly modRevisionMax: number;
-}
-
-/** A source that is not optional has no keys. */
-export class NoKeysError extends OperationError {}
-
-const keysMax = 100_000;
-const bytesMax = 64 * 1024 * 1024;
-const slash = 0x2f;
-
-/** Returns true if the prefix ends in a letter or digit. "prod" is refused, because it also matches "prod2/". */
-export const lacksSeparator = (prefix: string): boolean => /[\p{L}\p{N}]$/u.test(prefix);
+import { escapeForTerminal, OperationError } from "../../base/index.ts";
+import type { Target } from "../keys.ts";
+import type { Kv } from "../kv.ts";
+import { Code } from "../../core/errors/index.ts";
+import {
+  type KeysVersion,
+  type Layer,
+  layerKeysMax,
+  layerOf,
+  NoKeysError,
+  type Source,
+} from "../../settings/index.ts";
+import { EtcdError, isPermissionDenied, op } from "./client.ts";
+import { explainDenied } from "./denied.ts";
+import type { RenderFailure } from "./schedule.ts";
 
 const targetOf = ({ kind, key }: Source): Target => (kind === "prefix" ? { prefix: key } : key);
 
-/** Consul and some editors store a folder as an empty key whose name ends in a slash. */
-export const isFolder = ({ key, value }: Omit<StoredKey, "name">): boolean =>
-  key.at(-1) === slash && value.length === 0;
-
 /** One transaction reads all sources, so no write or compaction can come between two of them. */
 export async function readLayers(
-  etcd: Etcd,
+  etcd: Kv,
   sources: readonly Source[],
   signal?: AbortSignal,
 ): Promise<{ revision: number; layers: Layer[]; version: KeysVersion }> {
-  const reads = sources.map((source) => op.list(targetOf(source), { limit: keysMax + 1 }));
+  const reads = sources.map((source) => op.list(targetOf(source), { limit: layerKeysMax + 1 }));
   const { revision, results } = await etcd
     .txn()
     .then(...reads)
@@ -81,7 +52,7 @@ export async function readLayers(
  * transaction it has rejected.
  */
 async function checkReadable(
-  etcd: Etcd,
+  etcd: Kv,
   sources: readonly Source[],
   signal?: AbortSignal,
 ): Promise<void> {
@@ -91,14 +62,19 @@ async function checkReadable(
       .catch(explainDenied(`read all of ${escapeForTerminal(source.key)}`));
 }
 
-function layerOf(source: Source, keys: readonly StoredKey[]): Layer {
-  const subject = `the ${source.kind} "${escapeForTerminal(source.key)}"`;
-  const bytes = keys.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
-  if (keys.length > keysMax || bytes > bytesMax)
-    throw new OperationError(`${subject} has more than 100,000 keys or 64 MiB`);
-  const layer = keys.filter((key) => !isFolder(key));
-  if (layer.length > 0 || source.isOptional) return layer;
-  throw new NoKeysError(`${subject} ${source.kind === "key" ? "does not exist" : "is empty"}`);
+/** Classifies an error of `readLayers`, or of the rules for settings. Any other error is thrown again. */
+export function readFailureOf(error: unknown, endpoints: readonly string[]): RenderFailure {
+  if (error instanceof NoKeysError) return { outcome: "no-keys", reason: error.message };
+  if (error instanceof OperationError) {
+    const outcome = error.cause instanceof EtcdError ? "read-refused" : "invalid-settings";
+    return { outcome, reason: error.message };
+  }
+  if (!(error instanceof EtcdError)) throw error;
+  const isOutage =
+    error.isRetryable || error.code === Code.Unavailable || error.code === Code.DeadlineExceeded;
+  if (!isOutage) return { outcome: "read-refused", reason: escapeForTerminal(error.message) };
+  const reason = `the cluster at ${endpoints.join(", ")} does not respond (${error.message})`;
+  return { outcome: "unreachable", reason: escapeForTerminal(reason) };
 }
 
 /**
@@ -107,7 +83,7 @@ function layerOf(source: Source, keys: readonly StoredKey[]): Layer {
  * The failure is not reported, because only a read can tell whether the file is stale.
  */
 export async function watchSource(
-  etcd: Etcd,
+  etcd: Kv,
   source: Source,
   onChange: (revision?: number) => void,
   signal: AbortSignal,

@@ -1,12 +1,5 @@
 // Writes a renderer's record in the same transaction as its report, so that the two always agree.
-import {
-  type Etcd,
-  isLeaseNotFound,
-  isPermissionDenied,
-  op,
-  type Pair,
-  when,
-} from "../index.ts";
+import type { Pair } from "../pair.ts";
 import {
   decodeRecord,
   encodeRecord,
@@ -15,8 +8,10 @@ import {
   recordsPerNameMax,
   recordsPrefixOf,
   recordTtlSeconds,
-} from "../../settings/record.ts";
-import type { Renderer, Report } from "../../settings/report.ts";
+  type Renderer,
+  type Report,
+} from "../../settings/index.ts";
+import { isLeaseNotFound, isPermissionDenied, op, type ReportClient, when } from "./client.ts";
 
 type Put = ReturnType<typeof op.put>;
 
@@ -29,7 +24,11 @@ interface Target {
 }
 
 /** Revokes the lease of a deleted record, unless another key uses it. */
-export async function revokeIfUnused(etcd: Etcd, id: bigint, signal?: AbortSignal): Promise<void> {
+export async function revokeIfUnused(
+  etcd: ReportClient,
+  id: bigint,
+  signal?: AbortSignal,
+): Promise<void> {
   try {
     const lease = await etcd.leases.get(id, { signal });
     if (lease?.keys.length === 0) await etcd.leases.revoke(id, { signal });
@@ -42,13 +41,13 @@ const sourcesOf = ({ prefixes, keyHashes }: Renderer): string =>
   JSON.stringify([prefixes, keyHashes]);
 
 export class RecordWriter {
-  readonly #etcd: Etcd;
+  readonly #etcd: ReportClient;
   readonly #name: string;
   readonly #key: string;
   /** The lease of each key that was written. It is used again, because an unused one would never expire. */
   readonly #leases = new Map<string, bigint>();
 
-  constructor(etcd: Etcd, renderer: Renderer) {
+  constructor(etcd: ReportClient, renderer: Renderer) {
     this.#etcd = etcd;
     this.#name = renderer.name;
     this.#key = recordKeyOf(renderer);
@@ -124,5 +123,33 @@ export class RecordWriter {
     });
     lease.release();
     return lease.id;
+  }
+}
+
+/** Stands in for a `RecordWriter` if the renderer keeps no record. */
+export class NoRecord {
+  readonly #etcd: ReportClient;
+
+  constructor(etcd: ReportClient) {
+    this.#etcd = etcd;
+  }
+
+  isMissing(): Promise<boolean> {
+    return Promise.resolve(false);
+  }
+
+  /** Commits `put`, and deletes the record of a predecessor, which nobody would update any more. */
+  async commitWith(put: Put, report: Report, signal: AbortSignal): Promise<number> {
+    const key = recordKeyOf(report);
+    const operations = [op.get(key), put, op.delete(key)] as const;
+    const txn = this.#etcd.txn().then(...operations);
+    const { revision, results } = await txn.commit({ signal });
+    const lease = results[0]?.lease ?? 0n;
+    if (lease !== 0n) await revokeIfUnused(this.#etcd, lease, signal);
+    return revision;
+  }
+
+  close(): Promise<void> {
+    return Promise.resolve();
   }
 }

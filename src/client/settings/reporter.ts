@@ -1,15 +1,15 @@
 // Keeps a renderer's report in the cluster. It runs next to the render loop, which never waits for it.
 import { randomBytes } from "node:crypto";
 import { errorText, escapeForTerminal } from "../../base/index.ts";
+import type { Lease } from "../lease/lease.ts";
 import {
-  type Etcd,
-  isLeaseNotFound,
-  isPermissionDenied,
-  type Lease,
-  op,
-} from "../index.ts";
-import { RecordWriter } from "./record-writer.ts";
-import { type DeliveryState, encodeReport, type Renderer, reportsPrefix } from "../../settings/report.ts";
+  type DeliveryState,
+  encodeReport,
+  type Renderer,
+  reportsPrefix,
+} from "../../settings/index.ts";
+import { isLeaseNotFound, isPermissionDenied, op, type ReportClient } from "./client.ts";
+import { NoRecord, RecordWriter } from "./record-writer.ts";
 
 /** A renderer that dies shows as gone after this time. */
 const leaseTtlSeconds = 15;
@@ -28,13 +28,20 @@ interface ReporterHost {
   readonly log: (message: string) => void;
 }
 
+export interface ReportOptions {
+  readonly etcd: ReportClient;
+  readonly renderer: Renderer;
+  /** True if each report is copied to a record, which outlasts the process. */
+  readonly keepsRecord: boolean;
+}
+
 export class Reporter {
-  readonly #etcd: Etcd;
+  readonly #etcd: ReportClient;
   readonly #renderer: Renderer;
   readonly #host: ReporterHost;
   /** Each process has its own key, so that two with the same name cannot hide each other's failures. */
   readonly #key: string;
-  readonly #record: RecordWriter;
+  readonly #record: RecordWriter | NoRecord;
   #lease: Lease | undefined;
   #written: { readonly state: DeliveryState; readonly revision: number } | undefined;
   /** The state of the last write, whether or not it succeeded. */
@@ -42,11 +49,11 @@ export class Reporter {
   #wakeUp = new AbortController();
   #failure: string | undefined;
 
-  constructor(etcd: Etcd, renderer: Renderer, host: ReporterHost) {
+  constructor({ etcd, renderer, keepsRecord }: ReportOptions, host: ReporterHost) {
     this.#etcd = etcd;
     this.#renderer = renderer;
     this.#host = host;
-    this.#record = new RecordWriter(etcd, renderer);
+    this.#record = keepsRecord ? new RecordWriter(etcd, renderer) : new NoRecord(etcd);
     this.#key = `${reportsPrefix}${renderer.name}/${randomBytes(6).toString("hex")}`;
   }
 

@@ -1,19 +1,14 @@
 // The decisions of `render --watch`: when to render, when to reload, and when to give up. It does no I/O.
+import type { StaleCode } from "../../settings/index.ts";
 
-/** Why a render left the file as it was. Delivery reports contain these codes, so they must not change. */
-export const staleCodes = [
-  "unreachable",
-  "read-refused",
-  "no-keys",
-  "invalid-settings",
-  "check-failed",
-  "write-failed",
-] as const;
-export type StaleCode = (typeof staleCodes)[number];
+export interface RenderFailure {
+  readonly outcome: StaleCode;
+  readonly reason: string;
+}
 
 export type RenderResult =
   | { readonly outcome: "written" | "unchanged"; readonly needsReload: boolean }
-  | { readonly outcome: StaleCode; readonly reason: string };
+  | RenderFailure;
 
 type Step =
   | { readonly action: "render" | "reload" }

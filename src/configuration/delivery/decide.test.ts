@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { encodeReport, hashOfKey, type Report } from "../../settings/index.ts";
 import { deliveryOf } from "./decide.ts";
 import { ReportSet, reportsMax } from "./report-set.ts";
-import { encodeReport, hashOfKey, type Report } from "../../settings/report.ts";
 
 /** The reports that follow a change of `prod/a` in revision 10. A process is `NAME/ID`. */
 class Fleet {

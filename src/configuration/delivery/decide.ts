@@ -1,8 +1,7 @@
 // Decides which machines have a change. It does no I/O.
 import { compareBytes, encodeUtf8 } from "../../base/index.ts";
-import { type StaleCode, staleCodes } from "../render/index.ts";
+import { hashOfKey, type Report, type StaleCode, staleCodes } from "../../settings/index.ts";
 import { keysBelow } from "./keys-below.ts";
-import { hashOfKey, type Report } from "../../settings/report.ts";
 import type { RecordEntry, ReportEntry, ReportSet } from "./report-set.ts";
 
 /** The states of a renderer, ordered from the most urgent to the least. */

@@ -9,16 +9,4 @@ export {
   type RendererDelivery,
 } from "./decide.ts";
 export { Overrides } from "./overrides.ts";
-export { DeliveryProgress } from "../../client/settings/progress.ts";
-export { decodeRecord, recordsPerNameMax } from "../../settings/record.ts";
-export { revokeIfUnused } from "../../client/settings/record-writer.ts";
-export {
-  isFailing,
-  isReportKey,
-  type Renderer,
-  rendererOf,
-  reportsPrefix,
-  whyCannotReport,
-} from "../../settings/report.ts";
 export { readReports, type RecordEntry, ReportSet } from "./report-set.ts";
-export { Reporter } from "../../client/settings/reporter.ts";

@@ -3,16 +3,19 @@
 import { compareBytes, encodeUtf8, latin1FromBytes } from "../../base/index.ts";
 import { type Etcd, isCompacted } from "../../client/index.ts";
 import { covers, rangeOf, type RangeSet } from "../history/index.ts";
-import { isFolder, nameInFormat, renderFormats } from "../render/index.ts";
+import { renderFormats } from "../render/index.ts";
 import {
   combineLayers,
   type Entry,
+  hashOfKey,
+  isFolder,
+  nameInFormat,
   type NameOf,
   pathOf,
   propertyOf,
+  type Report,
 } from "../../settings/index.ts";
 import { keysBelow } from "./keys-below.ts";
-import { hashOfKey, type Report } from "../../settings/report.ts";
 
 /** These limit the work for one response. A key counts whenever it is read or combined. */
 const readsMax = 10_000;

@@ -2,8 +2,13 @@
 import { latin1FromBytes } from "../../base/index.ts";
 import type { Etcd, Pair } from "../../client/index.ts";
 import { listRanges, type RangeSet, storedEvents } from "../history/index.ts";
-import { type DecodedRecord, decodeRecord } from "../../settings/record.ts";
-import { decodeReport, type Report, type StoredReport } from "../../settings/report.ts";
+import {
+  type DecodedRecord,
+  decodeRecord,
+  decodeReport,
+  type Report,
+  type StoredReport,
+} from "../../settings/index.ts";
 
 /** How many reports, and how many records, are kept in memory. Reports of exited renderers are dropped first. */
 export const reportsMax = 20_000;

@@ -1,11 +1,11 @@
 // The sentences about plans and reports that the commands and the console both show.
 import { counted, errorText, escapeForTerminal } from "../../base/index.ts";
 import { OperationError } from "../../connection/index.ts";
-import { kubernetesMetadata, escapeBytes } from "../../values/index.ts";
+import { keyList, kubernetesMetadata } from "../../values/index.ts";
 import type { Change, LeftOutReason, Plan, Report } from "./plan.ts";
 import { batchesOf } from "./batches.ts";
 
-export const namedKeysMax = 5;
+export { keyList, namedKeysMax } from "../../values/index.ts";
 
 export const unreadHistory =
   "part of the cluster's history is compacted, unreadable or too long to search";
@@ -15,15 +15,6 @@ export const keyCount = (count: number): string => counted(count, "key");
 
 /** A lease id as etcdctl prints it. */
 export const leaseText = (lease: bigint): string => lease.toString(16).padStart(16, "0");
-
-/** The first few keys, escaped, and how many more there are. */
-export function keyList(
-  items: readonly { readonly key: Uint8Array }[],
-  count = items.length,
-): string {
-  const names = items.slice(0, namedKeysMax).map(({ key }) => escapeBytes(key));
-  return names.join(", ") + (count > names.length ? ` and ${count - names.length} more` : "");
-}
 
 /**
  * The warning for a plan that proceeds although later transactions built on the one that it undoes.

@@ -1,14 +1,14 @@
 // The keys of change requests and their decisions. They share a transaction with the change that they
 // describe, but are not part of it: undoing them would reopen a request, or erase the reason for a change.
 import type { Target } from "../../client/index.ts";
+import { decisionsPrefix, ownPrefix, requestsPrefix } from "../../settings/index.ts";
 import { covers } from "./range-sets.ts";
 import { contains, rangeOf } from "./ranges.ts";
 
-export const requestsPrefix = "_quorate/requests/";
-export const decisionsPrefix = "_quorate/decisions/";
+export { decisionsPrefix, requestsPrefix };
 
 const recordRanges = [requestsPrefix, decisionsPrefix].map((prefix) => rangeOf({ prefix }));
-export const ownRange = rangeOf({ prefix: "_quorate/" });
+export const ownRange = rangeOf({ prefix: ownPrefix });
 
 export const isRecordKey = (key: Uint8Array): boolean =>
   recordRanges.some((range) => contains(range, key));

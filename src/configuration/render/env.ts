@@ -1,9 +1,13 @@
 // Writes the part of the .env syntax that Node's dotenv, python-dotenv and our import all read alike.
 // A shell that sources the file expands nothing in it.
 import { OperationError } from "../../connection/index.ts";
-import { orderedByReferences, quotedKeys, referencesIn } from "../../settings/index.ts";
-import type { Layer } from "../../client/settings/read-layers.ts";
-import { refuse } from "../../settings/settings.ts";
+import {
+  type Layer,
+  orderedByReferences,
+  quotedKeys,
+  referencesIn,
+  refuse,
+} from "../../settings/index.ts";
 import {
   allowedVariables,
   expansion,

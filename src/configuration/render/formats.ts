@@ -4,15 +4,20 @@ import {
   conditionKindOf,
   configImportNotes,
   isList,
+  jsonText,
+  type Layer,
+  nameInFormat,
   quotedKey,
+  type Setting,
+  type Settings,
+  settingsOf,
+  valueText,
   whyText,
 } from "../../settings/index.ts";
 import { renderEnv } from "./env.ts";
-import type { Layer } from "../../client/settings/read-layers.ts";
-import { jsonText, yamlText } from "../../settings/json.ts";
 import { propertiesText } from "./properties.ts";
-import { nameInFormat, type Setting, type Settings, settingsOf, valueText } from "../../settings/settings.ts";
 import type { VariableOptions } from "./variables.ts";
+import { yamlText } from "./yaml.ts";
 
 export const renderFormats = ["env", "properties", "json", "yaml", "raw"] as const;
 type RenderFormat = (typeof renderFormats)[number];

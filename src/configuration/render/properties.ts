@@ -1,5 +1,5 @@
 // Writes Java's properties in ASCII, so that it does not matter which encoding the reader assumes.
-import { type Setting, valueText } from "../../settings/settings.ts";
+import { type Setting, valueText } from "../../settings/index.ts";
 
 const escapes: Readonly<Record<string, string>> = {
   "\\": "\\\\",

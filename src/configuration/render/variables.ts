@@ -1,9 +1,20 @@
 // Settings as environment variables, and the rules for which of them may be set.
 import { escapeForTerminal } from "../../base/index.ts";
-import { isList, pathOf, propertyOf, quotedKey, quotedKeys } from "../../settings/index.ts";
+import {
+  isList,
+  type Layer,
+  nameInFormat,
+  type Naming,
+  pathOf,
+  propertyOf,
+  quotedKey,
+  quotedKeys,
+  refuse,
+  settingsOf,
+  type StoredKey,
+  valueText,
+} from "../../settings/index.ts";
 import { escapeBytes, textOf } from "../../values/index.ts";
-import type { Layer, StoredKey } from "../../client/settings/read-layers.ts";
-import { nameInFormat, type Naming, refuse, settingsOf, valueText } from "../../settings/settings.ts";
 
 export interface VariableOptions {
   readonly separator: string;

@@ -1,9 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Change } from "../history/index.ts";
+import { newId, parseRequest, targetOf } from "../../settings/index.ts";
 import { planApproval, planRejection, planRequest, type RequestFacts, reviewOf } from "./decide.ts";
-import { parseRequest } from "../../settings/request.ts";
-import { newId, targetOf } from "../../settings/request-ids.ts";
 
 const bytes = (text: string): Buffer => Buffer.from(text, "latin1");
 const text = (value: Uint8Array | undefined): string => String(Buffer.from(value ?? ""));

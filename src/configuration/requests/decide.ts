@@ -1,21 +1,24 @@
 // Decides what may be requested and approved, and what is written then. It reads and writes nothing.
 // Each `plan` function returns one transaction, or throws an OperationError with the reason for its refusal.
-import { concatBytes, equalBytes, latin1FromBytes } from "../../base/index.ts";
-import { OperationError } from "../../connection/index.ts";
+import { concatBytes } from "../../base/index.ts";
 import { whyTooLarge } from "../environments/index.ts";
-import { type Change, isOwnTarget, keyList } from "../history/index.ts";
-import { escapeBytes } from "../../values/index.ts";
+import { type Change, keyList } from "../history/index.ts";
+import { OperationError } from "../../connection/index.ts";
 import {
   type ChangeRequest,
+  commonTarget,
   type Decision,
+  decisionKeyOf,
   encodeDecision,
   encodeRequest,
   type Invalid,
   keysMax,
+  requestKeyOf,
   type Statement,
   textLengthMax,
-} from "../../settings/request.ts";
-import { commonTarget, decisionKeyOf, requestKeyOf, targetOf } from "../../settings/request-ids.ts";
+  whyInvalid,
+  whyOutside,
+} from "../../settings/index.ts";
 
 const requestBytesMax = 1024 * 1024;
 
@@ -58,31 +61,6 @@ export interface Review extends RequestFacts {
   readonly refusal: string | undefined;
   /** The only reason is that keys have changed, so it can be requested again. */
   readonly isOutdated: boolean;
-}
-
-function whyOutside(
-  keys: readonly { readonly key: Uint8Array }[],
-  target: Uint8Array,
-): string | undefined {
-  if (keys.length === 0) return "it changes no key";
-  if (keys.some(({ key }) => key.length === 0)) return "it has an empty key";
-  const own = keys.filter(({ key }) => isOwnTarget(key));
-  if (own.length > 0) return `it changes Quorate's own keys: ${keyList(own)}`;
-  const outside = keys.filter(({ key }) => !equalBytes(key.subarray(0, target.length), target));
-  if (outside.length > 0)
-    return `it changes keys outside its target ${escapeBytes(target)}: ${keyList(outside)}`;
-  const names = new Set(keys.map(({ key }) => latin1FromBytes(key)));
-  return names.size < keys.length ? "it changes a key twice" : undefined;
-}
-
-/** Checks a request by itself. The keys of an invalid one are not even read with the reviewer's login. */
-export function whyInvalid(id: Uint8Array, request: ChangeRequest | Invalid): string | undefined {
-  if ("problem" in request) return request.problem;
-  const absent = request.changes.filter(
-    ({ value, replaces }) => value === undefined && replaces === 0,
-  );
-  if (absent.length > 0) return `it deletes keys that did not exist: ${keyList(absent)}`;
-  return whyOutside(request.changes, targetOf(id));
 }
 
 /** Says why these changes can neither be requested nor be given a reason. */

@@ -3,8 +3,13 @@
 import { equalBytes } from "../../base/index.ts";
 import { type Etcd, isCompacted, isPermissionDenied, type Pair } from "../../client/index.ts";
 import { decisionsPrefix, listRanges, type RangeSet, withPairs } from "../history/index.ts";
-import { type Decision, type Invalid, parseDecision, parseRequest } from "../../settings/request.ts";
-import { requestKeyOf } from "../../settings/request-ids.ts";
+import {
+  type Decision,
+  type Invalid,
+  parseDecision,
+  parseRequest,
+  requestKeyOf,
+} from "../../settings/index.ts";
 import { type ListPosition, type ReadOptions, writersOf } from "./read.ts";
 
 /** Whether the decision's revision did what the decision says. It is unknown if compacted or unreadable. */

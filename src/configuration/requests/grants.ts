@@ -1,7 +1,7 @@
 // The grants that each step needs. This only explains a refusal in advance, and etcd enforces the roles.
 import { covers, type Permissions, rangeOf } from "../history/index.ts";
+import { decisionKeyOf, requestKeyOf } from "../../settings/index.ts";
 import { escapeBytes } from "../../values/index.ts";
-import { decisionKeyOf, requestKeyOf } from "../../settings/request-ids.ts";
 
 /** Returns what is missing, such as "readwrite on the prefix _quorate/requests/prod/". Withdrawing is a `request`. */
 export function missingGrants(

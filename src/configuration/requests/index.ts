@@ -15,8 +15,14 @@ export {
   whyUnrecordable,
 } from "./decide.ts";
 export { type CheckedDecision, checkDecisions, decisionsOfChanges } from "./decisions.ts";
-export { parseRequest, type Statement } from "../../settings/request.ts";
+export { parseRequest, type Statement } from "../../settings/index.ts";
 export { missingGrants } from "./grants.ts";
-export { commonTarget, decisionKeyOf, newId, requestKeyOf, targetOf } from "../../settings/request-ids.ts";
+export {
+  commonTarget,
+  decisionKeyOf,
+  newId,
+  requestKeyOf,
+  targetOf,
+} from "../../settings/index.ts";
 export { type ListPosition, newestRecords, readRequest, writersOf } from "./read.ts";
 export { decisionLines, requestLine, type ReasonLine } from "./wording.ts";

@@ -9,9 +9,8 @@ import {
   readAuthors,
   withPairs,
 } from "../history/index.ts";
-import { type RequestFacts, whyInvalid } from "./decide.ts";
-import { parseRequest } from "../../settings/request.ts";
-import { decisionKeyOf, requestKeyOf } from "../../settings/request-ids.ts";
+import { decisionKeyOf, parseRequest, requestKeyOf, whyInvalid } from "../../settings/index.ts";
+import type { RequestFacts } from "./decide.ts";
 
 export interface ReadOptions {
   readonly signal?: AbortSignal | undefined;

@@ -1,8 +1,8 @@
 // Who asked, who decided and why, as the commands and the console both show it.
 import { escapeForTerminal } from "../../base/index.ts";
 import { describeAuthor } from "../history/index.ts";
+import type { Statement } from "../../settings/index.ts";
 import type { CheckedDecision } from "./decisions.ts";
-import type { Statement } from "../../settings/request.ts";
 
 /** Each text is one line that is safe to print. */
 export interface ReasonLine {

@@ -1,8 +1,8 @@
 // Which changes a list shows.
 import type { WatchEvent } from "../../client/index.ts";
-import { isReportKey, reportsPrefix } from "../../configuration/delivery/index.ts";
 import { isOwnTarget, isRecordKey } from "../../configuration/history/index.ts";
-import { render, escapeBytes } from "../../values/index.ts";
+import { isReportKey, reportsPrefix } from "../../settings/index.ts";
+import { escapeBytes, render } from "../../values/index.ts";
 import type { Selection } from "./context.ts";
 
 export interface ChangeFilter {

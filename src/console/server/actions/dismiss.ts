@@ -1,10 +1,11 @@
 // Takes a renderer that has died out of the count of machines, by deleting its record.
 import { op, when } from "../../../client/index.ts";
-import { decodeRecord, revokeIfUnused } from "../../../configuration/delivery/index.ts";
+import { revokeIfUnused } from "../../../client/settings/index.ts";
 import { unwritable } from "../../../configuration/history/index.ts";
-import { escapeBytes, unescaped } from "../../../values/index.ts";
 import type { Context } from "../context.ts";
 import { permissionsOf } from "../permissions.ts";
+import { decodeRecord } from "../../../settings/index.ts";
+import { escapeBytes, unescaped } from "../../../values/index.ts";
 import { forbiddenText } from "./key-changes.ts";
 import type { Plan } from "./plan.ts";
 

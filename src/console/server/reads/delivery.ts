@@ -4,15 +4,12 @@ import { encodeUtf8 } from "../../../base/index.ts";
 import { isCompacted } from "../../../client/index.ts";
 import {
   deliveryOf,
-  isFailing,
   type MachineDelivery,
   Overrides,
   readReports,
   type RecordEntry,
-  recordsPerNameMax,
   type RendererDelivery,
   ReportSet,
-  reportsPrefix,
 } from "../../../configuration/delivery/index.ts";
 import {
   covers,
@@ -23,11 +20,16 @@ import {
   revisionAt,
   UnknownRevisionError,
 } from "../../../configuration/history/index.ts";
-import { staleCodes } from "../../../configuration/render/index.ts";
-import { escapeBytes } from "../../../values/index.ts";
 import { type Context, currentRevision, eventsBetween, type Selection } from "../context.ts";
 import { liveAnswers } from "../live.ts";
 import { mayRead, permissionsOf, readableRanges } from "../permissions.ts";
+import {
+  isFailing,
+  recordsPerNameMax,
+  reportsPrefix,
+  staleCodes,
+} from "../../../settings/index.ts";
+import { escapeBytes } from "../../../values/index.ts";
 import { RemainingKeys } from "./remaining-keys.ts";
 
 /** A renderer that has exited without leaving a record is shown for this long, if the server records times. */

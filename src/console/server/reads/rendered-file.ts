@@ -1,16 +1,13 @@
 // The file that `quorate render` would write, without the values that look like secrets.
 import { errorText } from "../../../base/index.ts";
+import { readLayers } from "../../../client/settings/index.ts";
+import { renderLayers, type RenderOptions } from "../../../configuration/render/index.ts";
 import { OperationError } from "../../../connection/index.ts";
-import {
-  lacksSeparator,
-  readLayers,
-  renderLayers,
-  type RenderOptions,
-} from "../../../configuration/render/index.ts";
-import { escapeBytes, render, textOf, unescaped } from "../../../values/index.ts";
 import type { Context } from "../context.ts";
 import { commandsFor } from "../recipes.ts";
 import { looksSecret } from "../secrets.ts";
+import { lacksSeparator } from "../../../settings/index.ts";
+import { escapeBytes, render, textOf, unescaped } from "../../../values/index.ts";
 
 const fileFormats = ["yaml", "json", "properties", "env"] as const;
 export type FileFormat = (typeof fileFormats)[number];

@@ -6,11 +6,11 @@
 //   NAME/ID with a lease     an instance of our registry, or any other key that lives as long as its process
 import { id64Hex } from "../../../base/index.ts";
 import type { Pair } from "../../../client/index.ts";
-import { isReportKey } from "../../../configuration/delivery/index.ts";
 import { isClaimKey } from "../../../configuration/history/index.ts";
-import { escapeBytes, summarizeValue, textOf } from "../../../values/index.ts";
 import { mask } from "../masking.ts";
 import { looksSecret } from "../secrets.ts";
+import { isReportKey } from "../../../settings/index.ts";
+import { escapeBytes, summarizeValue, textOf } from "../../../values/index.ts";
 
 export interface ServiceKey {
   readonly isClaim: boolean;

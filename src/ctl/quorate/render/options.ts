@@ -1,17 +1,16 @@
 // Reads and checks the command lines of render and run.
 import { basename } from "node:path";
 import { escapeForTerminal } from "../../../base/index.ts";
-import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import {
   formatOfFile,
-  lacksSeparator,
   renderFormats,
   type RenderOptions,
-  type Source,
   type VariableOptions,
   whyUnsafe,
 } from "../../../configuration/render/index.ts";
 import { choiceOf } from "../arguments.ts";
+import { type Call, ExitError } from "../../../io/command-line/index.ts";
+import { lacksSeparator, type Source } from "../../../settings/index.ts";
 
 export function wrongUsage(message: string): never {
   throw new ExitError(128, message);

@@ -1,28 +1,19 @@
 // quorate render.
 import { setMaxListeners } from "node:events";
-import { escapeForTerminal } from "../../../base/index.ts";
-import { Code, type Etcd, EtcdError } from "../../../client/index.ts";
-import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { OperationError } from "../../../connection/index.ts";
+import type { Etcd } from "../../../client/index.ts";
 import {
-  DeliveryProgress,
-  type Renderer,
-  Reporter,
-} from "../../../configuration/delivery/index.ts";
-import {
-  keepCurrent,
-  type KeysVersion,
-  NoKeysError,
+  type Destination,
+  Follower,
+  readFailureOf,
   readLayers,
-  renderLayers,
-  type RenderHost,
-  type RenderOptions,
   type RenderResult,
-  type Source,
-  watchSource,
-} from "../../../configuration/render/index.ts";
+} from "../../../client/settings/index.ts";
+import { renderLayers, type RenderOptions } from "../../../configuration/render/index.ts";
+import { OperationError } from "../../../connection/index.ts";
 import { interruption, pause } from "../../etcdctl/cluster/index.ts";
 import { withEtcd } from "../cluster.ts";
+import { type Call, ExitError } from "../../../io/command-line/index.ts";
+import type { KeysVersion, Renderer, Source } from "../../../settings/index.ts";
 import { renderOptionsOf, sourcesOf } from "./options.ts";
 import { CheckFailedError, OutputFile } from "./output-file.ts";
 import { reportedRendererOf } from "./report.ts";
@@ -41,8 +32,6 @@ interface Rendered {
   readonly revision: number;
   readonly version: KeysVersion;
 }
-
-const watchRetryMs = 1000;
 
 export function render(call: Call): Promise<number | void> {
   const { flags } = call;
@@ -94,27 +83,13 @@ async function writeOnce(job: Job): Promise<void> {
     );
 }
 
-function readFailureOf({ etcd }: Job, error: unknown): RenderResult {
-  if (error instanceof NoKeysError) return { outcome: "no-keys", reason: error.message };
-  if (error instanceof OperationError) {
-    const outcome = error.cause instanceof EtcdError ? "read-refused" : "invalid-settings";
-    return { outcome, reason: error.message };
-  }
-  if (!(error instanceof EtcdError)) throw error;
-  const isOutage =
-    error.isRetryable || error.code === Code.Unavailable || error.code === Code.DeadlineExceeded;
-  if (!isOutage) return { outcome: "read-refused", reason: escapeForTerminal(error.message) };
-  const reason = `the cluster at ${etcd.endpoints.join(", ")} does not respond (${error.message})`;
-  return { outcome: "unreachable", reason: escapeForTerminal(reason) };
-}
-
 function writeFailureOf(error: unknown): RenderResult {
   if (!(error instanceof OperationError)) throw error;
   const outcome = error instanceof CheckFailedError ? "check-failed" : "write-failed";
   return { outcome, reason: error.message };
 }
 
-async function watch(job: Job, reported: Renderer | undefined): Promise<void> {
+async function watch(job: Job, renderer: Renderer | undefined): Promise<void> {
   const { call, etcd, sources } = job;
   const stop = new AbortController();
   const { signal } = stop;
@@ -122,60 +97,40 @@ async function watch(job: Job, reported: Renderer | undefined): Promise<void> {
   const interrupted = interruption();
   interrupted.addEventListener("abort", () => stop.abort());
   const file = await OutputFile.open(call, signal);
-  const progress = new DeliveryProgress();
   const log = (message: string): void => call.err(`${message}\n`);
-  let requestRender = (): void => {};
-  const onLost = (): void => {
-    progress.doubtRevisions();
-    requestRender();
-  };
-  const reporter =
-    reported && new Reporter(etcd, reported, { state: () => progress.state, onLost, pause, log });
-  const onChange = (revision?: number): void => {
-    if (revision !== undefined) progress.keysChanged(revision);
-    requestRender();
-  };
-  const follow = async (source: Source): Promise<void> => {
-    while (!signal.aborted) {
-      await watchSource(etcd, source, onChange, signal);
-      await pause(watchRetryMs, signal);
-    }
-  };
-  const renderFile = async (): Promise<RenderResult> => {
-    const rendered = await readContent(job, signal).catch((error) => readFailureOf(job, error));
-    const next = "outcome" in rendered ? undefined : rendered.content;
-    const found = await file.inspect(next);
-    const result =
-      "outcome" in rendered ? rendered : await update(job, file, rendered).catch(writeFailureOf);
-    const isStale = "outcome" in rendered || "reason" in result;
-    if (!isStale) progress.fileIsCurrent(rendered);
-    // The next render confirms a repair. Otherwise a file that keeps changing would cause reports forever.
-    if (found === "foreign" || (found === "missing" && isStale)) progress.doubtFile();
-    return result;
-  };
-  const host: RenderHost = {
-    nowMs: () => performance.now(),
-    pause,
-    subscribe: (request) => (requestRender = request),
-    render: renderFile,
-    reload: () => file.reload(() => progress.doubtFile()),
-    log,
-    onStatus(status) {
-      progress.stepIsDone(status);
-      reporter?.notify();
+  const destination: Destination = {
+    name: file.name,
+    async render(progress) {
+      const rendered = await readContent(job, signal).catch((error) =>
+        readFailureOf(error, etcd.endpoints),
+      );
+      const next = "outcome" in rendered ? undefined : rendered.content;
+      const found = await file.inspect(next);
+      const result =
+        "outcome" in rendered ? rendered : await update(job, file, rendered).catch(writeFailureOf);
+      const isStale = "outcome" in rendered || "reason" in result;
+      if (!isStale) progress.fileIsCurrent(rendered);
+      // The next render confirms a repair. Otherwise a file that keeps changing would cause reports forever.
+      if (found === "foreign" || (found === "missing" && isStale)) progress.doubtFile();
+      return result;
     },
+    reload: (progress) => file.reload(() => progress.doubtFile()),
   };
+  const follower = new Follower(destination, {
+    etcd,
+    sources,
+    settleMs: call.flags.durationMs("settle"),
+    report: renderer && { etcd, renderer, keepsRecord: true },
+    host: { nowMs: () => performance.now(), pause, log },
+  });
   // Node resets the SIGHUP disposition that nohup sets, so without a handler a logout would stop
   // the updates.
-  process.on("SIGHUP", () => requestRender());
+  process.on("SIGHUP", () => follower.requestRender());
   log(`watching for changes to render into ${file.name}`);
-  const tasks = sources.map(follow);
-  if (reporter !== undefined) tasks.push(reporter.run(signal));
   try {
-    await keepCurrent(host, { name: file.name, settleMs: call.flags.durationMs("settle"), signal });
+    await follower.run(signal);
   } finally {
     stop.abort();
-    await Promise.all(tasks);
-    await reporter?.close({ isOrderly: interrupted.aborted });
+    await follower.close({ isOrderly: interrupted.aborted });
   }
 }

@@ -1,13 +1,14 @@
 // The flag --report of render.
 import { hostname } from "node:os";
 import { resolve } from "node:path";
+import type { RenderOptions } from "../../../configuration/render/index.ts";
 import type { Call } from "../../../io/command-line/index.ts";
 import {
   type Renderer,
   rendererOf,
+  type Source,
   whyCannotReport,
-} from "../../../configuration/delivery/index.ts";
-import type { RenderOptions, Source } from "../../../configuration/render/index.ts";
+} from "../../../settings/index.ts";
 import { wrongUsage } from "./options.ts";
 
 /** Returns what the reports say about this process, or undefined if it writes none. */

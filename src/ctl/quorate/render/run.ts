@@ -1,8 +1,9 @@
 // quorate run.
-import { type Call, childEnvironment, ExitError } from "../../../io/command-line/index.ts";
-import { readLayers, variablesOf } from "../../../configuration/render/index.ts";
-import { escapeBytes } from "../../../values/index.ts";
+import { readLayers } from "../../../client/settings/index.ts";
+import { variablesOf } from "../../../configuration/render/index.ts";
 import { withEtcd } from "../cluster.ts";
+import { type Call, childEnvironment, ExitError } from "../../../io/command-line/index.ts";
+import { escapeBytes } from "../../../values/index.ts";
 import { runForeground } from "./foreground.ts";
 import { sourcesOf, variableOptionsOf, wrongUsage } from "./options.ts";
 

@@ -1,0 +1,13 @@
+// What the files that the commands share with the client may use of the client. They cannot import its index,
+// which would be a cycle. In the commands' bundle, the build replaces this file with the client's own
+// bundle, so that there is only one class of errors. Every value here must therefore be a public one.
+import type { Leases } from "../admin/leases.ts";
+import type { Kv } from "../kv.ts";
+
+export { when } from "../conditions.ts";
+export { isLeaseNotFound, isPermissionDenied } from "../error.ts";
+export { op } from "../operations.ts";
+export { CallError as EtcdError } from "../wire/index.ts";
+
+/** The calls that a report needs. They must not be limited to a namespace. */
+export type ReportClient = Pick<Kv, "get" | "lease" | "txn"> & { readonly leases: Leases };

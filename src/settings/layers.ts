@@ -1,0 +1,54 @@
+// The stored keys that settings come from. Each source gives one layer.
+import { escapeForTerminal, OperationError } from "../base/index.ts";
+
+export interface Source {
+  readonly kind: "prefix" | "key";
+  readonly key: string;
+  /** An optional source may be empty. */
+  readonly isOptional: boolean;
+}
+
+export interface StoredKey {
+  readonly key: Uint8Array;
+  /** The key without its prefix. */
+  readonly name: Uint8Array;
+  readonly value: Uint8Array;
+}
+
+/** The keys of one source. A later layer overrides an earlier one. */
+export type Layer = readonly StoredKey[];
+
+/**
+ * Distinguishes two reads of the same sources: a put raises the revision, and a deletion lowers the
+ * count.
+ */
+export interface KeysVersion {
+  /** The number of keys of each source. */
+  readonly keyCounts: readonly number[];
+  readonly modRevisionMax: number;
+}
+
+/** A source that is not optional has no keys. */
+export class NoKeysError extends OperationError {}
+
+export const layerKeysMax = 100_000;
+const layerBytesMax = 64 * 1024 * 1024;
+const slash = 0x2f;
+
+/** Returns true if the prefix ends in a letter or digit. "prod" is refused, because it also matches "prod2/". */
+export const lacksSeparator = (prefix: string): boolean => /[\p{L}\p{N}]$/u.test(prefix);
+
+/** Consul and some editors store a folder as an empty key whose name ends in a slash. */
+export const isFolder = ({ key, value }: Omit<StoredKey, "name">): boolean =>
+  key.at(-1) === slash && value.length === 0;
+
+/** @throws OperationError if the keys exceed the limits, and NoKeysError if a required source has none. */
+export function layerOf(source: Source, keys: readonly StoredKey[]): Layer {
+  const subject = `the ${source.kind} "${escapeForTerminal(source.key)}"`;
+  const bytes = keys.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
+  if (keys.length > layerKeysMax || bytes > layerBytesMax)
+    throw new OperationError(`${subject} has more than 100,000 keys or 64 MiB`);
+  const layer = keys.filter((key) => !isFolder(key));
+  if (layer.length > 0 || source.isOptional) return layer;
+  throw new NoKeysError(`${subject} ${source.kind === "key" ? "does not exist" : "is empty"}`);
+}

@@ -1,0 +1,34 @@
+// The rules for a valid request. Whoever acts on a request checks it here first, because it is untrusted input.
+import { equalBytes, latin1FromBytes } from "../base/index.ts";
+import { escapeBytes, keyList } from "../io/text/index.ts";
+import { ownPrefix, targetOf } from "./request-ids.ts";
+import type { ChangeRequest, Invalid } from "./request.ts";
+
+const isOwnKey = (key: Uint8Array): boolean =>
+  latin1FromBytes(key.subarray(0, ownPrefix.length)) === ownPrefix;
+
+/** Says why these keys cannot be the keys of a request with this target. */
+export function whyOutside(
+  keys: readonly { readonly key: Uint8Array }[],
+  target: Uint8Array,
+): string | undefined {
+  if (keys.length === 0) return "it changes no key";
+  if (keys.some(({ key }) => key.length === 0)) return "it has an empty key";
+  const own = keys.filter(({ key }) => isOwnKey(key));
+  if (own.length > 0) return `it changes Quorate's own keys: ${keyList(own)}`;
+  const outside = keys.filter(({ key }) => !equalBytes(key.subarray(0, target.length), target));
+  if (outside.length > 0)
+    return `it changes keys outside its target ${escapeBytes(target)}: ${keyList(outside)}`;
+  const names = new Set(keys.map(({ key }) => latin1FromBytes(key)));
+  return names.size < keys.length ? "it changes a key twice" : undefined;
+}
+
+/** Checks a request by itself. The keys of an invalid one are not even read with the reviewer's login. */
+export function whyInvalid(id: Uint8Array, request: ChangeRequest | Invalid): string | undefined {
+  if ("problem" in request) return request.problem;
+  const absent = request.changes.filter(
+    ({ value, replaces }) => value === undefined && replaces === 0,
+  );
+  if (absent.length > 0) return `it deletes keys that did not exist: ${keyList(absent)}`;
+  return whyOutside(request.changes, targetOf(id));
+}
