@@ -4,6 +4,7 @@
 import { equalBytes, latin1FromBytes } from "../base/index.ts";
 import { Code } from "../core/errors/index.ts";
 import { decodeEvent, EventType } from "../core/proto/codecs/index.ts";
+import { closedReason, staleReadWarning } from "./closed-copy.ts";
 import { closing } from "./generators.ts";
 import { type Bytes, type Scope, type Target, toBytes } from "./keys.ts";
 import { Listing } from "./listing.ts";
@@ -35,7 +36,10 @@ export class Change extends Keyed {
 
 /** The options of `view` and of `until`. */
 export interface ViewOptions {
-  /** Aborting this signal closes the view, or cancels the wait of `until`. */
+  /**
+   * Aborting this signal closes the view, or cancels the wait of `until`. Reading the closed view
+   * emits a warning. To limit only the start, use `timeoutMs`.
+   */
   readonly signal?: AbortSignal | undefined;
   /** Limits the wait for the initial contents, or for the condition of `until`. Default: no timeout. */
   readonly timeoutMs?: number | undefined;
@@ -83,6 +87,9 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
   #wasCurrent = false;
   #revision = 0;
   #failure: unknown;
+  #closedReason: CallError | undefined;
+  /** Set once the caller's signal has closed the view. */
+  #warnOfRead: (() => void) | undefined;
 
   private constructor(source: ViewSource, signal: AbortSignal | undefined) {
     const { wire } = source.session;
@@ -96,7 +103,15 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
     onAbort(this.#lifetime.signal, () => {
       unsubscribe();
       if (wire.closed.aborted) this.#failure ??= closedError();
+      const reason = wire.closed.aborted ? closedError() : closedReason("the view", signal);
+      this.#closedReason = reason;
       this.#notify();
+      // A waiting `until` has just read the view for the last time, which needs no warning.
+      if (signal?.aborted !== true) return;
+      const advice = "To limit only the start of a view, use timeoutMs.";
+      this.#warnOfRead = staleReadWarning(
+        `${reason.message}, so what was read from it may be out of date. ${advice}`,
+      );
     });
   }
 
@@ -139,7 +154,7 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
   /**
    * True while the view is receiving updates from a healthy member. It is false from the start of
    * an outage until the keys have been read again. A frozen member or a silent connection is
-   * detected within six seconds.
+   * detected within six seconds, and a member that applies no changes within fifteen.
    */
   get isCurrent(): boolean {
     return this.#feed?.isHealthy === true;
@@ -148,7 +163,7 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
   /** Why the view is not current. Undefined while it is. */
   get error(): CallError | undefined {
     if (this.isCurrent) return undefined;
-    return this.#lifetime.signal.aborted ? closedError() : this.#retries.reason;
+    return this.#closedReason ?? this.#retries.reason;
   }
 
   /** The number of keys. */
@@ -186,6 +201,7 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
    */
   changes(options: Pick<ViewOptions, "signal"> = {}): AsyncGenerator<Change, void, undefined> {
     checkOptions("changes", options, { signal: waitRules["signal"]! });
+    this.#warnOfRead?.();
     const scope = this.#source.session.abortScope([options.signal, this.#lifetime.signal]);
     const waiting = new Map<string, Change>();
     let wake = (): void => {};
@@ -230,7 +246,7 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
             throw new TypeError("the condition passed to until must not be async");
           if (result) resolve();
           else if (signal.aborted) reject(abortedError(signal));
-          else if (this.#lifetime.signal.aborted) reject(closedError());
+          else if (this.#lifetime.signal.aborted) reject(this.#closedReason ?? closedError());
           else return;
         } catch (error) {
           reject(error);
@@ -254,6 +270,7 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
 
   get #contents(): ReadonlyMap<string, Pair> {
     if (this.#failure !== undefined) throw this.#failure;
+    this.#warnOfRead?.();
     return this.#pairs;
   }
 

@@ -1,7 +1,7 @@
 // A watch must deliver every event exactly once, whatever happens to its connection.
 import assert from "node:assert/strict";
 import { isCompacted } from "../../src/client/index.ts";
-import { FaultyProxy, testsOnEachServer, take } from "./servers.ts";
+import { FaultyProxy, testsOnEachServer, take, warningsOf } from "./servers.ts";
 
 const count = 60;
 
@@ -277,4 +277,28 @@ onEach("a busy loop throws if another has taken over its watch", async (fixture)
   await assert.rejects(busy.next(), /another loop/);
   await etcd.put("taken over", "2");
   assert.equal((await second).length, 1);
+});
+
+onEach("a view that its signal has closed warns once, with the true reason", async (fixture) => {
+  const etcd = fixture.connect();
+  using warnings = warningsOf("QUORATE_STALE_READ");
+  await etcd.put("frozen/a", "1");
+  const limit = new AbortController();
+  const view = await etcd.view("frozen/", { signal: limit.signal });
+  const watch = etcd.watch("frozen/a", { signal: limit.signal });
+  const closed = await etcd.view("frozen/", { signal: limit.signal });
+  closed.close();
+  const waiting = view.until((now) => now.has("frozen/b"));
+  limit.abort(new DOMException("too late", "TimeoutError"));
+  const reason = "the view was closed because its signal timed out";
+  await assert.rejects(waiting, { message: reason, cause: limit.signal.reason });
+  assert.deepEqual([closed.size, closed.error?.message], [1, "the view was closed"]);
+  assert.deepEqual([view.isCurrent, view.error?.message], [false, reason]);
+  assert.equal(watch.error?.message, "the watch was closed because its signal timed out");
+  await new Promise(setImmediate);
+  assert.equal(warnings.messages.length, 0);
+  assert.deepEqual([view.get("frozen/a")?.text, view.size], ["1", 1]);
+  await new Promise(setImmediate);
+  assert.equal(warnings.messages.length, 1);
+  assert.ok(warnings.messages[0]!.startsWith(reason));
 });

@@ -1,6 +1,7 @@
 // One watch with its unread responses.
 import { Code } from "../../core/errors/index.ts";
 import type { WatchCreateRequest, WatchResponse } from "../../core/proto/codecs/index.ts";
+import { closedReason } from "../closed-copy.ts";
 import { isCompacted, isRolledBack } from "../error.ts";
 import { Retries } from "../retries.ts";
 import {
@@ -69,6 +70,8 @@ export class Feed implements Watcher, Disposable {
   #reader: Reader<WatchResponse | undefined> | undefined;
   #error: CallError | undefined;
   #isOver = false;
+  /** The caller's signal, if that has ended the feed. */
+  #abortedBy: AbortSignal | undefined;
 
   /** Starts the watch. */
   constructor(hub: ClientWatchHub, request: Partial<WatchCreateRequest>, options: FeedOptions) {
@@ -85,7 +88,10 @@ export class Feed implements Watcher, Disposable {
     });
     // A caller that only reads events gets the failure from `take`.
     this.ready.catch(() => {});
-    const abort = (): void => this.end(undefined, abortedError(signal!));
+    const abort = (): void => {
+      this.#abortedBy = signal;
+      this.end(undefined, abortedError(signal!));
+    };
     this.#unsubscribe = onAbort(signal, abort);
     if (signal?.aborted === true) abort();
     else hub.add(this);
@@ -107,7 +113,11 @@ export class Feed implements Watcher, Disposable {
 
   /** Why the watch is not healthy. */
   get reason(): CallError {
-    return this.#error ?? (this.#isOver ? closedError() : this.#retries.reason);
+    if (!this.#isOver) return this.#retries.reason;
+    if (this.#error !== undefined) return this.#error;
+    return this.#hub.wire.closed.aborted
+      ? closedError()
+      : closedReason("the watch", this.#abortedBy);
   }
 
   /** Returns the next response, or undefined at the end. */

@@ -295,6 +295,7 @@ export class WatchStream {
       // Go's proxy logs an error for each progress request, so it is only probed.
       if (this.#ids.areKept === false) this.#stream?.expectAnswer();
       else if (this.#stream?.isHealthy === true) this.requestProgress();
+      this.#stream?.checkLag();
       this.#scheduleProgress();
     };
     this.#cancelProgress = this.#wire.host.after(progressMs, request, unref);

@@ -15,6 +15,7 @@
 import { Code } from "../../core/errors/index.ts";
 import type { CallStatus, ClientCall } from "../../io/grpc-client/index.ts";
 import { type Cancel, type Connection, type Host, unref } from "./host.ts";
+import { LagCheck } from "./lag-check.ts";
 import { methods } from "./methods.ts";
 import { isInterrupted, withKnownCode } from "./retry.ts";
 
@@ -60,6 +61,7 @@ export class Health {
   /** Why the member is down. */
   error: string | undefined;
   readonly #deps: HealthDeps;
+  readonly #lagCheck: LagCheck;
   #servedMs = -Infinity;
   /** The round trip of the last ping, and when that was sent. */
   #roundTripMs: number;
@@ -87,6 +89,22 @@ export class Health {
     this.connection = connection;
     this.#deps = deps;
     this.#roundTripMs = replaced === undefined ? 0 : Math.min(replaced.#stallMs, probeTimeoutMs);
+    this.#lagCheck = new LagCheck({
+      host: deps.host,
+      metadata: deps.metadata,
+      // It does not require a leader, so that it waits through an election.
+      ask: (metadata, done) => this.#ask({ linearizable: true }, done, metadata),
+      onLate: () => {
+        this.expectAnswer();
+        this.probe();
+      },
+    });
+  }
+
+  /** Describes a probe without a response. The last ping tells whether the member is running. */
+  get #stallText(): string {
+    if (this.#sampledMs !== this.#pingedMs) return "the member is not responding";
+    return "the member is not responding to linearizable requests: it is behind, or has no quorum";
   }
 
   get #stallMs(): number {
@@ -189,6 +207,11 @@ export class Health {
     });
   }
 
+  /** Has the member probed if it does not show soon that it is up to date. */
+  checkLag(): void {
+    if (this.state === "ready" && !this.#isClosed) this.#lagCheck.start();
+  }
+
   probeAgain(): void {
     this.#cancelProbe?.();
     this.#cancelPing?.();
@@ -199,6 +222,7 @@ export class Health {
 
   close(): void {
     this.#isClosed = true;
+    this.#lagCheck.stop();
     this.#timer?.cancel();
     this.#cancelProbe?.();
     this.#cancelPing?.();
@@ -234,7 +258,7 @@ export class Health {
     const busyMs = this.#wasLate ? stallMsMin : this.#busyMs;
     if (busyMs > 0) return this.#setDue(nowMs + Math.min(busyMs, this.#stallMs));
     this.#dueMs = Infinity;
-    this.failed(this.error ?? "the member is not responding");
+    this.failed(this.error ?? this.#stallText);
     if (this.isSilent) this.#deps.onSilent();
   }
 
@@ -255,10 +279,16 @@ export class Health {
     });
   }
 
-  #ask(request: { linearizable: boolean }, done: (status: CallStatus) => void): Cancel {
+  #ask(
+    request: { linearizable: boolean },
+    done: (status: CallStatus) => void,
+    metadata: Readonly<Record<string, string>> = {
+      ...this.#deps.metadata(),
+      ...(request.linearizable && requireLeader),
+    },
+  ): Cancel {
     const { host } = this.#deps;
     const { path, encode, make } = methods.memberList;
-    const metadata = { ...this.#deps.metadata(), ...(request.linearizable && requireLeader) };
     let isOver = false;
     const cancel = (): void => {
       isOver = true;
@@ -274,7 +304,7 @@ export class Health {
     const expire = (): void => {
       if (this.#busyMs > 0) return void (cancelTimer = host.after(probeTimeoutMs, expire, unref));
       cancel();
-      done({ code: Code.DeadlineExceeded, message: "the member is not responding" });
+      done({ code: Code.DeadlineExceeded, message: this.#stallText });
       if (request.linearizable) this.#ping();
     };
     let cancelTimer = host.after(probeTimeoutMs, expire, unref);

@@ -32,6 +32,8 @@ export interface WireStream<Request, Response> extends AsyncIterable<Response>, 
   send(request: Partial<Request>): boolean;
   /** Causes the member to be probed, unless it responds to something soon. */
   expectAnswer(): void;
+  /** Takes the member out of use if it has stopped applying the log. It may be called often. */
+  checkLag(): void;
   /** Signals that there are no more requests. Responses can still arrive. */
   halfClose(): void;
   /** Ends the call at once; the iteration ends without an error. */
@@ -93,6 +95,10 @@ export class StreamAttempts<Request, Response>
 
   expectAnswer(): void {
     if (this.kind.failover && this.call !== undefined) this.health?.expectAnswer();
+  }
+
+  checkLag(): void {
+    if (this.kind.failover && this.call !== undefined) this.health?.checkLag();
   }
 
   halfClose(): void {
