@@ -1,27 +1,87 @@
-// The grants that each step needs. This only explains a refusal in advance, and etcd enforces the roles.
-import { covers, type Permissions, rangeOf } from "../history/index.ts";
-import { decisionKeyOf, requestKeyOf } from "../../settings/index.ts";
+// The grants that each step needs. All advice on grants comes from here, so that none of it can show a user
+// more than they may read without saying so. It only explains a refusal in advance, and etcd enforces the roles.
+import { concatBytes, equalBytes, unreachable } from "../../base/index.ts";
+import {
+  covers,
+  isOwnTarget,
+  mayHideKeys,
+  type Permissions,
+  rangeOf,
+  requestsPrefix,
+} from "../history/index.ts";
 import { escapeBytes } from "../../values/index.ts";
+import { commonTarget, decisionKeyOf, requestKeyOf } from "../../settings/index.ts";
 
-/** Returns what is missing, such as "readwrite on the prefix _quorate/requests/prod/". Withdrawing is a `request`. */
+/** Withdrawing and renewing are a `request`. */
+export type Step = "seeRequests" | "seeDecisions" | "request" | "decide" | "reason";
+
+interface Grant {
+  readonly access: "read" | "readwrite";
+  readonly prefix: Uint8Array;
+}
+
+const read = (prefix: Uint8Array): Grant => ({ access: "read", prefix });
+const readwrite = (prefix: Uint8Array): Grant => ({ access: "readwrite", prefix });
+
+function grantsFor(step: Step, target: Uint8Array): Grant[] {
+  switch (step) {
+    case "seeRequests":
+      return [read(target), read(requestKeyOf(target))];
+    case "seeDecisions":
+      return [read(target), read(decisionKeyOf(target))];
+    case "request":
+      return [read(target), readwrite(requestKeyOf(target))];
+    case "decide":
+      return [read(target), readwrite(requestKeyOf(target)), readwrite(decisionKeyOf(target))];
+    case "reason":
+      return [readwrite(decisionKeyOf(target))];
+    default:
+      return unreachable(step);
+  }
+}
+
+function isGranted({ access, prefix }: Grant, { readable, writable }: Permissions): boolean {
+  const range = rangeOf({ prefix });
+  return covers(readable, range) && (access === "read" || covers(writable, range));
+}
+
+/** A request contains its new values. Returns the keys whose values a reader of this prefix therefore sees. */
+export function targetShownBy(prefix: Uint8Array): Uint8Array | undefined {
+  const isOfRequests = covers([rangeOf({ prefix: requestsPrefix })], rangeOf({ prefix }));
+  return isOfRequests ? prefix.subarray(requestsPrefix.length) : undefined;
+}
+
+export const shownValuesText = (target: Uint8Array): string =>
+  `shows the requested values of all keys${target.length === 0 ? "" : ` in ${escapeBytes(target)}`}, including secrets`;
+
+function grantText({ access, prefix }: Grant, permissions: Permissions): string {
+  const text = `${access} on the prefix ${escapeBytes(prefix) || '""'}`;
+  const shown = targetShownBy(prefix);
+  if (shown === undefined || !mayHideKeys({ prefix: shown }, permissions)) return text;
+  return `${text} (which ${shownValuesText(shown)})`;
+}
+
+/** Returns what is missing, such as "readwrite on the prefix _quorate/requests/prod/". */
 export function missingGrants(
-  step: "request" | "decide" | "reason",
+  step: Step,
   target: Uint8Array,
   permissions: Permissions | undefined,
 ): string | undefined {
   if (permissions === undefined) return undefined;
-  const missing: string[] = [];
-  const need = (access: "read" | "readwrite", prefix: Uint8Array): void => {
-    const range = rangeOf({ prefix });
-    const isGranted =
-      covers(permissions.readable, range) &&
-      (access === "read" || covers(permissions.writable, range));
-    if (!isGranted) missing.push(`${access} on the prefix ${escapeBytes(prefix) || '""'}`);
-  };
-  if (step !== "reason") {
-    need("read", target);
-    need("readwrite", requestKeyOf(target));
-  }
-  if (step !== "request") need("readwrite", decisionKeyOf(target));
-  return missing.length === 0 ? undefined : missing.join(" and ");
+  const missing = grantsFor(step, target).filter((grant) => !isGranted(grant, permissions));
+  return missing.map((grant) => grantText(grant, permissions)).join(" and ") || undefined;
+}
+
+/**
+ * Returns a target for each readable range, if the user may read all of that target. A readable prefix is
+ * not always one: a grant on the requests of `prod/2` would include `prod/20270102-…`, whose target is `prod/`.
+ */
+export function readableTargets(permissions: Permissions): Uint8Array[] {
+  const isReadableTarget = (prefix: Uint8Array): boolean =>
+    equalBytes(commonTarget([{ key: prefix }]), prefix) &&
+    !isOwnTarget({ prefix }) &&
+    !mayHideKeys({ prefix }, permissions);
+  return permissions.readable
+    .map(({ from }) => [from, concatBytes([from, Buffer.from("/")])].find(isReadableTarget))
+    .filter((target) => target !== undefined);
 }

@@ -16,7 +16,7 @@ export {
 } from "./decide.ts";
 export { type CheckedDecision, checkDecisions, decisionsOfChanges } from "./decisions.ts";
 export { parseRequest, type Statement } from "../../settings/index.ts";
-export { missingGrants } from "./grants.ts";
+export { missingGrants, readableTargets, shownValuesText, targetShownBy } from "./grants.ts";
 export {
   commonTarget,
   decisionKeyOf,

@@ -31,7 +31,7 @@ export const mayWriteSome = (selection: Selection): boolean =>
   mayWrite(selection) || writable().some((grant) => covers(selection, grant));
 
 /** The prefix that a request for this key needs a grant on. It follows the server's `commonTarget`. */
-export function requestsPrefixFor(key: string): string {
+function requestsPrefixFor(key: string): string {
   const target = /^.*\//s.exec(key) ?? /^.*[.:]/s.exec(key);
   return `_quorate/requests/${target?.[0] ?? ""}`;
 }

@@ -6,7 +6,7 @@ import { Action } from "../components/action-dialog.tsx";
 import { counted, Heading, More, Pending } from "../components/basics.tsx";
 import { Released } from "../components/released.tsx";
 import { SideBySide } from "../components/edits.tsx";
-import { mayWrite, mayWriteOrRequest, mayWriteSome, requestsPrefixFor } from "../rights.ts";
+import { mayWrite, mayWriteOrRequest, mayWriteSome } from "../rights.ts";
 import { bound, changeSettings, linkTo, setting } from "../route.ts";
 import { Revealable } from "../components/secrets.tsx";
 
@@ -80,13 +80,13 @@ const LeftOutSecrets = ({ items, onAdd }: { items: readonly Item[]; onAdd: () =>
   </p>
 );
 
-function MissingPermission({ target, items }: Pick<Page, "target" | "items">) {
+function MissingPermission({ page: { target, items, grantsToRequest } }: { page: Page }) {
   const keys = [target, ...items.map(({ key }) => target + key)];
   if (mayWriteSome({ prefix: target }) || keys.some(mayWriteOrRequest)) return null;
   return (
     <span class="muted">
-      You do not have permission to change {target}. To request a change, you need readwrite on the
-      prefix {requestsPrefixFor(target)}
+      You do not have permission to change {target}.
+      {grantsToRequest && ` To request a change, you need ${grantsToRequest}.`}
     </span>
   );
 }
@@ -140,7 +140,7 @@ function Comparison({ page }: { page: Page }) {
             {mayPromote ? "Promote" : "Request"} {counted(names.length, "key")}
           </Action>
         )}
-        <MissingPermission target={target} items={items} />
+        <MissingPermission page={page} />
       </div>
       {hasSelectedAll && items.length < page.counts.different && (
         <p class="notice warn" role="status">

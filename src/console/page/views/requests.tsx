@@ -40,18 +40,8 @@ export function Requests() {
 }
 
 const lists = {
-  open: {
-    title: "Open requests",
-    empty: "There are no open requests that you may see.",
-    grants:
-      "Your roles do not include requests. For an environment such as prod/, you need read on the prefix _quorate/requests/prod/ to see them, and readwrite to make or decide them.",
-  },
-  decided: {
-    title: "Decisions",
-    empty: "There are no decisions that you may see.",
-    grants:
-      "Your roles do not include decisions. For an environment such as prod/, you need read on the prefix _quorate/decisions/prod/ to see them, and readwrite to decide or to give a reason.",
-  },
+  open: { title: "Open requests", empty: "There are no open requests that you may see." },
+  decided: { title: "Decisions", empty: "There are no decisions that you may see." },
 };
 
 function ListPage({ list, cursor }: Arguments<"requests">) {
@@ -61,8 +51,8 @@ function ListPage({ list, cursor }: Arguments<"requests">) {
     { everyMs: 10_000, pollsWhile: ({ next }) => (cursor ?? next) === undefined },
   );
   if (loaded.data === undefined) return <Pending {...loaded} />;
-  const { items, next, isGranted } = loaded.data;
-  if (!isGranted) return <p class="notice accent">{lists[list].grants}</p>;
+  const { items, next, advice } = loaded.data;
+  if (advice !== undefined) return <p class="notice accent">{advice}</p>;
   return (
     <>
       {items.length === 0 && <p class="card empty">{lists[list].empty}</p>}

@@ -1,6 +1,7 @@
 // Changes to users, roles and permissions.
 import type { Access, Target } from "../../../client/index.ts";
 import { isOneKey, type KeyRange } from "../../../configuration/history/index.ts";
+import { shownValuesText, targetShownBy } from "../../../configuration/requests/index.ts";
 import { unescaped } from "../../../values/index.ts";
 import { type Context, rangeOf } from "../context.ts";
 import { rangeForms } from "../recipes.ts";
@@ -10,6 +11,13 @@ type Named<Names extends string> = Readonly<Record<Names, string>>;
 
 const code = (text: string): string => JSON.stringify(text);
 const targetOf = (range: KeyRange): Target => (isOneKey(range) ? range.from : range);
+
+function prefixWarnings(prefix: string, access: Access): string[] {
+  if (prefix === "") return ["An empty prefix covers all keys."];
+  const shown = targetShownBy(unescaped(prefix));
+  if (shown === undefined || access === "write") return [];
+  return [`This grant ${shownValuesText(shown)}. Give it only to readers of those keys.`];
+}
 
 export const accessActions = {
   addUser: ({ etcd }: Context, { user, password }: Named<"user" | "password">): Plan => ({
@@ -75,7 +83,7 @@ export const accessActions = {
     const range = rangeOf({ scope: undefined }, covers === "prefix" ? { prefix: key } : { key });
     const forms = rangeForms(range, role, access);
     return {
-      warnings: key === "" && covers === "prefix" ? ["An empty prefix covers all keys."] : [],
+      warnings: covers === "prefix" ? prefixWarnings(key, access) : [],
       recipe: {
         etcdctl: ["role", "grant-permission", ...forms.words],
         gateway: [

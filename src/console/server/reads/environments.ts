@@ -5,8 +5,10 @@ import {
   type Environments,
 } from "../../../configuration/environments/index.ts";
 import { rangeOf } from "../../../configuration/history/index.ts";
+import { commonTarget, missingGrants } from "../../../configuration/requests/index.ts";
 import { escapeBytes, unescaped } from "../../../values/index.ts";
 import { type Context, currentRevision } from "../context.ts";
+import { permissionsOf } from "../permissions.ts";
 import { type Edit, editOf } from "./edit.ts";
 import { explainDenied } from "../../../connection/index.ts";
 import type { Sides } from "./reveal.ts";
@@ -61,5 +63,13 @@ export async function environments(context: Context, asked: Prefixes & { start: 
         versions: `${source?.modRevision ?? 0} ${target?.modRevision ?? 0}`,
       });
   }
-  return { source: asked.source, target: asked.target, at: options.revision, counts, items };
+  const requestTarget = commonTarget([{ key: prefixes.target }]);
+  return {
+    source: asked.source,
+    target: asked.target,
+    at: options.revision,
+    counts,
+    items,
+    grantsToRequest: missingGrants("request", requestTarget, await permissionsOf(context)),
+  };
 }

@@ -5,6 +5,7 @@ import {
   intersect,
   keyList,
   mayHideKeys,
+  namedKeysMax,
   type Permissions,
   rangeOf,
   type RangeSet,
@@ -21,6 +22,7 @@ import {
   missingGrants,
   newestRecords,
   parseRequest,
+  readableTargets,
   readRequest,
   type ReasonLine,
   requestKeyOf,
@@ -92,6 +94,22 @@ function grantedRanges(prefix: string, permissions: Permissions | undefined): Ra
   return permissions === undefined ? [range] : intersect(permissions.readable, range);
 }
 
+/** For a user who has no grant on a list. It names only targets that they may read already. */
+function listAdvice(list: "open" | "decided", permissions: Permissions): string {
+  const records = list === "open" ? "requests" : "decisions";
+  const step = list === "open" ? "seeRequests" : "seeDecisions";
+  const grants = readableTargets(permissions)
+    .slice(0, namedKeysMax)
+    .map((target) => missingGrants(step, target, permissions));
+  if (grants.length === 0)
+    return `Your roles do not include ${records}, or a whole folder whose ${records} you could see.`;
+  const purpose = list === "open" ? "make or decide them" : "decide or to give a reason";
+  return (
+    `Your roles do not include ${records}. To see those of the folders that you may read, ` +
+    `you need ${grants.join(" or ")}. To ${purpose}, you need readwrite instead.`
+  );
+}
+
 async function openSummaries(
   { etcd, signal }: Context,
   pairs: readonly Pair[],
@@ -131,6 +149,7 @@ export async function requests(
         : (await checkDecisions(etcd, pairs, { signal })).map(decisionSummary),
     next: next && { key: escapeBytes(next.key), revision: next.revision },
     isGranted: ranges.length > 0,
+    advice: permissions && ranges.length === 0 ? listAdvice(list, permissions) : undefined,
   };
 }
 
@@ -146,13 +165,13 @@ const digestOf = ({ revision, request, changes }: Review): string =>
     ]),
   ]);
 
-function checkReadable(
-  prefixes: readonly Uint8Array[],
+function checkGranted(
+  step: "seeRequests" | "seeDecisions",
+  target: Uint8Array,
   permissions: Permissions | undefined,
 ): void {
-  const closed = prefixes.filter((prefix) => mayHideKeys({ prefix }, permissions));
-  const grants = closed.map((prefix) => `read on the prefix ${escapeBytes(prefix) || '""'}`);
-  if (grants.length > 0) throw new Error(`To see this, you need ${grants.join(" and ")}.`);
+  const missing = missingGrants(step, target, permissions);
+  if (missing !== undefined) throw new Error(`To see this, you need ${missing}.`);
 }
 
 /** Returns undefined if the request is not open. `forbidden` says why this user cannot take each step. */
@@ -162,7 +181,7 @@ export async function readReview(
   permissions: Permissions | undefined,
 ) {
   const target = targetOf(id);
-  checkReadable([target, requestKeyOf(target)], permissions);
+  checkGranted("seeRequests", target, permissions);
   const facts = await readRequest(etcd, id, { signal });
   if (facts === undefined) return undefined;
   const review = reviewOf(facts);
@@ -186,7 +205,7 @@ async function decidedRequest(
   id: Uint8Array,
   permissions: Permissions | undefined,
 ) {
-  checkReadable([targetOf(id), decisionKeyOf(targetOf(id))], permissions);
+  checkGranted("seeDecisions", targetOf(id), permissions);
   const pair = await etcd.get(decisionKeyOf(id), { signal });
   if (pair === undefined) return null;
   const checked = (await checkDecisions(etcd, [pair], { signal }))[0]!;
