@@ -118,7 +118,7 @@ test("a server with a lower limit refuses the whole promotion", async () => {
   await using cluster = await start("quorate", "--max-txn-ops=2");
   await assert.rejects(
     cluster.promote({ names: ["added", "changed", "own"] }),
-    /too many operations/,
+    /exceeds the server's limits \(.*too many operations.*\)\. Choose fewer keys/,
   );
   assert.deepEqual(await cluster.state(), production);
 });

@@ -295,7 +295,10 @@ test("a server with lower limits, and a read-only console, save nothing", async 
     modRevision: 0,
   }));
   const request = { action: "saveRows", args: { edits } };
-  await assert.rejects(ask(writable.url, "run", request), /Save fewer or smaller values/);
+  await assert.rejects(
+    ask(writable.url, "run", request),
+    /^Error: Nothing was written.*server's limits/,
+  );
   await assert.rejects(ask(readOnly.url, "run", request), /read-only/);
   assert.deepEqual((await ask<Answer<"folder">>(readOnly.url, "folder", { prefix: "" })).rows, []);
 });

@@ -165,7 +165,10 @@ async function offers({ url, write }: Scene, page: Page): Promise<void> {
   await sees(page.getByRole("article"), "in-a-folder");
   assert.equal(await button(page, "Edit").count(), 0);
   await page.goto(`${url}#environments?source=shop.&target=prod/shop.`);
-  await sees(page, "_quorate/requests/prod/ (which shows the requested values of all keys in prod/");
+  await sees(
+    page,
+    "_quorate/requests/prod/ (which shows the requested values of all keys in prod/",
+  );
   await page.goto(`${url}#keys?key=shop.host`);
   await press(button(page, "Edit"));
   await retype(page, "other");

@@ -4,12 +4,8 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { connect } from "../../src/client/index.ts";
-import {
-  commit,
-  planApproval,
-  readRequest,
-  reviewOf,
-} from "../../src/configuration/requests/index.ts";
+import { commit } from "../../src/configuration/history/index.ts";
+import { planApproval, readRequest, reviewOf } from "../../src/configuration/requests/index.ts";
 import { longTimeouts } from "../e2e/command.ts";
 import { untilTrue } from "../until.ts";
 import { ctl, quorate, releasesSince, startOn, unpack } from "./released-data.ts";

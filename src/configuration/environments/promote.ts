@@ -1,8 +1,8 @@
 // Makes chosen keys of the target equal to those of the source.
 import { concatBytes, latin1FromBytes } from "../../base/index.ts";
-import { type Etcd, op, when } from "../../client/index.ts";
-import { explainDenied, OperationError } from "../../connection/index.ts";
-import { batchesOf, type Change, currentOf, keyCount, keyList } from "../history/index.ts";
+import type { Etcd } from "../../client/index.ts";
+import { OperationError } from "../../connection/index.ts";
+import { type Change, commit, currentOf, whyTooLarge, writeOf } from "../history/index.ts";
 import { escapeBytes } from "../../values/index.ts";
 import { compareEnvironments, type Environments, type KeyComparison } from "./compare.ts";
 
@@ -46,42 +46,13 @@ export async function planPromotion(
   );
 }
 
-/** Undefined if the promotion fits into one transaction, and its undo does too. */
-export function whyTooLarge(changes: readonly Change[]): string | undefined {
-  const undoing = changes.map((change) => ({ ...change, wanted: change.current }));
-  if ([changes, undoing].every((each) => [...batchesOf(each)].length <= 1)) return undefined;
-  return (
-    `cannot fit ${keyCount(changes.length)} into one transaction, ` +
-    "which is limited to 128 keys, " +
-    "1 MiB of new values and 1 MiB of replaced values. Choose fewer keys"
-  );
-}
-
 /**
- * Writes all changes or none, and returns the revision. It never splits them, not even for a server with lower
- * limits.
+ * Writes all changes or none, and returns the revision.
  *
  * @throws OperationError if they are too large, or somebody wrote one of the keys after the plan read it.
  */
 export async function applyPromotion(etcd: Etcd, changes: readonly Change[]): Promise<number> {
   const tooLarge = whyTooLarge(changes);
   if (tooLarge !== undefined) throw new OperationError(`nothing was promoted: ${tooLarge}`);
-  const expected = ({ current }: Change): number => current?.modRevision ?? 0;
-  const answer = await etcd
-    .txn()
-    .if(...changes.map((change) => when.modRevision(change.key, "=", expected(change))))
-    .then(
-      ...changes.map(({ key, wanted }) => (wanted ? op.put(key, wanted.value) : op.delete(key))),
-    )
-    .else(...changes.map(({ key }) => op.list(key, { keysOnly: true })))
-    .commit()
-    .catch(explainDenied(`write at least one of these keys: ${keyList(changes)}`));
-  if (answer.succeeded) return answer.revision;
-  const written = changes.filter(
-    (change, at) => (answer.results[at]?.[0]?.modRevision ?? 0) !== expected(change),
-  );
-  const keys = written.map(({ key }) => escapeBytes(key)).join(", ");
-  throw new OperationError(
-    `nothing was promoted, because another client changed ${keys} in the meantime`,
-  );
+  return commit(etcd, { writes: changes.map(writeOf) });
 }

@@ -1,9 +1,11 @@
-import { Code, type Etcd, EtcdError, op, when } from "../../client/index.ts";
+import { Code, type Etcd, EtcdError } from "../../client/index.ts";
 import { OperationError } from "../../connection/index.ts";
 import { splitText } from "./notes.ts";
 import type { Change, Plan, Report } from "./plan.ts";
 import { batchesOf, isTooLarge, isTooManyOperations } from "./batches.ts";
-import { checkLimits, tooLargeError } from "./limits.ts";
+import { tryCommit, writeOf } from "./guarded-write.ts";
+import { checkLimits } from "./limits.ts";
+import { tooLargeError } from "./refusals.ts";
 
 export interface ApplyOptions {
   /**
@@ -52,7 +54,7 @@ export async function applyPlan(
     while (queue.length > 0) {
       options.signal?.throwIfAborted();
       const batch = queue[0]!;
-      const outcome = await write(etcd, batch, onConflict !== "overwrite").catch(
+      const outcome = await write(etcd, batch, { overwrites: onConflict === "overwrite" }).catch(
         (failure: unknown) => {
           if (batch.length > 1 && (isTooManyOperations(failure) || isTooLarge(failure)))
             return "split" as const;
@@ -85,24 +87,10 @@ export async function applyPlan(
 async function write(
   etcd: Etcd,
   batch: readonly Change[],
-  isGuarded: boolean,
+  options: { overwrites: boolean },
 ): Promise<number | Change[]> {
-  const guarded = isGuarded ? batch : [];
-  const expected = ({ current }: Change): number => current?.modRevision ?? 0;
-  const answer = await etcd
-    .txn()
-    .if(...guarded.map((change) => when.modRevision(change.key, "=", expected(change))))
-    .then(
-      ...batch.map(({ key, wanted }) =>
-        wanted === undefined ? op.delete(key) : op.put(key, wanted.value, { lease: wanted.lease }),
-      ),
-    )
-    .else(...guarded.map(({ key }) => op.list(key, { keysOnly: true })))
-    .commit();
-  if (answer.succeeded) return answer.revision;
-  const changed = batch.filter(
-    (change, at) => (answer.results[at]?.[0]?.modRevision ?? 0) !== expected(change),
-  );
-  // If no changed key is found, report the whole batch as conflicts. A retry could loop forever.
-  return changed.length > 0 ? changed : [...batch];
+  const writes = batch.map(writeOf);
+  const outcome = await tryCommit(etcd, { writes }, options);
+  if ("revision" in outcome) return outcome.revision;
+  return batch.filter((_, at) => outcome.changed.includes(writes[at]!));
 }

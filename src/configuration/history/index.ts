@@ -1,12 +1,14 @@
 // configuration/history: reads the history of keys and undoes changes, on any etcd. Each kind of undo makes a
 // `Plan`, which is plain data for a preview. `applyPlan` writes it without overwriting a concurrent
-// change, and reports what is done and what remains.
+// change, and reports what is done and what remains. `commit` writes a change that must not be split.
 export { type ApplyOptions, applyPlan } from "./apply-plan.ts";
 export { type Author, AuthorReader, describeAuthor, readAuthors } from "./authors.ts";
+export { commit, type Transaction, type Write, writeOf } from "./guarded-write.ts";
+export { changedKeysError, RefusedWrite, whyTooLarge } from "./refusals.ts";
 export { checkLimits } from "./limits.ts";
 export type { Change, KeyState, Plan, PlanOptions, Report, WantedKey } from "./plan.ts";
 export { contains, isOneKey, type KeyRange, rangeOf, scan, withPairs } from "./ranges.ts";
-export { batchesOf, changesMax, isTooLarge, isTooManyOperations } from "./batches.ts";
+export { batchesOf, changesMax, isTooLarge } from "./batches.ts";
 export { covers, historyOf, intersect, listRanges, type RangeSet } from "./range-sets.ts";
 export {
   allKeys,

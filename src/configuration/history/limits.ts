@@ -2,9 +2,9 @@
 import { humanSize } from "../../base/index.ts";
 import { type Etcd, isPermissionDenied, op, when } from "../../client/index.ts";
 import { OperationError } from "../../connection/index.ts";
-import { escapeBytes } from "../../values/index.ts";
 import type { Change, Plan } from "./plan.ts";
 import { isTooLarge, requestBytesOf } from "./batches.ts";
+import { tooLargeError } from "./refusals.ts";
 
 /** Requests and plans below these sizes are not checked with the server. */
 const probedRequestBytesMin = 8 * 1024;
@@ -63,11 +63,3 @@ async function probe(etcd: Etcd, change: Change): Promise<void> {
     if (!isPermissionDenied(error)) throw error;
   }
 }
-
-export const tooLargeError = ({ key, wanted, origin }: Change, cause: Error): OperationError =>
-  new OperationError(
-    `${origin === undefined ? "" : `${origin}: `}the value of ` +
-      `${escapeBytes(key)} is ${humanSize(wanted?.value.length ?? 0)}, ` +
-      `which exceeds the server's --max-request-bytes (${cause.message})`,
-    { cause },
-  );

@@ -1,9 +1,15 @@
 // Decides what may be requested and approved, and what is written then. It reads and writes nothing.
-// Each `plan` function returns one transaction, or throws an OperationError with the reason for its refusal.
+// Each `plan` function returns one transaction, or throws a RefusedWrite with the reason for its refusal.
 import { concatBytes } from "../../base/index.ts";
-import { whyTooLarge } from "../environments/index.ts";
-import { type Change, keyList } from "../history/index.ts";
-import { OperationError } from "../../connection/index.ts";
+import {
+  type Change,
+  keyList,
+  RefusedWrite,
+  type Transaction,
+  whyTooLarge,
+  type Write,
+  writeOf,
+} from "../history/index.ts";
 import {
   type ChangeRequest,
   commonTarget,
@@ -21,25 +27,6 @@ import {
 } from "../../settings/index.ts";
 
 const requestBytesMax = 1024 * 1024;
-
-interface Guard {
-  readonly key: Uint8Array;
-  /** The modification revision that the key must have, or 0 if it must be absent. */
-  readonly replaces: number;
-}
-
-interface Write extends Guard {
-  /** Undefined deletes the key. */
-  readonly value: Uint8Array | undefined;
-}
-
-export interface Transaction {
-  readonly writes: readonly Write[];
-  /** Keys that must be unchanged, although they are not written. */
-  readonly guards?: readonly Guard[];
-  /** An absent key, which is compared only to make the transaction larger. */
-  readonly padding?: Uint8Array;
-}
 
 /** What is known about a stored request, at one revision. */
 export interface RequestFacts {
@@ -101,7 +88,7 @@ export function reviewOf(facts: RequestFacts): Review {
 }
 
 function refuseIf(reason: string | undefined): void {
-  if (reason !== undefined) throw new OperationError(`nothing was written, because ${reason}`);
+  if (reason !== undefined) throw new RefusedWrite(reason);
 }
 
 function checkStatement({ by, reason }: Statement, { needsReason } = { needsReason: true }): void {
@@ -109,12 +96,6 @@ function checkStatement({ by, reason }: Statement, { needsReason } = { needsReas
   if (Math.max(by.length, reason.length) > textLengthMax)
     refuseIf(`a reason or a name is limited to ${textLengthMax} characters`);
 }
-
-const writeOf = ({ key, current, wanted }: Change): Write => ({
-  key,
-  replaces: current?.modRevision ?? 0,
-  value: wanted?.value,
-});
 
 /** A decision is only ever created, so a copy of an old request cannot replace one. */
 const decisionWrite = (id: Uint8Array, decision: Decision): Write => ({

@@ -1,7 +1,6 @@
 // configuration/requests: change requests and the reasons for changes, stored as ordinary keys on any etcd.
 // A request is untrusted input. `readRequest` collects the facts, the pure functions of decide.ts turn them
-// into one guarded transaction or a refusal, and `commit` sends it under the user's own login.
-export { commit } from "./commit.ts";
+// into one guarded transaction or a refusal, and history's `commit` sends it under the user's own login.
 export {
   planApproval,
   planReasonedChange,
@@ -11,7 +10,6 @@ export {
   planWithdrawal,
   type Review,
   reviewOf,
-  type Transaction,
   whyUnrecordable,
 } from "./decide.ts";
 export { type CheckedDecision, checkDecisions, decisionsOfChanges } from "./decisions.ts";

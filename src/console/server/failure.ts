@@ -2,6 +2,7 @@
 import { errorText } from "../../base/index.ts";
 import { Code, EtcdError, isCompacted } from "../../client/index.ts";
 import { isStaleToken } from "../../client/wire/index.ts";
+import { RefusedWrite } from "../../configuration/history/index.ts";
 import { errors } from "../../core/errors/index.ts";
 
 export interface Failure {
@@ -19,6 +20,8 @@ export class SignInNeeded extends Error {
 /** An error as the page shows it. */
 export function failureOf(error: unknown): Failure {
   if (error instanceof SignInNeeded) return { message: error.message, needsSignIn: true };
+  if (error instanceof RefusedWrite)
+    return { message: `Nothing was written, because ${error.reason}.`, needsSignIn: false };
   if (!(error instanceof EtcdError)) return { message: errorText(error), needsSignIn: false };
   return {
     message: explained(error),

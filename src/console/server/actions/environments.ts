@@ -1,11 +1,7 @@
 // Promoting keys from one prefix to another.
 import { concatBytes } from "../../../base/index.ts";
-import {
-  applyPromotion,
-  planPromotion,
-  whyTooLarge,
-} from "../../../configuration/environments/index.ts";
-import { keysWrittenSince } from "../../../configuration/history/index.ts";
+import { applyPromotion, planPromotion } from "../../../configuration/environments/index.ts";
+import { keysWrittenSince, whyTooLarge } from "../../../configuration/history/index.ts";
 import { unescaped } from "../../../values/index.ts";
 import type { Context } from "../context.ts";
 import { permissionsOf } from "../permissions.ts";

@@ -1,6 +1,6 @@
 // Everything the page can change. Each action makes a plan, which the page shows before it asks to run it.
 import { isCompacted } from "../../../client/index.ts";
-import { keyList } from "../../../configuration/history/index.ts";
+import { changedKeysError, keyList } from "../../../configuration/history/index.ts";
 import type { Context } from "../context.ts";
 import { commandsFor } from "../recipes.ts";
 import { accessActions } from "./access.ts";
@@ -13,7 +13,7 @@ import { leaseActions } from "./leases.ts";
 import type { EditPage, Plan, Progress } from "./plan.ts";
 import { withReason } from "./reason.ts";
 import { requestActions } from "./requests.ts";
-import { changedKeysError, checkFingerprint } from "./review.ts";
+import { checkFingerprint } from "./review.ts";
 import { rowActions } from "./save-rows.ts";
 import { transferActions } from "./transfer.ts";
 

@@ -1,8 +1,7 @@
 // Gives an edit or a promotion a reason, or turns it into a change request.
 import { randomUUID } from "node:crypto";
-import { unwritable } from "../../../configuration/history/index.ts";
+import { commit, unwritable } from "../../../configuration/history/index.ts";
 import {
-  commit,
   commonTarget,
   missingGrants,
   newId,

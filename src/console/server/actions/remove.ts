@@ -1,6 +1,7 @@
 // Deletes a key, or the readable keys of a prefix, in one transaction.
 import { op, when } from "../../../client/index.ts";
 import {
+  changedKeysError,
   covers,
   currentOf,
   listRanges,
@@ -13,7 +14,7 @@ import { hiddenKeyWarnings, labelOf, permissionsOf } from "../permissions.ts";
 import { type Edit, editOfVersions } from "../reads/edit.ts";
 import { deleteRecipe } from "../recipes.ts";
 import type { Plan } from "./plan.ts";
-import { changedKeysError, fingerprintOf } from "./review.ts";
+import { fingerprintOf } from "./review.ts";
 
 async function countKeys(
   { etcd, signal }: Context,

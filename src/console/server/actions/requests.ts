@@ -1,6 +1,6 @@
 // Approving, rejecting, withdrawing and renewing a change request.
+import { commit } from "../../../configuration/history/index.ts";
 import {
-  commit,
   planApproval,
   planRejection,
   planRenewal,

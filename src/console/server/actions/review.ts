@@ -2,7 +2,6 @@
 //
 // The server keeps no plans. It makes the plan again at the reviewed revision, and compares the fingerprints.
 import { createHash } from "node:crypto";
-import { keyList } from "../../../configuration/history/index.ts";
 import type { Plan } from "./plan.ts";
 
 export function fingerprintOf(parts: Iterable<Uint8Array | string>): string {
@@ -17,8 +16,3 @@ export function checkFingerprint(plan: Plan, reviewed: string | undefined): void
       "Nothing was written, because your permissions or a lease changed after the preview. Review the change again.",
     );
 }
-
-export const changedKeysError = (keys: readonly { readonly key: Uint8Array }[]): Error =>
-  new Error(
-    `Nothing was written, because somebody changed ${keyList(keys) || "these keys"} after the preview. Review the change again.`,
-  );

@@ -1,15 +1,16 @@
 // Saves the edited rows of a table in one transaction.
 import { equalBytes } from "../../../base/index.ts";
-import { type Etcd, op, type Pair, when } from "../../../client/index.ts";
-import { whyTooLarge } from "../../../configuration/environments/index.ts";
+import type { Pair } from "../../../client/index.ts";
 import {
   type Change,
+  changedKeysError,
   changesMax,
+  commit,
   currentOf,
-  isTooLarge,
-  isTooManyOperations,
   keyCount,
+  whyTooLarge,
   withPairs,
+  type Write,
 } from "../../../configuration/history/index.ts";
 import { bytesOfDraft, type Draft, unescaped } from "../../../values/index.ts";
 import type { Context } from "../context.ts";
@@ -18,7 +19,6 @@ import { conflictOf, type OpenedVersion } from "./edit-conflict.ts";
 import { describeChanges, recipeOf, typeWarningsOf } from "./key-changes.ts";
 import { jsonWarnings } from "./keys.ts";
 import type { Conflict, Plan } from "./plan.ts";
-import { changedKeysError } from "./review.ts";
 
 export interface RowEdit extends Draft {
   readonly key: string;
@@ -83,33 +83,12 @@ function conflictOfRow({ edit, key, now }: Row, args: Rows): Conflict | undefine
   };
 }
 
-/** Writes all rows or none, and returns the revision. */
-async function write(etcd: Etcd, rows: readonly Row[]): Promise<number> {
-  const response = await etcd
-    .txn()
-    .if(...rows.map(({ key, edit }) => when.modRevision(key, "=", edit.modRevision)))
-    // Naming the lease would require the permission to write all of its other keys.
-    .then(
-      ...rows.map(({ key, value, edit }) =>
-        op.put(key, value, { keepLease: edit.modRevision > 0 }),
-      ),
-    )
-    .else(...rows.map(({ key }) => op.list(key, { keysOnly: true })))
-    .commit()
-    .catch((cause: unknown) => {
-      if (!isTooManyOperations(cause) && !isTooLarge(cause)) throw cause;
-      throw new Error(
-        `Nothing was written, because the transaction exceeds the server's limits (${(cause as Error).message}). Save fewer or smaller values.`,
-        { cause },
-      );
-    });
-  if (response.succeeded) return response.revision;
-  throw changedKeysError(
-    rows.filter(
-      ({ edit }, at) => (response.results[at]?.[0]?.modRevision ?? 0) !== edit.modRevision,
-    ),
-  );
-}
+const writeOfRow = ({ key, value, edit }: Row): Write => ({
+  key,
+  value,
+  replaces: edit.modRevision,
+  lease: edit.modRevision > 0 ? "keep" : undefined,
+});
 
 async function saveRows(context: Context, args: Rows): Promise<Plan> {
   const { edits } = args;
@@ -142,7 +121,8 @@ async function saveRows(context: Context, args: Rows): Promise<Plan> {
     async *run() {
       if (refusal !== undefined) throw new Error(refusal);
       if (stale.length > 0) throw changedKeysError(stale);
-      if (rows.length > 0) yield { revision: await write(context.etcd, rows) };
+      if (rows.length > 0)
+        yield { revision: await commit(context.etcd, { writes: rows.map(writeOfRow) }) };
     },
   };
 }

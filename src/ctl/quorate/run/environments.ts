@@ -8,15 +8,16 @@ import {
   compareEnvironments,
   type Environments,
   planPromotion,
-  whyTooLarge,
 } from "../../../configuration/environments/index.ts";
 import {
   type Change,
+  changedKeysError,
+  commit,
   keyCount,
   keyList,
   keysDifferentSince,
+  whyTooLarge,
 } from "../../../configuration/history/index.ts";
-import { commit } from "../../../configuration/requests/index.ts";
 import { escapeBytes } from "../../../values/index.ts";
 import { isJson, jsonLine, suggestedCommand } from "../../printing/index.ts";
 import { differenceLines, valueFormatter } from "../arguments.ts";
@@ -130,11 +131,7 @@ async function checkEqualKeys(
 ): Promise<void> {
   const keys = names.map((name) => ({ key: Buffer.concat([target, name]) }));
   const changed = await keysDifferentSince(etcd, keys, at);
-  if (changed.length > 0)
-    throw new ExitError(
-      1,
-      `nothing was promoted, because another client changed ${keyList(changed)} in the meantime`,
-    );
+  if (changed.length > 0) throw changedKeysError(changed);
 }
 
 /** A request holds only changes, so its approval cannot do what `checkEqualKeys` does. */

@@ -9,6 +9,7 @@ import {
   mayHideKeys,
   readableParts,
   readPermissions,
+  type Transaction,
 } from "../../../configuration/history/index.ts";
 import {
   decisionKeyOf,
@@ -21,7 +22,6 @@ import {
   planRequest,
   type ReasonLine,
   targetOf,
-  type Transaction,
 } from "../../../configuration/requests/index.ts";
 import { escapeBytes } from "../../../values/index.ts";
 

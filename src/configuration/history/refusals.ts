@@ -1,0 +1,59 @@
+// Why a write is refused, in the words that the commands and the console share.
+import { humanSize } from "../../base/index.ts";
+import { explainDenied, OperationError } from "../../connection/index.ts";
+import { escapeBytes } from "../../values/index.ts";
+import { batchesOf } from "./batches.ts";
+import { keyCount, keyList } from "./notes.ts";
+import type { Change } from "./plan.ts";
+import { isRecordKey } from "./record-keys.ts";
+
+type Keys = readonly { readonly key: Uint8Array }[];
+
+/** The write certainly did not happen. */
+export class RefusedWrite extends OperationError {
+  readonly reason: string;
+
+  constructor(reason: string, options?: ErrorOptions) {
+    super(`nothing was written, because ${reason}`, options);
+    this.reason = reason;
+  }
+}
+
+export const changedKeysError = (keys: Keys): RefusedWrite =>
+  new RefusedWrite(
+    `somebody changed ${keyList(keys) || "these keys"} in the meantime. Review the change again`,
+  );
+
+export const serverLimitError = (cause: Error): RefusedWrite =>
+  new RefusedWrite(
+    `the transaction exceeds the server's limits (${cause.message}). Choose fewer keys or smaller values`,
+    { cause },
+  );
+
+/** For a plan that is split, where only a single value can be too large. Earlier parts may have been written. */
+export const tooLargeError = ({ key, wanted, origin }: Change, cause: Error): OperationError =>
+  new OperationError(
+    `${origin === undefined ? "" : `${origin}: `}the value of ` +
+      `${escapeBytes(key)} is ${humanSize(wanted?.value.length ?? 0)}, ` +
+      `which exceeds the server's --max-request-bytes (${cause.message})`,
+    { cause },
+  );
+
+/** Rethrows any other error. Records are named first, because the list is cut short and they need their own grants. */
+export function explainDeniedWrite(keys: Keys, error: unknown): never {
+  const records = keys.filter(({ key }) => isRecordKey(key));
+  const others = keys.filter(({ key }) => !isRecordKey(key));
+  const action = `read and write all of these keys: ${keyList([...records, ...others])}`;
+  return explainDenied(action)(error);
+}
+
+/** Undefined if the changes fit into one transaction, and their undo does too. */
+export function whyTooLarge(changes: readonly Change[]): string | undefined {
+  const undoing = changes.map((change) => ({ ...change, wanted: change.current }));
+  if ([changes, undoing].every((each) => [...batchesOf(each)].length <= 1)) return undefined;
+  return (
+    `cannot fit ${keyCount(changes.length)} into one transaction, ` +
+    "which is limited to 128 keys, " +
+    "1 MiB of new values and 1 MiB of replaced values. Choose fewer keys"
+  );
+}
