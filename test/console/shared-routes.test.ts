@@ -106,6 +106,7 @@ function callArguments(store: Store): Record<keyof Calls, object[]> {
     accounts: [{}],
     authors: [{ revisions: [revision] }],
     changeAuthors: [{ changes: [{ key: closedKey, revision }] }],
+    changeReasons: [{ changes: [{ key: closedKey, revision }] }],
     changeRequest: [closedRequest],
     changes: [...withSelections({}), ...withSelections({ onlyDeletions: true })],
     checkSyntax: [{ name: closedKey, text: "{}" }],
@@ -141,6 +142,7 @@ function callArguments(store: Store): Record<keyof Calls, object[]> {
     tree: ["", "prod/"].map((prefix) => ({ prefix, separator: "/" })),
     value: [{ key: closedKey }],
     valueAsFile: [{ key: closedKey }],
+    waitingRequests: [{}],
     watch: withSelections({ after: 1 }),
     whoMay: [{ access: "read", key: closedKey }],
     // These come last, because they change something.

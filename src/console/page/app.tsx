@@ -5,6 +5,7 @@ import { type Loaded, useCall } from "./loading.ts";
 import { ActionDialog } from "./components/action-dialog.tsx";
 import { counted, Icon, Pending } from "./components/basics.tsx";
 import { Toast } from "./components/toast.tsx";
+import { useWaitingCount } from "./components/waiting.tsx";
 import { isRoot, readsEverything, rights } from "./rights.ts";
 import { viewName } from "./route.ts";
 import { Access } from "./views/access.tsx";
@@ -118,26 +119,34 @@ function Frame() {
   );
 }
 
-const Navigation = ({
-  current,
-  offered,
-}: {
-  current: string;
-  offered: (typeof views)[number][];
-}) => (
-  <nav aria-label="Views">
-    {offered.map(({ name, title, shortcut }) => (
-      <a href={`#${name}`} aria-current={name === current && "page"} aria-keyshortcuts={shortcut}>
-        <Icon name={name} />
-        {title}
+function Navigation({ current, offered }: { current: string; offered: (typeof views)[number][] }) {
+  const waitingCount = useWaitingCount();
+  const countOf = (name: string) => (name === "requests" ? waitingCount : undefined);
+  return (
+    <nav aria-label="Views">
+      {offered.map(({ name, title, shortcut }) => (
+        <a
+          href={`#${name}`}
+          aria-current={name === current && "page"}
+          aria-keyshortcuts={shortcut}
+          aria-description={countOf(name) && `${countOf(name)} waiting`}
+        >
+          <Icon name={name} />
+          {title}
+          {countOf(name) && (
+            <span class="badge warn" aria-hidden="true">
+              {countOf(name)}
+            </span>
+          )}
+        </a>
+      ))}
+      <a href="playground/" target="_blank">
+        <Icon name="play" />
+        Playground
       </a>
-    ))}
-    <a href="playground/" target="_blank">
-      <Icon name="play" />
-      Playground
-    </a>
-  </nav>
-);
+    </nav>
+  );
+}
 
 function Health({ cluster: { data, error } }: { cluster: Loaded<Answer<"cluster">> }) {
   if (data === undefined)

@@ -8,6 +8,8 @@ import { spansOf } from "./reads/times.ts";
 import { readVersionDigest } from "./reads/version-digest.ts";
 
 const askedRevisionsMax = 100;
+/** A page of a comparison has two sides for each of its 128 keys. */
+const askedChangesMax = 256;
 
 /** A change as a page shows it. */
 export interface ShownChange {
@@ -27,7 +29,7 @@ export async function changeAuthors(
 ) {
   const { etcd, signal } = context;
   const asked = changes
-    .slice(0, askedRevisionsMax)
+    .slice(0, askedChangesMax)
     .map(({ key, revision, digest }) => ({ key: unescaped(key), revision, digest }));
   const found = await readAuthors(etcd, asked, { signal });
   // The page may have loaded a change before a restore. The members then name the author of

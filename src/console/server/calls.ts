@@ -14,10 +14,11 @@ import { tree } from "./reads/key-tree.ts";
 import { leases } from "./reads/leases.ts";
 import { metrics } from "./reads/metrics.ts";
 import { renderedFile } from "./reads/rendered-file.ts";
-import { changeRequest, requests } from "./reads/requests.ts";
+import { changeReasons, changeRequest, requests } from "./reads/requests.ts";
 import { reveal } from "./reads/reveal.ts";
 import { services } from "./reads/services.ts";
 import { moment } from "./reads/times.ts";
+import { waitingRequests } from "./reads/waiting.ts";
 import { authors, changeAuthors } from "./authors.ts";
 import { failureOf } from "./failure.ts";
 import { isBug } from "../../base/index.ts";
@@ -27,6 +28,7 @@ const calls = {
   accounts,
   authors,
   changeAuthors,
+  changeReasons,
   changeRequest,
   changes,
   cluster,
@@ -57,6 +59,7 @@ const calls = {
   tree,
   value,
   valueAsFile,
+  waitingRequests,
   watch,
   whoMay,
 };

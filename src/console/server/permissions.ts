@@ -44,6 +44,12 @@ export async function readableRanges(context: Context, selection: Selection): Pr
   return readableParts(range, await permissionsOf(context));
 }
 
+/** Empty if the user has no grant there. */
+export function grantedRanges(prefix: string, permissions: Permissions | undefined): RangeSet {
+  const range = rangeOf({ scope: undefined }, { prefix });
+  return permissions === undefined ? [range] : intersect(permissions.readable, range);
+}
+
 /** The part of the ranges that remains for a later page. */
 export const fromCursor = (ranges: RangeSet, cursor: string | undefined): RangeSet =>
   cursor === undefined ? ranges : intersect(ranges, { from: unescaped(cursor), to: openEnd });

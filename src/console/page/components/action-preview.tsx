@@ -197,6 +197,7 @@ export function PlanView(props: PlanProps) {
       {warnings.map((warning) => (
         <p class={minorWarnings.includes(warning) ? "muted" : "notice warn"}>{warning}</p>
       ))}
+      {plan.newerTargets && <p class="notice warn">{plan.newerTargets}</p>}
       <TypeWarnings {...props} />
       {leftOut && (
         <More label={`Show the ${counted(leftOut.length, "key")} left out`}>

@@ -4,11 +4,13 @@ import type { Answer } from "../api.ts";
 import { refresh, useCall, useSettled } from "../loading.ts";
 import { Action } from "../components/action-dialog.tsx";
 import { counted, Heading, More, Pending } from "../components/basics.tsx";
+import { type ShowLastChange, useLastChanges } from "../components/last-change.tsx";
 import { Released } from "../components/released.tsx";
 import { SideBySide } from "../components/edits.tsx";
 import { mayWrite, mayWriteOrRequest, mayWriteSome } from "../rights.ts";
 import { bound, changeSettings, linkTo, setting } from "../route.ts";
 import { Revealable } from "../components/secrets.tsx";
+import { WaitingMark } from "../components/waiting.tsx";
 
 type Page = Answer<"environments">;
 type Item = Page["items"][number];
@@ -80,6 +82,22 @@ const LeftOutSecrets = ({ items, onAdd }: { items: readonly Item[]; onAdd: () =>
   </p>
 );
 
+const NewerTargets = ({
+  items,
+  onLeaveOut,
+}: {
+  items: readonly Item[];
+  onLeaveOut: () => void;
+}) => (
+  <p class="notice warn row" role="status">
+    <span class="grow">
+      Selected, although the target was changed after the source:{" "}
+      <span class="key">{items.map(({ key }) => key).join(", ")}</span>
+    </span>
+    <button onClick={onLeaveOut}>Leave {items.length === 1 ? "it" : "them"} out</button>
+  </p>
+);
+
 function MissingPermission({ page: { target, items, grantsToRequest } }: { page: Page }) {
   const keys = [target, ...items.map(({ key }) => target + key)];
   if (mayWriteSome({ prefix: target }) || keys.some(mayWriteOrRequest)) return null;
@@ -88,6 +106,34 @@ function MissingPermission({ page: { target, items, grantsToRequest } }: { page:
       You do not have permission to change {target}.
       {grantsToRequest && ` To request a change, you need ${grantsToRequest}.`}
     </span>
+  );
+}
+
+/** What "Select new and changed" has left out, and what it has selected that may be wrong. */
+function BulkRemarks(props: Omit<ListProps, "start"> & { copied: readonly Item[] }) {
+  const { page, copied, chosen, onChoice } = props;
+  const { items } = page;
+  const names = chosen.map(({ key }) => key);
+  const leftOut = copied.filter(({ key, isSecret }) => isSecret && !names.includes(key));
+  const newer = chosen.filter(({ isTargetNewer }) => isTargetNewer);
+  return (
+    <>
+      {items.length < page.counts.different && (
+        <p class="notice warn" role="status">
+          “Select new and changed” covers only the first {items.length} of {page.counts.different}{" "}
+          differences. Choose “Show more” to select the others.
+        </p>
+      )}
+      {leftOut.length > 0 && (
+        <LeftOutSecrets items={leftOut} onAdd={() => onChoice([...chosen, ...leftOut])} />
+      )}
+      {newer.length > 0 && (
+        <NewerTargets
+          items={newer}
+          onLeaveOut={() => onChoice(chosen.filter((item) => !newer.includes(item)))}
+        />
+      )}
+    </>
   );
 }
 
@@ -103,7 +149,6 @@ function Comparison({ page }: { page: Page }) {
   );
   // Secrets usually differ on purpose, so selecting everything leaves them out.
   const [hasSelectedAll, setSelectedAll] = useState(false);
-  const leftOut = copied.filter(({ key, isSecret }) => isSecret && !names.includes(key));
   const toggleAll = (): void => {
     setSelectedAll(names.length === 0);
     choose(names.length > 0 ? [] : copied.filter(({ isSecret }) => !isSecret));
@@ -142,14 +187,8 @@ function Comparison({ page }: { page: Page }) {
         )}
         <MissingPermission page={page} />
       </div>
-      {hasSelectedAll && items.length < page.counts.different && (
-        <p class="notice warn" role="status">
-          “Select new and changed” covers only the first {items.length} of {page.counts.different}{" "}
-          differences. Choose “Show more” to select the others.
-        </p>
-      )}
-      {hasSelectedAll && leftOut.length > 0 && (
-        <LeftOutSecrets items={leftOut} onAdd={() => choose([...chosen, ...leftOut])} />
+      {hasSelectedAll && (
+        <BulkRemarks page={page} copied={copied} chosen={chosen} onChoice={choose} />
       )}
       {items.length > 0 && (
         <div class="halves sides wide-only">
@@ -169,7 +208,29 @@ interface ListProps {
   readonly onChoice: (chosen: readonly Item[]) => void;
 }
 
-function Difference({ edit, page, chosen, onChoice }: ListProps & { edit: Item }) {
+function LastChanges(props: { page: Page; edit: Item; showLastChange: ShowLastChange }) {
+  const { page, edit, showLastChange } = props;
+  const sides = [
+    { prefix: page.source, key: edit.sides.after?.key },
+    { prefix: page.target, key: edit.sides.before?.key },
+  ];
+  return (
+    <div class="halves last-changes">
+      {sides.map(({ prefix, key }) => {
+        const version = page.lastChanges.find((each) => each.key === key);
+        return (
+          <div role="group" aria-label={`Last change in ${prefix}`}>
+            {version && <div class="side-label" data-label={`Last change in ${prefix}`} />}
+            {version && showLastChange(version)}
+          </div>
+        );
+      })}
+    </div>
+  );
+}
+
+function Difference(props: ListProps & { edit: Item; showLastChange: ShowLastChange }) {
+  const { edit, page, chosen, onChoice } = props;
   const { key, kind, sides } = edit;
   const [tone, text] = {
     created: ["good", `only in ${page.source}`],
@@ -190,6 +251,8 @@ function Difference({ edit, page, chosen, onChoice }: ListProps & { edit: Item }
           <span class="key">{key || "(the prefix itself)"}</span>
         </label>
         <span class={`badge ${tone}`}>{text}</span>
+        {edit.isTargetNewer && <span class="badge warn">newer in {page.target}</span>}
+        <WaitingMark name={page.target + key} />
         <small class="grow">
           {kind === "deleted" && isChosen && "Promoting this key deletes it."}
         </small>
@@ -204,6 +267,7 @@ function Difference({ edit, page, chosen, onChoice }: ListProps & { edit: Item }
           />
         )}
       </Revealable>
+      <LastChanges {...props} />
     </article>
   );
 }
@@ -211,10 +275,11 @@ function Difference({ edit, page, chosen, onChoice }: ListProps & { edit: Item }
 function Differences(props: ListProps) {
   const { items, counts, at } = props.page;
   const next = props.start + items.length;
+  const showLastChange = useLastChanges(props.page.lastChanges);
   return (
     <>
       {items.map((edit) => (
-        <Difference key={edit.key} {...props} edit={edit} />
+        <Difference key={edit.key} {...props} edit={edit} showLastChange={showLastChange} />
       ))}
       {next < counts.different && (
         <More

@@ -11,6 +11,7 @@ import { counted, Icon, Pending } from "../components/basics.tsx";
 import { VisibleEnds } from "../components/edits.tsx";
 import { ChangeTime } from "../components/time.tsx";
 import { announceError } from "../components/toast.tsx";
+import { WaitingMark } from "../components/waiting.tsx";
 import { mayDiscardDraft } from "../draft.ts";
 import { encodingHints } from "../editor/value-editor.tsx";
 import { useCall } from "../loading.ts";
@@ -152,7 +153,7 @@ function TableRow(props: { row: Row; author: ComponentChildren; onToggle: () => 
         <a class="key" href={linkWith({ key, prefix: "" })} aria-label={`Open ${key}`}>
           {breakable(name || key)}
         </a>{" "}
-        {hasLease && <span class="badge accent">lease</span>}
+        {hasLease && <span class="badge accent">lease</span>} <WaitingMark name={key} />
       </th>
       <td>
         {edit === undefined ? (

@@ -13,6 +13,7 @@ import { Feed, PauseButton, useFeed } from "../components/feed.tsx";
 import { type Field, respellInEditor } from "../components/fields.tsx";
 import { ChangeTime } from "../components/time.tsx";
 import { announceError } from "../components/toast.tsx";
+import { WaitingMark } from "../components/waiting.tsx";
 import { isRoot, readsEverything } from "../rights.ts";
 import { linkTo } from "../route.ts";
 import { ExportButtons, MoveButtons } from "./transfer.tsx";
@@ -43,6 +44,7 @@ export function KeyPanel({ name }: { name: string }) {
       <section class="card stack" aria-label="Current value">
         <div class="row">
           <h2 class="key grow">{name}</h2>
+          <WaitingMark name={name} />
           {value && <ValueButtons name={name} value={value} />}
         </div>
         <Pending {...loaded} />

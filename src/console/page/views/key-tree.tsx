@@ -4,6 +4,7 @@ import type { TreeEntry } from "../../server/index.ts";
 import type { Answer, Arguments } from "../api.ts";
 import { useCall } from "../loading.ts";
 import { Icon, More, Pending } from "../components/basics.tsx";
+import { requestsBelow, requestsFor, WaitingDot } from "../components/waiting.tsx";
 import { changeSettings, linkWith, setting } from "../route.ts";
 
 type Source = "tree" | "search";
@@ -53,6 +54,7 @@ const Leaf = ({ path, name }: TreeEntry) => (
   >
     <Icon name="keys" />
     <span class="key">{name || path}</span>
+    <WaitingDot isWaiting={requestsFor(path).length > 0} />
   </a>
 );
 
@@ -77,7 +79,8 @@ function Folder({ path, name, count }: TreeEntry) {
         onClick={toggle}
       >
         <Icon name="chevron" />
-        <span class="key">{name}</span> <small>{count?.toLocaleString("en")}</small>
+        <span class="key">{name}</span> <WaitingDot isWaiting={requestsBelow([path]).length > 0} />
+        <small>{count?.toLocaleString("en")}</small>
       </button>
       {isOpen && (
         <div class="branch">

@@ -1,7 +1,13 @@
 // Promoting keys from one prefix to another.
 import { concatBytes } from "../../../base/index.ts";
 import { applyPromotion, planPromotion } from "../../../configuration/environments/index.ts";
-import { keysWrittenSince, whyTooLarge } from "../../../configuration/history/index.ts";
+import {
+  type Change,
+  keyList,
+  keysWrittenSince,
+  whyTooLarge,
+  withPairs,
+} from "../../../configuration/history/index.ts";
 import { unescaped } from "../../../values/index.ts";
 import type { Context } from "../context.ts";
 import { permissionsOf } from "../permissions.ts";
@@ -12,6 +18,23 @@ import type { Plan } from "./plan.ts";
 export interface Promotion extends Prefixes {
   /** The keys without their prefix. */
   readonly names: readonly string[];
+}
+
+/** Such a key may have been fixed in the target, and its promotion would take the fix back. */
+async function newerTargetsOf(
+  { etcd, signal }: Context,
+  changes: readonly Change[],
+  { sourceOf, revision }: { sourceOf: (key: Uint8Array) => Uint8Array; revision: number },
+): Promise<string | undefined> {
+  const sources = changes
+    .filter(({ current, wanted }) => current !== undefined && wanted !== undefined)
+    .map((change) => ({ key: sourceOf(change.key), change }));
+  const newer: Change[] = [];
+  const options = { revision, signal, keysOnly: true };
+  for await (const [{ change }, source] of withPairs(etcd, sources, options))
+    if (change.current!.modRevision > source!.modRevision) newer.push(change);
+  if (newer.length === 0) return undefined;
+  return `The target is newer than the source for ${keyList(newer)}. Check that this does not take back a change that should stay.`;
 }
 
 async function promoteKeys(context: Context, args: Promotion): Promise<Plan> {
@@ -33,6 +56,7 @@ async function promoteKeys(context: Context, args: Promotion): Promise<Plan> {
     changedKeys: () => keysWrittenSince(etcd, bothSides, options.revision),
     isRefused: tooLarge !== undefined,
     warnings: tooLarge === undefined ? [] : [`${tooLarge}.`],
+    newerTargets: await newerTargetsOf(context, changes, { sourceOf, revision: options.revision }),
     typeWarnings: typeWarningsOf(changes),
     prompt: "All keys are changed in one transaction, so a single undo reverts them all.",
     recipe: tooLarge === undefined ? recipeOf(changes) : undefined,

@@ -33,6 +33,8 @@ export interface Plan {
   readonly warnings?: readonly string[];
   /** Those of the warnings that are routine for this user. The page shows them quietly. */
   readonly minorWarnings?: readonly string[];
+  /** Says which keys of a promotion were written in the target after they were in the source. */
+  readonly newerTargets?: string | undefined;
   readonly typeWarnings?: readonly TypeWarning[] | undefined;
   /** Arguments that the user may switch on, each with the warning that is the reason to offer it. */
   readonly options?: readonly PlanOption[];

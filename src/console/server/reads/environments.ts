@@ -3,6 +3,7 @@ import type { Pair } from "../../../client/index.ts";
 import {
   compareEnvironments,
   type Environments,
+  type KeyComparison,
 } from "../../../configuration/environments/index.ts";
 import { rangeOf } from "../../../configuration/history/index.ts";
 import { commonTarget, missingGrants } from "../../../configuration/requests/index.ts";
@@ -12,6 +13,8 @@ import { permissionsOf } from "../permissions.ts";
 import { type Edit, editOf } from "./edit.ts";
 import { explainDenied } from "../../../connection/index.ts";
 import type { Sides } from "./reveal.ts";
+import { type StoredVersion, storedVersionOf } from "./stored-version.ts";
+import { withTimes } from "./times.ts";
 
 const listedKeysMax = 128;
 
@@ -19,6 +22,8 @@ interface ComparedKey extends Edit {
   /** Changes whenever the key is written on either side. */
   readonly versions: string;
   readonly sides: Sides;
+  /** Both sides have the key, and the target's was written last. Promoting it may take back a fix. */
+  readonly isTargetNewer: boolean;
 }
 
 export interface Prefixes {
@@ -42,6 +47,9 @@ export async function readPrefixes(context: Context, asked: Prefixes) {
   return { prefixes, options: { revision, signal: context.signal } };
 }
 
+const isTargetNewer = ({ source, target }: KeyComparison): boolean =>
+  source !== undefined && target !== undefined && target.modRevision > source.modRevision;
+
 /** Each item is what a promotion would do to the target, under the key's name without a prefix. */
 export async function environments(context: Context, asked: Prefixes & { start: number }) {
   const { prefixes, options } = await readPrefixes(context, asked);
@@ -49,19 +57,23 @@ export async function environments(context: Context, asked: Prefixes & { start: 
   const sideOf = (pair: Pair | undefined) =>
     pair && { key: escapeBytes(pair.keyBytes), revision: options.revision };
   const items: ComparedKey[] = [];
+  const listed: StoredVersion[] = [];
   for await (const compared of compareEnvironments(context.etcd, prefixes, options)) {
     const { name, source, target, result } = compared;
     const position = counts[result]++;
-    if (result === "different" && position >= asked.start && items.length < listedKeysMax)
-      items.push({
-        ...editOf((target ?? source)!.keyBytes, [target?.bytes, source?.bytes], {
-          size: "full",
-          source: source?.keyBytes,
-        }),
-        key: escapeBytes(name),
-        sides: { before: sideOf(target), after: sideOf(source) },
-        versions: `${source?.modRevision ?? 0} ${target?.modRevision ?? 0}`,
-      });
+    if (result !== "different" || position < asked.start || items.length === listedKeysMax)
+      continue;
+    listed.push(...[source, target].filter((pair) => pair !== undefined).map(storedVersionOf));
+    items.push({
+      ...editOf((target ?? source)!.keyBytes, [target?.bytes, source?.bytes], {
+        size: "full",
+        source: source?.keyBytes,
+      }),
+      key: escapeBytes(name),
+      sides: { before: sideOf(target), after: sideOf(source) },
+      versions: `${source?.modRevision ?? 0} ${target?.modRevision ?? 0}`,
+      isTargetNewer: isTargetNewer(compared),
+    });
   }
   const requestTarget = commonTarget([{ key: prefixes.target }]);
   return {
@@ -70,6 +82,8 @@ export async function environments(context: Context, asked: Prefixes & { start: 
     at: options.revision,
     counts,
     items,
+    /** The last change of each side of the items. */
+    lastChanges: await withTimes(context, listed),
     grantsToRequest: missingGrants("request", requestTarget, await permissionsOf(context)),
   };
 }

@@ -2,13 +2,10 @@
 import { isPermissionDenied, type Pair } from "../../../client/index.ts";
 import {
   decisionsPrefix,
-  intersect,
   keyList,
   mayHideKeys,
   namedKeysMax,
   type Permissions,
-  rangeOf,
-  type RangeSet,
   requestsPrefix,
   unwritable,
 } from "../../../configuration/history/index.ts";
@@ -36,7 +33,7 @@ import { escapeBytes, unescaped } from "../../../values/index.ts";
 import { forbiddenText } from "../actions/key-changes.ts";
 import { fingerprintOf } from "../actions/review.ts";
 import type { Context } from "../context.ts";
-import { permissionsOf } from "../permissions.ts";
+import { grantedRanges, permissionsOf } from "../permissions.ts";
 import { editOf } from "./edit.ts";
 
 export interface RequestSummary {
@@ -86,12 +83,6 @@ function decisionSummary(checked: CheckedDecision): RequestSummary {
     lines: decisionLines(checked),
     problem,
   };
-}
-
-/** Empty if the user has no grant there. */
-function grantedRanges(prefix: string, permissions: Permissions | undefined): RangeSet {
-  const range = rangeOf({ prefix });
-  return permissions === undefined ? [range] : intersect(permissions.readable, range);
 }
 
 /** For a user who has no grant on a list. It names only targets that they may read already. */
@@ -273,4 +264,18 @@ export async function reasonsOf(
     if (!isPermissionDenied(error)) throw error;
     return [];
   }
+}
+
+const askedChangesMax = 256;
+
+/** Returns those of the changes that have a reason. */
+export async function changeReasons(
+  context: Context,
+  { changes }: { changes: readonly { readonly key: string; readonly revision: number }[] },
+) {
+  const asked = changes
+    .slice(0, askedChangesMax)
+    .map(({ key, revision }) => ({ key: unescaped(key), revision }));
+  const reasons = await reasonsOf(context, asked);
+  return reasons.flatMap((lines, at) => (lines === undefined ? [] : [{ ...changes[at]!, lines }]));
 }
