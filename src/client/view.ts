@@ -54,6 +54,8 @@ export interface ViewSource {
    * previous pair.
    */
   readonly admit?: (pair: Pair) => Promise<boolean>;
+  /** Returns true for a pair that the view treats as absent. It must not throw. */
+  readonly hides?: (pair: Pair) => boolean;
 }
 
 interface Listener {
@@ -374,8 +376,11 @@ export class View implements Iterable<[string, Pair]>, AsyncDisposable {
     this.#notify();
   }
 
-  #change(key: Uint8Array, pair: Pair | undefined): void {
+  #change(key: Uint8Array, stored: Pair | undefined): void {
+    const { hides } = this.#source;
     const id = idOf(key);
+    const pair = stored !== undefined && hides?.(stored) === true ? undefined : stored;
+    if (hides !== undefined && pair === undefined && !this.#pairs.has(id)) return;
     if (pair === undefined) this.#pairs.delete(id);
     else this.#pairs.set(id, pair);
     if (this.#listeners.size === 0) return;

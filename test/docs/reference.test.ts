@@ -60,6 +60,7 @@ test("each variable that the source names is on a page", () => {
     "QUORATE_INCOMPLETE_LOGIN",
     "QUORATE_STILL_REFUSED",
     "QUORATE_ELECTION",
+    "QUORATE_SHARED_NAME",
     "QUORATE_STALE_READ",
     "QUORATE_IGNORED_OPTION",
     "QUORATE_IGNORED_FLAG",

@@ -9,6 +9,7 @@ import type { Retries } from "../retries.ts";
 import type { Session } from "../session.ts";
 import { waitForChange } from "../watch/wait-for-change.ts";
 import { CallError, methods, onAbort } from "../wire/index.ts";
+import { checkQueueKey } from "./claim-key.ts";
 import { LeaseKeys } from "./lease-keys.ts";
 import {
   deleteIfPresent,
@@ -141,14 +142,22 @@ export class Contender {
     }
   }
 
-  /** Throws if a key ahead has no lease. It would never expire, so the wait would never end. */
+  /**
+   * Throws if a key ahead has no lease. It would never expire, so the wait would never end. Any
+   * other key that is not a claim causes a warning.
+   */
   #checkKeysAhead({ ahead }: Position): void {
     const foreign = ahead.find(({ lease }) => lease === 0n);
-    if (foreign === undefined) return;
+    if (foreign === undefined) return this.#warnOfOtherKeys(ahead);
     const key = Buffer.from(this.deps.scope.strip(foreign.key)).toString();
     const [quoted, name] = [JSON.stringify(key), JSON.stringify(this.deps.name)];
     const message = `the key ${quoted} has no lease and blocks the queue of ${name}: store it elsewhere`;
     throw new CallError(Code.FailedPrecondition, message, { key });
+  }
+
+  #warnOfOtherKeys(ahead: Position["ahead"]): void {
+    const { deps } = this;
+    for (const { key, lease } of ahead) checkQueueKey(deps, { key: deps.scope.strip(key), lease });
   }
 
   #watchForLoss(revision: number): void {

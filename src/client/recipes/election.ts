@@ -8,6 +8,7 @@ import { Retries } from "../retries.ts";
 import { Txn } from "../txn.ts";
 import { waitForChange } from "../watch/wait-for-change.ts";
 import { CallError, isClosed, methods } from "../wire/index.ts";
+import { checkQueueKey } from "./claim-key.ts";
 import type { ClaimQueue, LockOptions } from "./claim-queue.ts";
 import { Claim } from "./claim.ts";
 import type { Contender, QueueDeps } from "./contender.ts";
@@ -97,8 +98,8 @@ export class Election {
    * @throws {EtcdError} If the cluster does not respond in time.
    */
   async leader(options: CallOptions = {}): Promise<Pair | undefined> {
-    const { session, scope } = this.#queue.deps;
-    return pairOf((await session.call(methods.range, this.#oldest, options)).kvs[0], scope);
+    const { session } = this.#queue.deps;
+    return this.#leaderOf(await session.call(methods.range, this.#oldest, options));
   }
 
   /**
@@ -110,7 +111,7 @@ export class Election {
   observe(options: ObserveOptions): AsyncGenerator<Pair | undefined, void, undefined>;
   async *observe(options: ObserveOptions = {}): AsyncGenerator<Pair | undefined, void, undefined> {
     checkOptions("observe", options, { signal: is.signal, vacancies: is.boolean });
-    const { session, scope } = this.#queue.deps;
+    const { session } = this.#queue.deps;
     const { signal, vacancies = false } = options;
     const { key, rangeEnd } = this.#oldest;
     const retries = new Retries(session.wire);
@@ -124,7 +125,7 @@ export class Election {
         retries.hasStarted = true;
         const [encoded = new Uint8Array(0)] = kvs;
         const isNew = reported === undefined || !equalBytes(reported, encoded);
-        if (isNew && (vacancies || kvs.length > 0)) yield pairOf(kvs[0], scope);
+        if (isNew && (vacancies || kvs.length > 0)) yield this.#leaderOf({ kvs });
         reported = encoded;
         const revision = header?.revision ?? 0;
         await waitForChange(session.watches, { key, rangeEnd }, { revision, signal, retries });
@@ -132,6 +133,13 @@ export class Election {
     } catch (error) {
       if (signal?.aborted !== true && !isClosed(error)) throw error;
     }
+  }
+
+  #leaderOf({ kvs }: { readonly kvs: readonly Uint8Array[] }): Pair | undefined {
+    const { deps } = this.#queue;
+    const pair = pairOf(kvs[0], deps.scope);
+    if (pair !== undefined) checkQueueKey(deps, { key: pair.keyBytes, lease: pair.lease });
+    return pair;
   }
 
   get #oldest() {

@@ -12,10 +12,12 @@ import {
   is,
   rule,
 } from "../options.ts";
+import type { Pair } from "../pair.ts";
 import { Retries } from "../retries.ts";
 import { type Session, unlimited } from "../session.ts";
 import { View, type ViewOptions } from "../view.ts";
 import { abortable, type CallError, onAbort } from "../wire/index.ts";
+import { checkRegistryKey } from "./claim-key.ts";
 import { InstanceKey, type RegistryDeps } from "./instance-key.ts";
 
 /** Matches both etcd's error for an oversized request and gRPC's. */
@@ -222,11 +224,19 @@ export class Registry {
   }
 
   /**
-   * Returns a view of the registered instances, by id.
+   * Returns a view of the registered instances, by id. It leaves out the keys of locks.
    * @throws {EtcdError} Like `view`.
    */
   instances(options: ViewOptions = {}): Promise<View> {
-    const scope = this.#deps.scope.within(`${this.name}/`);
-    return View.open({ session: this.#deps.session, scope, target: { prefix: "" } }, options);
+    const { session, scope } = this.#deps;
+    const { name } = this;
+    const prefix = `${name}/`;
+    // A key with a value stays listed, because some libraries name an instance after its lease.
+    const hides = ({ keyBytes, lease, bytes }: Pair): boolean => {
+      const key = Buffer.concat([Buffer.from(prefix), keyBytes]);
+      return checkRegistryKey({ scope, name }, { key, lease }) && bytes.length === 0;
+    };
+    const source = { session, scope: scope.within(prefix), target: { prefix: "" }, hides };
+    return View.open(source, options);
   }
 }

@@ -35,7 +35,8 @@ export {
   reportNotes,
   splitText,
 } from "./notes.ts";
-export { isClaimKey, isLeaseReason } from "./lease-rule.ts";
+export { isClaimKey } from "../../client/primitives/index.ts";
+export { isLeaseReason } from "./lease-rule.ts";
 export {
   decisionsPrefix,
   isOwnTarget,

@@ -1,5 +1,4 @@
 // Decides whether a plan may touch a key that has or had a lease. Such a key stands for a running process.
-import { latin1FromBytes } from "../../base/index.ts";
 import type { LeftOutReason } from "./plan.ts";
 
 const leaseReasons = ["leased", "expired", "claim"] as const;
@@ -7,12 +6,6 @@ export type LeaseReason = (typeof leaseReasons)[number];
 
 export const isLeaseReason = (reason: LeftOutReason | undefined): reason is LeaseReason =>
   leaseReasons.some((each) => each === reason);
-
-/** Locks, semaphores and elections name the key of a holder or waiter `NAME/LEASE`. */
-export function isClaimKey(key: Uint8Array, lease: bigint): boolean {
-  const id = /\/([\da-f]{1,16})(?:-\d+)?$/.exec(latin1FromBytes(key))?.[1];
-  return id !== undefined && lease !== 0n && BigInt(`0x${id}`) === lease;
-}
 
 export interface LeasedChange {
   readonly isClaim: boolean;

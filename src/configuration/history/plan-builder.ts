@@ -2,7 +2,8 @@
 import { equalBytes, humanSize, latin1FromBytes } from "../../base/index.ts";
 import { type Etcd, isPermissionDenied, type Pair, type Target } from "../../client/index.ts";
 import { OperationError } from "../../connection/index.ts";
-import { isClaimKey, leaseReasonOf } from "./lease-rule.ts";
+import { isClaimKey } from "../../client/primitives/index.ts";
+import { leaseReasonOf } from "./lease-rule.ts";
 import { laterChangesStay } from "./notes.ts";
 import type {
   Change,

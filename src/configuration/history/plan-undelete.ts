@@ -2,7 +2,7 @@ import { equalBytes, latin1FromBytes } from "../../base/index.ts";
 import type { DeleteEvent, Etcd, Target } from "../../client/index.ts";
 import { isEncryptedByKubernetes } from "../../values/index.ts";
 import { furtherKeysOf, nameOf, searchLater, withoutRepeats } from "./later-transactions.ts";
-import { isClaimKey } from "./lease-rule.ts";
+import { isClaimKey } from "../../client/primitives/index.ts";
 import { otherKeysOf } from "./other-keys.ts";
 import { allKeys, type Permissions, readableParts } from "./permissions.ts";
 import { PlanBuilder, wantedAs } from "./plan-builder.ts";
