@@ -1,7 +1,9 @@
-import { nodeLog } from "../io/host/node/index.ts";
+import { IoThreads, nodeDiskOn, nodeHost, nodeLog } from "../io/host/node/index.ts";
 import type { Log, LogLevel } from "../io/host/index.ts";
 import type { Config } from "../server/config/index.ts";
-import { embeddedConfig, loadStart, withMembersByDns } from "../server/embed/index.ts";
+import { loadStart, withMembersByDns } from "../server/embed/index.ts";
+import { reportingWaits, warningsAsErrors } from "./embedded-log.ts";
+import { endpointsOf, memberConfig } from "./member-config.ts";
 
 const removedText = "the member has been permanently removed from the cluster";
 
@@ -24,17 +26,23 @@ export interface ServerOptions {
    */
   readonly signal?: AbortSignal | undefined;
   /**
-   * Called when the member stops after a disk failure or a violated invariant. By default, the
-   * error is thrown as an uncaught exception, which makes the process exit.
+   * Called when the member has stopped after a disk failure or a violated invariant. By default,
+   * the error is thrown as an uncaught exception, which makes the process exit.
    */
   readonly onFailure?: (error: Error) => void;
 }
 
 /** A member that runs in this process. `await using` stops it at the end of the block. */
 export interface RunningServer {
-  /** The advertised client URLs, which can be passed to `connect` from `quorate/client`. */
+  /**
+   * The advertised client URLs, or the listening ones if none were given. They can be passed to
+   * `connect` from `quorate/client`.
+   */
   readonly endpoints: readonly string[];
-  /** Resolves when the member has stopped, with the reason: `stop()`, or its removal from the cluster. */
+  /**
+   * Resolves when the member has stopped: with "removed" after its removal from the cluster, and
+   * with "stopped" after `stop()` or a failure.
+   */
   readonly stopped: Promise<"stopped" | "removed">;
   /**
    * Waits for running requests, syncs the files and releases the ports. It is safe to call more
@@ -66,8 +74,7 @@ export interface RunningServer {
 export async function startServer(
   options: Omit<ServerOptions, "flags"> & { readonly flags?: Partial<Flags> } = {},
 ): Promise<RunningServer> {
-  const embedder = { name: "startServer", defaults: { "log-level": "error" } };
-  const config = await embeddedConfig(options.flags ?? {}, embedder);
+  const config = await memberConfig(options.flags ?? {});
   const log = nodeLog({
     level: config.logLevel as LogLevel,
     format: config.logFormat,
@@ -77,21 +84,40 @@ export async function startServer(
   const { startServer: start } = await loadStart();
   const starting = new AbortController();
   let onRemoved = (): void => starting.abort(new Error(removedText));
+  const { onFailure = throwUncaught } = options;
+  let stopAfterFailure = (error: Error): void => starting.abort(error);
+  let isStarting = true;
   // The default level hides warnings, but the failure of a backup or console that was requested
-  // must be visible.
-  const featureLog = config.logLevel === "error" ? warningsAsErrors(log) : log;
-  const running = await start(await withMembersByDns(config, log), log, {
+  // must be visible, and so must a start that waits.
+  const isQuiet = config.logLevel === "error";
+  const featureLog = isQuiet ? warningsAsErrors(log) : log;
+  const memberLog = isQuiet ? reportingWaits(log, () => isStarting) : log;
+  const threads = new IoThreads((error) =>
+    featureLog.warn("cannot start a thread, so disk writes will share Node's thread pool", {
+      error,
+    }),
+  );
+  const running = await start(await withMembersByDns(config, log), memberLog, {
+    host: { ...nodeHost, disk: nodeDiskOn(threads) },
     backupLog: featureLog,
-    fail: options.onFailure ?? throwUncaught,
+    fail: (error) => {
+      stopAfterFailure(error);
+      onFailure(error);
+    },
     removed: () => onRemoved(),
     signal: AbortSignal.any([starting.signal, options.signal ?? starting.signal]),
+  }).catch((error: unknown) => {
+    threads.stop();
+    throw error;
   });
+  isStarting = false;
   const stopped = Promise.withResolvers<"stopped" | "removed">();
   const served = startConsole(config, featureLog);
   let stopping: Promise<void> | undefined;
   const stopAs = (reason: "stopped" | "removed"): Promise<void> =>
     (stopping ??= running
       .stop()
+      .finally(() => threads.stop())
       .finally(async () => await (await served)?.stop())
       .finally(() => stopped.resolve(reason)));
   const stop = (): Promise<void> => stopAs("stopped");
@@ -99,9 +125,14 @@ export async function startServer(
     log.error(`${removedText}; stopping`);
     void stopAs("removed");
   };
+  stopAfterFailure = (): void => {
+    // A failed member must write nothing more, so it cannot stop in the orderly way.
+    running.kill();
+    void stop();
+  };
   await served;
   return {
-    endpoints: config.advertiseClientUrls.map(({ text }) => text),
+    endpoints: endpointsOf(config),
     stopped: stopped.promise,
     stop,
     [Symbol.asyncDispose]: stop,
@@ -125,16 +156,6 @@ async function startConsole(
     return undefined;
   }
 }
-
-const warningsAsErrors = (log: Log): Log => ({
-  debug: log.debug.bind(log),
-  info: log.info.bind(log),
-  warn: log.error.bind(log),
-  error: log.error.bind(log),
-  fatal: log.fatal.bind(log),
-  named: (logger) => warningsAsErrors(log.named(logger)),
-  debugging: log.debugging,
-});
 
 function throwUncaught(error: Error): void {
   setImmediate(() => {

@@ -1,17 +1,35 @@
 // What `startServer` tells the program that embeds it.
 import assert from "node:assert/strict";
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import {
+  closeSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  open,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { access } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { connect } from "../../src/client/index.ts";
 import { startServer } from "../../src/index.ts";
 import { freePorts } from "../free-ports.ts";
+import { linuxOnly } from "../linux-only.ts";
 import { untilTrue } from "../until.ts";
 import { waitMsMax as timeoutMs } from "../wait-limit.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-embedded-"));
 after(() => rmSync(folder, { recursive: true }));
+
+const logOf = (name: string): string =>
+  readFileSync(join(folder, `${name}.log`), { encoding: "utf8", flag: "a+" });
 
 /** The flags of each member of one cluster. */
 async function clusterOf(...names: string[]) {
@@ -53,13 +71,102 @@ test("a start that waits for a quorum or a lock can be given up, and made again"
     abort.abort(reason);
     await assert.rejects(starting, reason);
   };
-  await giveUp(first, () => existsSync(join(folder, "d/member/wal")));
+  await giveUp(first, () => logOf("d").includes("startServer is waiting for a quorum"));
   const starts = [first, second].map((flags) => startServer({ flags: flags! }));
   const servers = await Promise.all(starts);
   t.after(() => Promise.all(servers.map((server) => server.stop())));
   const [other] = await clusterOf("f");
-  const log = (): string => readFileSync(join(folder, "f.log"), { encoding: "utf8", flag: "a+" });
-  const locked = { ...other!, "data-dir": first!["data-dir"], "log-level": "warn" };
-  await giveUp(locked, () => log().includes("waiting for the lock"));
+  const locked = { ...other!, "data-dir": first!["data-dir"] };
+  await giveUp(locked, () => logOf("f").includes("startServer is waiting for the lock"));
   await using _again = await startServer({ flags: other! });
+  const [alone] = await clusterOf("g", "h", "i");
+  const piloted = { ...alone!, "quorate-autopilot": true, "election-timeout": 500 };
+  await giveUp(piloted, () => logOf("g").includes("startServer is waiting for the autopilot"));
+});
+
+/** Occupies every thread of libuv's pool, without using the processor, until it is disposed of. */
+function blockPool(): AsyncDisposable & { readonly isBlocked: () => boolean } {
+  const pipe = join(folder, "pipe");
+  execFileSync("mkfifo", [pipe]);
+  let isBlocked = true;
+  // Opening a pipe for reading waits for a writer.
+  const opens = Array.from(
+    { length: Number(process.env["UV_THREADPOOL_SIZE"] ?? 4) },
+    () => new Promise<number>((done) => open(pipe, "r", (_, descriptor) => done(descriptor))),
+  );
+  const queued = access(pipe).then(() => (isBlocked = false));
+  return {
+    isBlocked: () => isBlocked,
+    [Symbol.asyncDispose]: async () => {
+      const writer = openSync(pipe, "r+");
+      for (const descriptor of [...(await Promise.all(opens)), writer]) closeSync(descriptor);
+      await queued;
+    },
+  };
+}
+
+test("a member does not wait behind its program's thread pool", linuxOnly("mkfifo"), async () => {
+  const [flags] = await clusterOf("pool");
+  await using server = await startServer({ flags: { ...flags!, "snapshot-count": 5 } });
+  await using etcd = connect({ endpoints: server.endpoints, timeoutMs });
+  await using pool = blockPool();
+  for (let count = 0; count < 20; count++) await etcd.put("a", "x".repeat(50_000 * count));
+  const { revision } = await etcd.put("a", "last");
+  await etcd.compact(revision, { physical: true });
+  await etcd.maintenance.defragment({ timeoutMs });
+  assert.equal((await etcd.get("a"))?.text, "last");
+  await server.stop();
+  await using _again = await startServer({ flags: flags! });
+  assert.equal((await etcd.get("a"))?.text, "last");
+  assert.ok(pool.isBlocked());
+});
+
+test(
+  "a member that has failed stops, and frees its ports and its directory",
+  linuxOnly("/proc"),
+  async () => {
+    const [flags] = await clusterOf("failing");
+    const failure = Promise.withResolvers<Error>();
+    await using server = await startServer({ flags: flags!, onFailure: failure.resolve });
+    await using etcd = connect({ endpoints: server.endpoints, timeoutMs });
+    await etcd.put("a", "1");
+    const segment = readdirSync("/proc/self/fd").find((name) => {
+      const link = `/proc/self/fd/${name}`;
+      return existsSync(link) && /failing\/member\/wal.*\.wal$/.test(readlinkSync(link));
+    });
+    // A read-only file takes the place of the log, because a new descriptor gets the lowest free number.
+    closeSync(Number(segment));
+    const fillers: number[] = [];
+    while (fillers.at(-1) !== Number(segment)) fillers.push(openSync("/dev/null", "r"));
+    for (const descriptor of fillers.slice(0, -1)) closeSync(descriptor);
+    await assert.rejects(etcd.put("a", "2"));
+    assert.match((await failure.promise).message, /\.wal/);
+    assert.equal(await server.stopped, "stopped");
+    await assert.rejects(fetch(`${server.endpoints[0]}/livez`));
+    await using _again = await startServer({ flags: flags! });
+    assert.equal((await etcd.get("a"))?.text, "1");
+  },
+);
+
+test("relative paths outlast chdir, and the endpoints are where the member listens", async (t) => {
+  const [flags] = await clusterOf("moved");
+  const [home, elsewhere] = [join(folder, "home"), join(folder, "elsewhere")];
+  for (const path of [home, elsewhere]) mkdirSync(path);
+  const before = process.cwd();
+  t.after(() => process.chdir(before));
+  process.chdir(home);
+  const unset = { "data-dir": undefined, "advertise-client-urls": undefined };
+  writeFileSync(
+    "etcd.yml",
+    JSON.stringify({ ...flags, ...unset, "log-outputs": undefined, "wal-dir": "wal" }),
+  );
+  await using server = await startServer({ flags: { "config-file": "etcd.yml" } });
+  process.chdir(elsewhere);
+  assert.deepEqual(server.endpoints, [flags!["listen-client-urls"]]);
+  await using etcd = connect({ endpoints: server.endpoints, timeoutMs });
+  await etcd.put("a", "1");
+  await etcd.maintenance.defragment({ timeoutMs });
+  await server.stop();
+  assert.deepEqual(readdirSync(home).toSorted(), ["etcd.yml", "moved.etcd", "wal"]);
+  assert.deepEqual(readdirSync(elsewhere), []);
 });

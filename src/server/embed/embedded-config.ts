@@ -13,6 +13,8 @@ interface Embedder {
   readonly defaults?: Readonly<Record<string, string>>;
   /** Further flags that the embedding program does not implement. */
   readonly ignores?: readonly string[];
+  /** Returns the value to use for a flag, wherever it came from. */
+  readonly rewrite?: (name: string, value: string) => string;
 }
 
 /**
@@ -43,6 +45,7 @@ export async function embeddedConfig(flags: Flags, embedder: Embedder): Promise<
     if (value === (flagTable.get(name)?.initial ?? "false") || value === "off") continue;
     warnOnce(`${embedder.name} ignores the flag ${name}`, "QUORATE_IGNORED_FLAG");
   }
+  for (const [name, value] of text) text.set(name, embedder.rewrite?.(name, value) ?? value);
   const config = configFrom({ ...values, text, given, old });
   for (const note of config.oldSettings)
     warnOnce(`${note.setting} ${note.text}`, "QUORATE_OLD_FLAG");

@@ -1,18 +1,10 @@
-import {
-  fdatasync,
-  fdatasyncSync,
-  fstatSync,
-  ftruncate,
-  ftruncateSync,
-  readSync,
-  write,
-  writeSync,
-} from "node:fs";
+import { fdatasyncSync, fstatSync, ftruncateSync, readSync, writeSync } from "node:fs";
 import { assert } from "../../../base/index.ts";
 import { asDiskError, withDiskError } from "../disk-error.ts";
 import type { DiskFile, Extent, Synced } from "../disk.ts";
 import { errorCodeOf, linuxAddon } from "./addon.ts";
 import { closeFile } from "./background-close.ts";
+import type { BackgroundIo } from "./background-io.ts";
 import { nodeClock } from "./node-clock.ts";
 import { prefetch } from "./prefetch.ts";
 import { SlowReads } from "./slow-reads.ts";
@@ -20,14 +12,16 @@ import { SlowReads } from "./slow-reads.ts";
 /** One open file descriptor. Closing it is deferred until no background operation uses it. */
 export class NodeDiskFile implements DiskFile {
   readonly path: string;
+  readonly #io: BackgroundIo;
   #descriptor: number;
   #background = 0;
   #closing = false;
   /** Set once the system or the file system has proved unable to read without waiting. */
   #slowReads: SlowReads | undefined;
 
-  constructor(path: string, descriptor: number) {
+  constructor(path: string, descriptor: number, io: BackgroundIo) {
     this.path = path;
+    this.#io = io;
     this.#descriptor = descriptor;
   }
 
@@ -83,7 +77,7 @@ export class NodeDiskFile implements DiskFile {
   prefetch(extents: readonly Extent[], done: () => void): void {
     const descriptor = this.#open();
     this.#background++;
-    prefetch({ descriptor, extents }, () => {
+    prefetch({ descriptor, extents }, this.#io, () => {
       for (const extent of extents) this.#slowReads?.prefetched(extent);
       this.#finish(undefined, done);
     });
@@ -103,20 +97,14 @@ export class NodeDiskFile implements DiskFile {
 
   writeInBackground(bytes: Uint8Array, position: number, done: Synced): void {
     this.#background++;
-    const rest = (from: number): void => {
-      write(this.#descriptor, bytes, from, bytes.length - from, position + from, (error, count) => {
-        if (error) this.#finish(asDiskError("write", this.path, error), done);
-        else if (from + count < bytes.length) rest(from + count);
-        else this.#finish(undefined, done);
-      });
-    };
-    this.#open();
-    rest(0);
+    this.#io.write(this.#open(), bytes, position, (error) => {
+      this.#finish(error ? asDiskError("write", this.path, error) : undefined, done);
+    });
   }
 
   sync(done: Synced): void {
     this.#background++;
-    fdatasync(this.#open(), (error) => {
+    this.#io.fdatasync(this.#open(), (error) => {
       this.#finish(error ? asDiskError("sync", this.path, error) : undefined, done);
     });
   }
@@ -132,7 +120,7 @@ export class NodeDiskFile implements DiskFile {
   truncateInBackground(size: number, done: Synced): void {
     const descriptor = this.#open();
     this.#background++;
-    ftruncate(descriptor, size, (error) => {
+    this.#io.truncate(descriptor, size, (error) => {
       this.#finish(error ? asDiskError("truncate", this.path, error) : undefined, done);
     });
   }
@@ -168,7 +156,7 @@ export class NodeDiskFile implements DiskFile {
 
   // Invalidates the descriptor at once, because the system may reuse its number for another file.
   #release(): void {
-    closeFile(this.#descriptor);
+    closeFile(this.#descriptor, this.#io);
     this.#descriptor = -1;
   }
 }

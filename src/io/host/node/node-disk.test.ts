@@ -8,7 +8,7 @@ import { setImmediate as turn } from "node:timers/promises";
 import { linuxOnly } from "../../../../test/linux-only.ts";
 import { diskContract } from "../../../../test/contracts/disk.ts";
 import { writeWholeFile } from "../index.ts";
-import { nodeClock, nodeDisk, nodeRandom } from "./index.ts";
+import { IoThreads, nodeClock, nodeDisk, nodeDiskOn, nodeRandom } from "./index.ts";
 
 const temporary = (): string => mkdtempSync(join(tmpdir(), "quorate-disk-"));
 
@@ -20,6 +20,32 @@ diskContract("the machine's disk", () => {
     settle: () => {},
     dispose: () => rmSync(root, { recursive: true, force: true }),
   };
+});
+
+diskContract("the machine's disk on threads", () => {
+  const root = temporary();
+  const threads = new IoThreads(assert.ifError);
+  return {
+    disk: nodeDiskOn(threads),
+    root,
+    settle: () => {},
+    dispose: () => {
+      threads.stop();
+      rmSync(root, { recursive: true, force: true });
+    },
+  };
+});
+
+test("a thread reports the system's error, and a stopped one still finishes its work", async () => {
+  const threads = new IoThreads(assert.ifError);
+  const sync = (): Promise<unknown> => new Promise((done) => threads.fdatasync(2 ** 20, done));
+  const before = [sync(), sync()];
+  threads.stop();
+  const errors = [...(await Promise.all(before)), await sync()] as NodeJS.ErrnoException[];
+  assert.deepEqual(
+    errors.map(({ code }) => code),
+    ["EBADF", "EBADF", "EBADF"],
+  );
 });
 
 /** Paths under `root` that this process has open, as far as the kernel tells. */

@@ -1,9 +1,7 @@
-// The Disk port on node:fs. Slow calls, such as sync, run on libuv's pool.
+// The Disk port on node:fs. Slow calls, such as sync, run in the background.
 import {
-  close,
   closeSync,
   constants,
-  fsync,
   fsyncSync,
   mkdirSync,
   openSync,
@@ -18,6 +16,7 @@ import { dirname, resolve } from "node:path";
 import { asDiskError, withDiskError } from "../disk-error.ts";
 import type { Disk, DiskFile, DiskLock, FileStat, OpenOptions, Synced } from "../disk.ts";
 import { freeingInBackground } from "./background-close.ts";
+import { type BackgroundIo, poolIo } from "./background-io.ts";
 import { NodeDiskFile } from "./node-disk-file.ts";
 import { openWithRecordLock, tryLockPath } from "./node-lock.ts";
 import { windowsDisk } from "./windows-disk.ts";
@@ -47,7 +46,7 @@ const isWindows = process.platform === "win32";
 const directoryAccess = isWindows ? constants.O_RDWR : constants.O_RDONLY;
 
 /** Syncs a directory with fsync, because fdatasync does not cover its entries on every system. */
-function syncDirectory(path: string, done: Synced): void {
+function syncDirectory(path: string, io: BackgroundIo, done: Synced): void {
   let descriptor: number;
   try {
     descriptor = openSync(path, directoryAccess);
@@ -55,8 +54,8 @@ function syncDirectory(path: string, done: Synced): void {
     queueMicrotask(() => done(asDiskError("open", path, error)));
     return;
   }
-  fsync(descriptor, (error) => {
-    close(descriptor, () => {});
+  io.fsync(descriptor, (error) => {
+    io.close(descriptor, () => {});
     done(error ? asDiskError("sync", path, error) : undefined);
   });
 }
@@ -88,20 +87,20 @@ function makeFolders(path: string, mode: number, hasMadeParent = false): void {
   }
 }
 
-function openFile(path: string, options: OpenOptions = {}): DiskFile {
+function openFile(path: string, io: BackgroundIo, options: OpenOptions = {}): DiskFile {
   const open = options.recordLock ? openWithRecordLock : openSync;
   const descriptor = withDiskError("open", path, () =>
     open(path, flagsOf(options), options.mode ?? 0o600),
   );
-  return new NodeDiskFile(path, descriptor);
+  return new NodeDiskFile(path, descriptor, io);
 }
 
-const posixDisk: Disk = {
-  open: openFile,
+const posixDisk = (io: BackgroundIo): Disk => ({
+  open: (path, options) => openFile(path, io, options),
   rename: (from, to) =>
-    withDiskError("rename", from, () => freeingInBackground(to, () => renameSync(from, to))),
+    withDiskError("rename", from, () => freeingInBackground(to, io, () => renameSync(from, to))),
   unlink: (path) =>
-    withDiskError("remove", path, () => freeingInBackground(path, () => unlinkSync(path))),
+    withDiskError("remove", path, () => freeingInBackground(path, io, () => unlinkSync(path))),
   mkdir: (path, mode = 0o700) => {
     withDiskError("mkdir", path, () => makeFolders(resolve(path), mode));
   },
@@ -109,14 +108,18 @@ const posixDisk: Disk = {
     withDiskError("remove", path, () => rmSync(path, { recursive: true, force: true })),
   readdir: (path) => withDiskError("open", path, () => readdirSync(path)).toSorted(byteOrder),
   stat: statOf,
-  syncDirectory,
+  syncDirectory: (path, done) => syncDirectory(path, io, done),
   syncDirectoryNow,
   freeBytes: (path) => {
     const system = withDiskError("statfs", path, () => statfsSync(path));
     return system.bavail * system.bsize;
   },
-  tryLock: (path, mode = "exclusive"): DiskLock | undefined => tryLockPath(path, mode),
-};
+  tryLock: (path, mode = "exclusive"): DiskLock | undefined => tryLockPath(path, mode, io),
+});
+
+/** The machine's own files, with `io` for the slow calls. */
+export const nodeDiskOn = (io: BackgroundIo): Disk =>
+  isWindows ? windowsDisk(posixDisk(io)) : posixDisk(io);
 
 /** The machine's own files. */
-export const nodeDisk: Disk = isWindows ? windowsDisk(posixDisk) : posixDisk;
+export const nodeDisk: Disk = nodeDiskOn(poolIo);

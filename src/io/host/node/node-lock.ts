@@ -7,6 +7,7 @@ import { asDiskError, DiskError, withDiskError } from "../disk-error.ts";
 import type { DiskLock } from "../disk.ts";
 import { errorCodeOf, loadAddon } from "./addon.ts";
 import { closeFile } from "./background-close.ts";
+import type { BackgroundIo } from "./background-io.ts";
 
 type LockMode = "exclusive" | "shared";
 
@@ -21,12 +22,12 @@ const openLockFlags = {
 const heldCodes = new Set(["EAGAIN", "EBUSY"]);
 
 /** Returns undefined if the path is locked already. Throws ENOLCK if it cannot be locked at all. */
-export function tryLockPath(path: string, mode: LockMode): DiskLock | undefined {
+export function tryLockPath(path: string, mode: LockMode, io: BackgroundIo): DiskLock | undefined {
   let descriptor = locksAtOpen ? openAndLock(path, mode) : openThenLock(path, mode);
   if (descriptor === undefined) return undefined;
   return {
     release: () => {
-      if (descriptor !== undefined) closeFile(descriptor);
+      if (descriptor !== undefined) closeFile(descriptor, io);
       descriptor = undefined;
     },
   };

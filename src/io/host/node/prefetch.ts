@@ -1,10 +1,10 @@
 // Loads parts of files into the system's cache. In libuv's pool each part takes a round of the event loop, and
 // the log's syncs could queue behind slow reads. So the pool gets two tasks at most, and a thread of its own gets
 // the rest. Starting that thread takes about as much processor time as starting Node.
-import { readv } from "node:fs";
 import { Worker } from "node:worker_threads";
 import type { Cancel } from "../clock.ts";
 import type { Extent } from "../disk.ts";
+import { type BackgroundIo, scratchBytes } from "./background-io.ts";
 import { nodeClock } from "./node-clock.ts";
 import { checkThreadDescriptors } from "./thread-descriptors.ts";
 
@@ -16,7 +16,6 @@ export interface PrefetchTask {
 /** The thread has its own heap, so it exits after being idle for this long. */
 const idleMsMax = 10_000;
 
-const scratchBytes = 128 * 1024;
 /** Half of libuv's threads. */
 const pooledMax = 2;
 /** A task with more parts, or a longer part, is worth starting the thread for. */
@@ -25,8 +24,6 @@ const pooledExtentBytesMax = 64 * scratchBytes;
 
 let thread: PrefetchThread | undefined;
 let pooled = 0;
-/** The buffer for prefetch reads. Its content is never used, so concurrent reads may share it. */
-let scratch: Uint8Array | undefined;
 
 /**
  * One slot in the pool is reserved for short tasks, so that the read of one key does not queue
@@ -40,22 +37,21 @@ function suitsPool(extents: readonly Extent[]): boolean {
   return isSmall && thread === undefined && pooled < pooledMax - 1;
 }
 
-function readInPool({ descriptor, extents }: PrefetchTask, done: () => void): void {
+function readInPool(
+  { descriptor, extents }: PrefetchTask,
+  io: BackgroundIo,
+  done: () => void,
+): void {
   const [first, ...rest] = extents;
   if (first === undefined) return done();
-  const { position, length } = first;
-  const bytes = (scratch ??= new Uint8Array(scratchBytes));
-  const targets = Array.from({ length: Math.ceil(length / scratchBytes) }, (_, at) =>
-    bytes.subarray(0, length - at * scratchBytes),
-  );
-  readv(descriptor, targets, position, () => readInPool({ descriptor, extents: rest }, done));
+  io.load(descriptor, first, () => readInPool({ descriptor, extents: rest }, io, done));
 }
 
 /** The descriptor must stay open until `done`. */
-export function prefetch(task: PrefetchTask, done: () => void): void {
+export function prefetch(task: PrefetchTask, io: BackgroundIo, done: () => void): void {
   if (task.extents.length > 0 && suitsPool(task.extents)) {
     pooled++;
-    return readInPool(task, () => {
+    return readInPool(task, io, () => {
       pooled--;
       done();
     });
