@@ -94,13 +94,13 @@ async function remembersReloads(): Promise<void> {
     return job.output();
   };
   await renderByHand("1");
-  await watcherLoads("");
+  assert.match(await watcherLoads(""), /no record of the last reload of a.env/);
   assert.deepEqual(readdirSync(space.directory), ["a.env", "loaded"]);
   const records = `${space.stateHome}/quorate`;
   const record = `${records}/${readdirSync(records)[0]}`;
   assert.equal(statSync(record).mode & 0o777, 0o600);
   await renderByHand("2");
-  await watcherLoads("A=2\n");
+  assert.doesNotMatch(await watcherLoads("A=2\n"), /no record|another --reload/);
   chmodSync(space.path("a.env"), 0o600);
   await watcherLoads("");
   await space.run("cp a.env copy; mv copy a.env");
@@ -190,7 +190,22 @@ async function checksOwnFileOnce(): Promise<void> {
   await job.prints(/reload command exited with 1/);
   job.child.kill("SIGTERM");
   await job.status;
-  await space.start(`${command} --reload true`).prints(/reload command succeeded/);
+  const second = space.start(`${command} --reload true`);
+  await second.prints(/a watcher with another --reload command.*reload command succeeded/s);
+  second.child.kill("SIGTERM");
+  await second.status;
+
+  await etcd.put("prod/a", "2");
+  await space.run(command.replace("--watch", ""));
+  const third = space.start(`${command} --reload true`);
+  await third.prints(/reload command (succeeded|exited)|check command exited/);
+  assert.doesNotMatch(third.output(), /exited/);
+  third.child.kill("SIGTERM");
+  await third.status;
+
+  await etcd.put("prod/a", "3");
+  await space.run("quorate render prod/ -o a.env --check 'test -s $QUORATE_FILE'");
+  await space.start(`${command} --reload true`).prints(/check command exited with 1/);
 }
 
 async function choosesStateDirectory(): Promise<void> {
@@ -200,7 +215,7 @@ async function choosesStateDirectory(): Promise<void> {
   await etcd.put("prod/a", "1");
   const fallback = `tmp/quorate-state-${process.geteuid!()}`;
   const watchWith = async (home: string): Promise<string> => {
-    const job = space.start(`rm -f out/a.env; XDG_STATE_HOME= HOME=$PWD/${home} TMPDIR=$PWD/tmp \
+    const job = space.start(`rm -f out/a.env; XDG_STATE_HOME=out HOME=$PWD/${home} TMPDIR=$PWD/tmp \
       exec quorate render prod/ -o out/a.env --watch --reload true`);
     await job.prints(/reload command succeeded/);
     job.child.kill("SIGTERM");
@@ -294,7 +309,10 @@ describe("render --watch", { concurrency: true }, () => {
     toleratesRewrites,
   );
   test("what others have rendered is not reloaded if it fails the check", checksWhatOthersRender);
-  test("a pending reload does not repeat its check after a restart", checksOwnFileOnce);
+  test(
+    "content that has passed the same check is not checked again after a restart",
+    checksOwnFileOnce,
+  );
   for (const kind of bothKinds) {
     test(`${kind}: transactions arrive whole, and bad settings keep the last good file`, () =>
       followsChanges(kind));

@@ -4,6 +4,7 @@ import { rm, writeFile } from "node:fs/promises";
 import { equalBytes, escapeForTerminal } from "../../../base/index.ts";
 import { type Call, childEnvironment } from "../../../io/command-line/index.ts";
 import { OperationError } from "../../../connection/index.ts";
+import { recordPassedCheck, takePassedCheck } from "./check-record.ts";
 import { digestOf, digestOfFile, ReloadRecord, unknown } from "./reload-record.ts";
 import { type FileAccess, followLinks, replaceFile, siblingOf } from "./replace-file.ts";
 import { runShellCommand } from "./shell-command.ts";
@@ -92,6 +93,8 @@ export class OutputFile {
       const failure = await this.#run("check", candidate);
       if (failure !== undefined) throw new CheckFailedError(failure);
       this.#checked = digestOf(content);
+      if (!flags.bool("watch") && flags.string("check") !== "")
+        await recordPassedCheck(this.#call, { output: this.#path, digest: this.#checked });
       if (hasReload && !existsSync(this.#marker)) await writeFile(this.#marker, "", { flag: "wx" });
     };
     const onUnknownAcl = (): void => {
@@ -151,8 +154,11 @@ export class OutputFile {
   async reload(onOtherContent?: () => void): Promise<string | undefined> {
     await this.#record?.forget(this.#path);
     const digest = await digestOfFile(this.#path);
+    const isWatcher = this.#call.flags.bool("watch");
+    if (isWatcher && (await takePassedCheck(this.#call, { output: this.#path, digest })))
+      this.#checked = digest;
     // Somebody else may have written content that the watcher's check rejects.
-    const isUnchecked = this.#call.flags.bool("watch") && digest !== this.#checked;
+    const isUnchecked = isWatcher && digest !== this.#checked;
     const rejection = isUnchecked ? await this.#run("check", this.#path) : undefined;
     if (rejection === undefined) await this.#record?.rememberChecked(this.#path, digest);
     const failure = rejection ?? (await this.#run("reload", this.#path));

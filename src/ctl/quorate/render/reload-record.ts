@@ -13,13 +13,13 @@ import { stateDirectory } from "./state-directory.ts";
 export const unknown = "unknown";
 /** Marks a digest whose content has passed the check, but has not been reloaded. */
 const checkedPrefix = "checked:";
-const recordBytesMax = 256;
+export const recordBytesMax = 256;
 
 export const digestOf = (content: Uint8Array | string): string =>
   createHash("sha256").update(content).digest("hex");
 
 /** The flags keep a link or a named pipe from redirecting or blocking the read. */
-async function readRegularFile(path: string, bytesMax = Infinity): Promise<Buffer> {
+export async function readRegularFile(path: string, bytesMax = Infinity): Promise<Buffer> {
   const file = await open(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
   try {
     const stats = await file.stat();
@@ -51,6 +51,17 @@ async function readRecord(path: string): Promise<Reloaded | undefined> {
   return { content, command };
 }
 
+/** @throws if no directory can be used. Only a watcher creates one. */
+export async function recordPathOf(
+  { environment, flags }: Call,
+  output: string,
+  kind: "reloaded" | "checked",
+): Promise<string> {
+  const directory = await stateDirectory({ environment, output, mayCreate: flags.bool("watch") });
+  // The name does not follow links, so that the record is still found after a deployment moves one.
+  return join(directory, `${digestOf(resolve(flags.string("output")))}.${kind}`);
+}
+
 /** `output` is the path after following symbolic links. No method throws. */
 export class ReloadRecord {
   readonly #call: Call;
@@ -59,6 +70,7 @@ export class ReloadRecord {
   /** Undefined if this process keeps no record. */
   #reloaded: Reloaded | undefined;
   #hasWarned = false;
+  #hasSeenOtherCommand = false;
 
   constructor(call: Call) {
     this.#call = call;
@@ -76,6 +88,11 @@ export class ReloadRecord {
     }
     // Without a record the file counts as reloaded, or an upgrade would restart every program.
     const content = stored?.content ?? (await digestOfFile(output));
+    if (stored === undefined && content !== unknown)
+      this.#call.err(
+        `there is no record of the last reload of ${this.#name}, so the existing file counts as reloaded. ` +
+          "If the program started before that file was written, reload it by hand\n",
+      );
     this.#reloaded = { content, command: this.#command };
     await this.save(output);
   }
@@ -113,6 +130,7 @@ export class ReloadRecord {
     try {
       const path = await this.#pathOf(output);
       const stored = await readRecord(path);
+      if (stored !== undefined) this.#warnOfOtherCommand(stored);
       if (stored === undefined || lineOf(stored) !== line) await writePrivateFile(path, line);
     } catch (error) {
       if (this.#hasWarned) return;
@@ -124,10 +142,22 @@ export class ReloadRecord {
     }
   }
 
-  async #pathOf(output: string): Promise<string> {
-    const { environment, flags } = this.#call;
-    const directory = await stateDirectory({ environment, output, mayCreate: this.#isWatcher });
-    // The name does not follow links, so that the record is still found after a deployment moves one.
-    return join(directory, `${digestOf(resolve(flags.string("output")))}.reloaded`);
+  /** Watchers of one file share its record, so the reload of one would count for the other too. */
+  #warnOfOtherCommand({ command }: Reloaded): void {
+    if (!this.#isWatcher || this.#hasSeenOtherCommand) return;
+    if (command === this.#command || command === unknown) return;
+    this.#hasSeenOtherCommand = true;
+    this.#call.err(
+      `warning: a watcher with another --reload command has recorded the last reload of ${this.#name}. ` +
+        "If this command's program may lack that content, reload it by hand. Run only one watcher for each file\n",
+    );
+  }
+
+  get #name(): string {
+    return escapeForTerminal(this.#call.flags.string("output"));
+  }
+
+  #pathOf(output: string): Promise<string> {
+    return recordPathOf(this.#call, output, "reloaded");
   }
 }

@@ -3,7 +3,7 @@
 import { constants } from "node:fs";
 import { access, lstat, mkdir, realpath, stat } from "node:fs/promises";
 import { homedir } from "node:os";
-import { dirname, join, sep } from "node:path";
+import { dirname, isAbsolute, join, sep } from "node:path";
 import type { Call } from "../../../io/command-line/index.ts";
 
 interface DirectoryOptions {
@@ -39,9 +39,12 @@ async function inHome(options: DirectoryOptions): Promise<string | undefined> {
 /** @throws if no directory can be used. */
 export async function stateDirectory(options: DirectoryOptions): Promise<string> {
   const { environment } = options;
-  const chosen = environment["XDG_STATE_HOME"];
+  // A relative path would depend on the working directory, which may be the output's.
+  const absolutePathIn = (variable: string): string | undefined =>
+    isAbsolute(environment[variable] ?? "") ? environment[variable] : undefined;
+  const chosen = absolutePathIn("XDG_STATE_HOME");
   if (chosen) return checked(join(chosen, "quorate"), options);
   // A service's user often has no writable home. Unlike /tmp, /var/tmp survives a reboot.
-  const fallback = join(environment["TMPDIR"] || "/var/tmp", `quorate-state-${userId ?? 0}`);
+  const fallback = join(absolutePathIn("TMPDIR") ?? "/var/tmp", `quorate-state-${userId ?? 0}`);
   return (await inHome(options).catch(() => undefined)) ?? checked(fallback, options);
 }
