@@ -40,38 +40,55 @@ test("a Go program gets its variables", needs("go"), async () => {
   assert.equal(await space.run(recipe("go build")), "database: first\n");
 });
 
-test("nginx serves a new configuration, and never gets a broken one", needs("nginx"), async () => {
-  await using space = new Workspace(server.endpoint);
-  const [port] = await freePorts(1);
-  const paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map(
-    (name) => `${name}_temp_path tmp;`,
-  );
-  const configuration = (text: string): string => `pid nginx.pid; error_log stderr; events {}
-    http { access_log off; ${paths.join(" ")} server { listen 127.0.0.1:${port}; return 200 ${text}; } }`;
-  const serves = (text: string): Promise<void> =>
-    untilTrue(`nginx serves ${text}`, () =>
-      fetch(`http://127.0.0.1:${port}`).then(
-        async (response) => (await response.text()) === text,
-        () => false,
-      ),
+test(
+  "nginx serves a new configuration, and a refused one is a failure",
+  needs("nginx"),
+  async () => {
+    await using space = new Workspace(server.endpoint);
+    const [port] = await freePorts(1);
+    const busyPort = new URL(server.peerUrl).port;
+    const paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map(
+      (name) => `${name}_temp_path tmp;`,
     );
-  const nginx = `nginx -e stderr -p ${space.directory} -c nginx.conf`;
-  space.write("nginx.conf", configuration("one"));
-  space.start(`exec ${nginx} -g 'daemon off;'`);
-  await serves("one");
-  const script = recipe("nginx -t")
-    .replaceAll("/etc/nginx", space.directory)
-    .replaceAll("'nginx", `'${nginx}`);
-  const job = space.start(script);
-  await job.prints(/watching/);
-  await etcd.put("web/nginx.conf", configuration("two"));
-  await serves("two");
-  await etcd.put("web/nginx.conf", "broken {");
-  await job.prints(/is stale: the check command exited with 1/);
-  assert.equal(space.read("nginx.conf"), configuration("two"));
-  await etcd.put("web/nginx.conf", configuration("three"));
-  await serves("three");
-});
+    const configuration = (
+      text: string,
+      more = "",
+    ): string => `pid nginx.pid; error_log stderr; events {}
+    http { access_log off; ${paths.join(" ")} server { listen 127.0.0.1:${port}; ${more} return 200 ${text}; } }`;
+    const serves = (text: string): Promise<void> =>
+      untilTrue(`nginx serves ${text}`, () =>
+        fetch(`http://127.0.0.1:${port}`).then(
+          async (response) => (await response.text()) === text,
+          () => false,
+        ),
+      );
+    const nginx = `nginx -e stderr -p ${space.directory} -c nginx.conf`;
+    space.write("nginx.conf", configuration("one"));
+    space.start(`exec ${nginx} -g 'daemon off;'`);
+    await serves("one");
+    const reload = recipe("nginx -s reload")
+      .replace("/run/", "")
+      .replace("nginx -s", `${nginx} -s`)
+      .replace("sleep 1", "sleep 0.2");
+    space.write("reload.sh", reload);
+    const script = recipe("nginx -t")
+      .replaceAll("/etc/nginx", space.directory)
+      .replaceAll("'nginx", `'${nginx}`);
+    const job = space.start(script);
+    await job.prints(/watching/);
+    await etcd.put("web/nginx.conf", configuration("two"));
+    await serves("two");
+    await etcd.put("web/nginx.conf", "broken {");
+    await job.prints(/is stale: the check command exited with 1/);
+    assert.equal(space.read("nginx.conf"), configuration("two"));
+    await etcd.put("web/nginx.conf", configuration("refused", `listen 127.0.0.1:${busyPort};`));
+    await job.prints(/has kept its old configuration.*reload command exited with 1/s);
+    await serves("two");
+    await etcd.put("web/nginx.conf", configuration("three"));
+    await job.prints(/reload command succeeded/);
+    await serves("three");
+  },
+);
 
 test(
   "systemd accepts the unit, and its command asks for a reload",
