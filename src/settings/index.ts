@@ -25,6 +25,7 @@ export {
   quotedKeys,
   variableNameOf,
 } from "./names.ts";
+export { allowTestOf, hashOfAllowed, type LayerEntry, overridingEntries } from "./reach.ts";
 export {
   type DecodedRecord,
   decodeRecord,

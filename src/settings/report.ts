@@ -9,6 +9,7 @@ export const reportsPrefix = "_quorate/delivery/";
 /** Limits the required fields. The optional ones may take as much again. */
 const reportBytesMax = 8192;
 const nameLengthMax = 128;
+const allowHashesMax = 256;
 const formatVersion = 1;
 const prefixBytes = encodeUtf8(reportsPrefix);
 
@@ -25,6 +26,10 @@ export interface Renderer {
   readonly format?: string;
   readonly separator?: string;
   readonly keepsCase?: boolean;
+  /** Only with `--allow`: the hash of each entry, or null in a stored report if there are too many. */
+  readonly allowHashes?: readonly string[] | null | undefined;
+  /** Only with `--allow`, which is compared with the names after this is put before them. */
+  readonly envPrefix?: string;
 }
 
 /** Why a render left the file as it was. Delivery reports contain these codes, so they must not change. */
@@ -73,8 +78,11 @@ export function rendererOf(
   return { ...place, prefixes: keysOf("prefix"), keyHashes: keysOf("key").map(hashOfKey) };
 }
 
-export const encodeReport = (report: Report): string =>
-  JSON.stringify({ version: formatVersion, ...report });
+export function encodeReport(report: Report): string {
+  const isTooLong = (report.allowHashes?.length ?? 0) > allowHashesMax;
+  const allowHashes = isTooLong ? null : report.allowHashes;
+  return JSON.stringify({ version: formatVersion, ...report, allowHashes });
+}
 
 const isName = (name: string): boolean =>
   name.length <= nameLengthMax && /^[\w.:@-]+(?:\/[\w.:@-]+)*$/.test(name);
@@ -132,6 +140,8 @@ const fieldRules: Readonly<Record<keyof Report, (value: unknown) => boolean>> = 
   format: (value) => value === undefined || isString(value),
   separator: (value) => value === undefined || (isString(value) && value !== ""),
   keepsCase: (value) => value === undefined || isBoolean(value),
+  allowHashes: (value) => value === undefined || value === null || isSources(value),
+  envPrefix: (value) => value === undefined || isString(value),
   keyCounts: (value) => value === undefined || (Array.isArray(value) && value.every(isCount)),
 };
 

@@ -11,6 +11,7 @@ const states = [
   ...staleCodes,
   "stale",
   "waiting",
+  "skipped",
   "overridden",
   "no-effect",
   "delivered",
@@ -52,6 +53,8 @@ interface Change {
   readonly keys: readonly Uint8Array[];
   /** Returns true if a later prefix of this renderer overrides one of the keys. */
   readonly isOverridden?: (report: Report) => boolean;
+  /** Returns true if the `--allow` of this renderer skips one of the keys. */
+  readonly isSkipped?: (report: Report) => boolean;
 }
 
 interface ValidEntry extends ReportEntry {
@@ -147,6 +150,7 @@ function stateOf({ report, hasEnded, hadNoEffect }: ValidEntry, change: Change):
   if (report.stopped) return "stopped";
   if (hasEnded) return "gone";
   if (report.revision >= change.revision) {
+    if (change.isSkipped?.(report) === true) return "skipped";
     if (change.isOverridden?.(report) === true) return "overridden";
     return hadNoEffect ? "no-effect" : "delivered";
   }

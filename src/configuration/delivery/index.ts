@@ -9,4 +9,5 @@ export {
   type RendererDelivery,
 } from "./decide.ts";
 export { Overrides } from "./overrides.ts";
+export { SkippedKeys } from "./skipped-keys.ts";
 export { readReports, type RecordEntry, ReportSet } from "./report-set.ts";

@@ -5,14 +5,13 @@ import { type Etcd, isCompacted } from "../../client/index.ts";
 import { covers, rangeOf, type RangeSet } from "../history/index.ts";
 import { renderFormats } from "../render/index.ts";
 import {
-  combineLayers,
-  type Entry,
+  allowTestOf,
   hashOfKey,
   isFolder,
+  type LayerEntry,
   nameInFormat,
-  type NameOf,
+  overridingEntries,
   pathOf,
-  propertyOf,
   type Report,
 } from "../../settings/index.ts";
 import { keysBelow } from "./keys-below.ts";
@@ -20,26 +19,6 @@ import { keysBelow } from "./keys-below.ts";
 /** These limit the work for one response. A key counts whenever it is read or combined. */
 const readsMax = 10_000;
 const keysMax = 1_000_000;
-
-interface LayerEntry extends Entry {
-  readonly isChanged: boolean;
-}
-
-/** A change that sets both keys is not overridden by itself. */
-function overridingEntries(layers: readonly LayerEntry[][], nameOf: NameOf): LayerEntry[] {
-  const { settings, removals } = combineLayers(layers, nameOf);
-  const winners = new Map(removals.map(({ removed, by }) => [removed.name, by]));
-  for (const setting of settings) winners.set(setting.name, setting);
-  const overriding = new Set<LayerEntry>();
-  for (const [layer, entries] of layers.entries()) {
-    for (const { path } of entries.filter(({ isChanged }) => isChanged)) {
-      const winner = winners.get(nameOf(propertyOf(path)));
-      if (winner !== undefined && winner.layer > layer && !winner.entry.isChanged)
-        overriding.add(winner.entry);
-    }
-  }
-  return [...overriding];
-}
 
 /** The keys of a prefix at one revision. */
 interface Listing {
@@ -80,7 +59,9 @@ class Search {
     if (keyHashes.length > 0) return this.#findRaw(report);
     if (!prefixes.slice(0, -1).some((prefix) => this.#hasChangeBelow(prefix))) return [];
     const format = renderFormats.find((each) => each === report.format);
-    if (format === undefined || separator === undefined) return undefined;
+    const isAllowed = allowTestOf(report);
+    if (format === undefined || separator === undefined || isAllowed === undefined)
+      return undefined;
     const layers: { prefix: string; listing: Listing }[] = [];
     for (const [index, prefix] of prefixes.entries()) {
       const listing = await this.#listAsRead(prefix, { revision, count: keyCounts?.[index] });
@@ -91,11 +72,13 @@ class Search {
       format,
       separator,
       keepsCase,
+      report.envPrefix,
+      report.allowHashes,
       layers.map(({ listing }) => listing.id),
     ]);
     if (!this.#results.has(id) && this.#keysLeft > 0) {
       const entries = layers.map(({ prefix, listing }) =>
-        this.#entriesOf(prefix, listing, separator),
+        this.#entriesOf(prefix, listing, separator).filter(({ path }) => isAllowed(path)),
       );
       this.#results.set(id, overridingEntries(entries, nameInFormat({ format, keepsCase })));
     }
@@ -108,8 +91,13 @@ class Search {
     if (!keyHashes.slice(0, -1).some((hash) => changed.has(hash))) return [];
     if (keyCounts === undefined) return undefined;
     const layers = keyHashes
-      .filter((hash, index) => changed.has(hash) || keyCounts[index] !== 0)
-      .map((hash) => [{ key: hash, path: ["file"], isChanged: changed.has(hash) }]);
+      .map((key, index) => ({
+        key,
+        isChanged: changed.has(key),
+        isDeleted: keyCounts[index] === 0,
+      }))
+      .filter(({ isChanged, isDeleted }) => isChanged || !isDeleted)
+      .map((entry) => [{ ...entry, path: ["file"] }]);
     return overridingEntries(layers, (name) => name);
   }
 
@@ -122,12 +110,14 @@ class Search {
     const start = encodeUtf8(prefix);
     const changed = [...keysBelow(this.#changed, start)];
     const ids = new Set(changed.map((key) => latin1FromBytes(key)));
+    const existing = new Set(keys.map((key) => latin1FromBytes(key)));
     const all = [...changed, ...keys.filter((key) => !ids.has(latin1FromBytes(key)))];
     this.#keysLeft -= all.length;
     return all.map((key, index) => ({
       key,
       path: pathOf(String(Buffer.from(key.subarray(start.length))), separator),
       isChanged: index < changed.length,
+      isDeleted: !existing.has(latin1FromBytes(key)),
     }));
   }
 

@@ -63,6 +63,7 @@ const states: Record<DeliveryRow["state"], readonly [tone: string, label: string
   "write-failed": ["bad", "stale", "It cannot write its file."],
   stale: ["bad", "stale", keptFile],
   waiting: ["warn", "waiting", "It has not reported this change yet."],
+  skipped: ["warn", "skipped", "Its --allow keeps all or part of this change out of its file."],
   overridden: ["warn", "overridden", "A later prefix overrides all or part of this change."],
   "no-effect": ["accent", "no effect", "It has read this change, and its file stayed the same."],
   delivered: ["good", "delivered", ""],
@@ -97,15 +98,16 @@ function Dismiss({ name, dismissal }: Pick<DeliveryRow, "name" | "dismissal">) {
 
 function Row({ row, isDetailed }: { row: DeliveryRow; isDetailed: boolean }) {
   const [tone, label] = states[row.state];
+  const keys = row.state === "skipped" ? row.skippedKeys : row.overriddenBy;
   return (
     <li>
       <b class="key">{row.name}</b>
       <span class={`badge ${tone}`}>{label}</span>
       <div>
         {reasonOf(row)}
-        {row.state === "overridden" && (
+        {(row.state === "skipped" || row.state === "overridden") && (
           <p class="row links">
-            {row.overriddenBy.map((key) => (
+            {keys.map((key) => (
               <KeyLink name={key} />
             ))}
           </p>
@@ -144,7 +146,7 @@ const isReplaced = ({ replaced, keys }: DeliverySummary): boolean => replaced.co
 
 function headlineOf(summary: DeliverySummary): string {
   const { counts, hidesReports, exceptions, replaced } = summary;
-  const { machines, having, overridden, unchanged } = counts;
+  const { machines, having, skipping, overridden, unchanged } = counts;
   if (isReplaced(summary)) return "This change has been undone or replaced.";
   if (machines === 0) {
     const running = exceptions.count > 0 ? "running renderer" : "machine";
@@ -155,6 +157,7 @@ function headlineOf(summary: DeliverySummary): string {
   const what = replaced.count === 0 ? "this change" : "the rest of this change";
   const sentence = `${subject}${hidesReports ? " that you may see" : ""} ${machines === 1 ? "has" : "have"} ${what}`;
   const limits = [
+    skipping > 0 && `is skipped on ${counted(skipping, "machine")}`,
     overridden > 0 && `is overridden on ${counted(overridden, "machine")}`,
     unchanged > 0 && `had no effect on ${counted(unchanged, "machine")}`,
   ].filter(Boolean);
@@ -185,8 +188,8 @@ function MissingRecords({ summary }: { summary: DeliverySummary }) {
       {moreCount > 0 && <p>The same applies to {counted(moreCount, "more name")}.</p>}
       {mayMissDeaths && (
         <p class="muted">
-          There is no lasting record of {counted(counts.unrecordedRenderers, "renderer")}, as with
-          version 0.7.0. If another like that has died, it may be missing from the count.
+          There is no lasting record of {counted(counts.unrecordedRenderers, "renderer")}, as with{" "}
+          <code>--no-record</code>. If another like that has died, it may be missing from the count.
         </p>
       )}
     </>
@@ -211,6 +214,11 @@ function Caveats({ summary }: { summary: DeliverySummary }) {
       {summary.hidesOverrides && (
         <p class="muted">
           Some machines have a later prefix that could not be checked. It may override this change.
+        </p>
+      )}
+      {summary.hidesSkipped && (
+        <p class="muted">
+          Some machines allow too many variables to report them. They may skip keys of this change.
         </p>
       )}
       {isTruncated && (

@@ -10,6 +10,7 @@ import {
   type RecordEntry,
   type RendererDelivery,
   ReportSet,
+  SkippedKeys,
 } from "../../../configuration/delivery/index.ts";
 import {
   covers,
@@ -122,10 +123,16 @@ const shown = (text: string): string => escapeBytes(encodeUtf8(text));
 /** The arguments of the action `dismiss`. */
 const dismissalOf = ({ key, modRevision }: RecordEntry) => ({ key: escapeBytes(key), modRevision });
 
+/** What keeps the keys of a change out of a renderer's file. */
+interface Obstacles {
+  readonly overrides: Overrides;
+  readonly skipped: SkippedKeys;
+}
+
 const rowOf = (
   { state, report, record }: RendererDelivery,
   { revision }: Change,
-  overrides: Overrides,
+  { overrides, skipped }: Obstacles,
 ) => ({
   state,
   name: report.name,
@@ -133,6 +140,7 @@ const rowOf = (
   file: shown(report.file),
   prefixes: report.prefixes.map(shown),
   overriddenBy: overrides.keysOf(report).slice(0, namedKeysMax).map(escapeBytes),
+  skippedKeys: (skipped.of(report) ?? []).slice(0, namedKeysMax).map(escapeBytes),
   /** A renderer that has exited may have delivered the change before. */
   hasChange: report.revision >= revision,
   /** It can explain why a renderer has exited. */
@@ -148,14 +156,14 @@ export type DeliveryRow = ReturnType<typeof rowOf> & {
 };
 
 /** The rows that need attention come first, so that the limit cuts off the others. */
-function rowsOf(machines: readonly MachineDelivery[], change: Change, overrides: Overrides) {
+function rowsOf(machines: readonly MachineDelivery[], change: Change, obstacles: Obstacles) {
   const renderers = machines.flatMap((machine) => machine.renderers);
   const uses = new Map<string, number>();
   for (const { report } of renderers) uses.set(report.name, (uses.get(report.name) ?? 0) + 1);
   const listOf = (chosen: readonly RendererDelivery[]) => ({
     count: chosen.length,
     rows: chosen.slice(0, rowsMax).map((renderer): DeliveryRow => ({
-      ...rowOf(renderer, change, overrides),
+      ...rowOf(renderer, change, obstacles),
       sharesName: uses.get(renderer.report.name)! > 1,
     })),
   });
@@ -176,8 +184,14 @@ async function summaryOf(change: Change, reports: ReportSet, overrides: Override
     running.filter((report) => report.revision >= revision),
     keys,
   );
+  const skipped = new SkippedKeys(keys);
   const { machines, invalidKeys, overflows } = deliveryOf(
-    { revision, keys, isOverridden: (report) => overrides.has(report) },
+    {
+      revision,
+      keys,
+      isOverridden: (report) => overrides.has(report),
+      isSkipped: (report) => (skipped.of(report) ?? []).length > 0,
+    },
     { live, ended, records },
   );
   const countOf = (...states: MachineDelivery["state"][]): number =>
@@ -191,7 +205,8 @@ async function summaryOf(change: Change, reports: ReportSet, overrides: Override
   return {
     counts: {
       machines: machines.length - countOf("stopped"),
-      having: countOf("delivered", "no-effect", "overridden"),
+      having: countOf("delivered", "no-effect", "overridden", "skipped"),
+      skipping: countOf("skipped"),
       overridden: countOf("overridden"),
       unchanged: unchanged.length,
       stoppedRenderers: all.length - counted.length,
@@ -199,7 +214,7 @@ async function summaryOf(change: Change, reports: ReportSet, overrides: Override
     },
     /** The keys that later changes have replaced. The machines are counted for the other keys. */
     replaced: { count: change.keys.length - keys.length, revision: remaining.replacedAt },
-    ...rowsOf(machines, change, overrides),
+    ...rowsOf(machines, change, { overrides, skipped }),
     invalid: {
       count: invalidKeys.length,
       keys: invalidKeys.slice(0, namedKeysMax).map((key) => escapeBytes(key.subarray(0, 200))),
@@ -213,14 +228,18 @@ async function summaryOf(change: Change, reports: ReportSet, overrides: Override
     },
     isTruncated: reports.isTruncated,
     hidesOverrides: overrides.isIncomplete,
+    hidesSkipped: counted.some(({ report }) => skipped.of(report) === undefined),
   };
 }
 
 /** Returns true if every counted renderer has the whole change, and nothing is left to explain. */
 function isDelivered(summary: Awaited<ReturnType<typeof summaryOf>>): boolean {
   const { counts, exceptions, invalid, overflows, replaced, hidesOverrides, isTruncated } = summary;
-  const hasRemarks = [exceptions, invalid, overflows, replaced].some(({ count }) => count > 0);
-  return counts.machines > 0 && !hasRemarks && !hidesOverrides && !isTruncated;
+  // Machines are stopped every day, so those are only shown next to the count.
+  const hasExceptions = exceptions.count > counts.stoppedRenderers;
+  const hasRemarks = hasExceptions || [invalid, overflows, replaced].some(({ count }) => count > 0);
+  const isIncomplete = hidesOverrides || summary.hidesSkipped || isTruncated;
+  return counts.machines > 0 && !hasRemarks && !isIncomplete;
 }
 
 async function* follow(context: Context, change: Change, ranges: RangeSet) {

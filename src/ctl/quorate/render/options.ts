@@ -65,6 +65,7 @@ export function renderOptionsOf(call: Call): RenderOptions {
     if (given !== undefined) wrongUsage(`--${given} needs ${needed}`);
   };
   if (output === "") refuseFlags(["watch", "check", "reload", "mode"], "--output");
+  if (!flags.isChanged("report")) refuseFlags(["no-record"], "--report");
   if (format !== "env")
     refuseFlags(["allow", "env-prefix", "keep-case", "refuse-expansion"], "the format env");
   if (!/^0?[0-7]{3}$/.test(flags.string("mode")))

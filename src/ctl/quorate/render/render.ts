@@ -120,7 +120,7 @@ async function watch(job: Job, renderer: Renderer | undefined): Promise<void> {
     etcd,
     sources,
     settleMs: call.flags.durationMs("settle"),
-    report: renderer && { etcd, renderer, keepsRecord: true },
+    report: renderer && { etcd, renderer, keepsRecord: !call.flags.bool("no-record") },
     host: { nowMs: () => performance.now(), pause, log },
   });
   // Node resets the SIGHUP disposition that nohup sets, so without a handler a logout would stop

@@ -4,6 +4,7 @@ import { resolve } from "node:path";
 import type { RenderOptions } from "../../../configuration/render/index.ts";
 import type { Call } from "../../../io/command-line/index.ts";
 import {
+  hashOfAllowed,
   type Renderer,
   rendererOf,
   type Source,
@@ -15,7 +16,7 @@ import { wrongUsage } from "./options.ts";
 export function reportedRendererOf(
   call: Call,
   sources: readonly Source[],
-  { format, separator, keepsCase }: RenderOptions,
+  { format, separator, keepsCase, allowed, envPrefix }: RenderOptions,
 ): Renderer | undefined {
   const { flags } = call;
   if (!flags.isChanged("report")) return undefined;
@@ -23,5 +24,7 @@ export function reportedRendererOf(
   const file = resolve(flags.string("output"));
   const renderer = rendererOf({ name: flags.string("report"), host: hostname(), file }, sources);
   const why = whyCannotReport(renderer, sources);
-  return why === undefined ? { ...renderer, format, separator, keepsCase } : wrongUsage(why);
+  if (why !== undefined) wrongUsage(why);
+  const selection = allowed.length > 0 && { envPrefix, allowHashes: allowed.map(hashOfAllowed) };
+  return { ...renderer, format, separator, keepsCase, ...selection };
 }
