@@ -8,6 +8,7 @@ export {
   type KeysVersion,
   lacksSeparator,
   type Layer,
+  layerBytesMax,
   layerKeysMax,
   layerOf,
   NoKeysError,

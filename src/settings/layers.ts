@@ -32,7 +32,7 @@ export interface KeysVersion {
 export class NoKeysError extends OperationError {}
 
 export const layerKeysMax = 100_000;
-const layerBytesMax = 64 * 1024 * 1024;
+export const layerBytesMax = 64 * 1024 * 1024;
 const slash = 0x2f;
 
 /** Returns true if the prefix ends in a letter or digit. "prod" is refused, because it also matches "prod2/". */

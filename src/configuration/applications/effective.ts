@@ -1,0 +1,107 @@
+// The settings that a machine of one environment would get. The rules for names and overrides, and the
+// reasons for a refusal, are those of the renderer.
+import { OperationError } from "../../base/index.ts";
+import { combineLayers, isFolder, pathOf } from "../../settings/index.ts";
+import { textOf } from "../../values/index.ts";
+import { renderLayers } from "../render/index.ts";
+import type { Definition, Environment } from "./definition.ts";
+import { namingOf } from "./naming.ts";
+import type { PrefixContent, PrefixKey, WhyUnread } from "./prefixes.ts";
+
+export interface EffectiveSetting {
+  /** Identifies the setting across environments and spellings. */
+  readonly name: string;
+  /** Its place in the object that the program gets. */
+  readonly path: readonly string[];
+  /** The stored key that gives the value, which is `prefix` followed by `keyName`. */
+  readonly key: Uint8Array;
+  readonly prefix: string;
+  readonly keyName: string;
+  readonly value: Uint8Array;
+  /** 0 for a value that a previewed change would write. */
+  readonly modRevision: number;
+  readonly lease: bigint;
+  /** The prefix is not the environment's last. */
+  readonly isInherited: boolean;
+}
+
+export type Cell =
+  | ({ readonly state: "set" } & EffectiveSetting)
+  | { readonly state: "absent" }
+  /** A prefix that could not be read may set or override it. */
+  | { readonly state: "not-readable" };
+
+export interface EffectiveSettings {
+  readonly environment: Environment;
+  /** By name. A setting is left out if an unread prefix could override it. */
+  readonly settings: ReadonlyMap<string, EffectiveSetting>;
+  readonly unread: readonly { readonly prefix: string; readonly why: WhyUnread }[];
+  /** `render` refuses these unless they are `--optional`, which a definition does not say. */
+  readonly emptyPrefixes: readonly string[];
+  /** Why `render` would write nothing. If a prefix is unread, undefined means unknown. */
+  readonly refusal: string | undefined;
+}
+
+export function cellOf({ settings, unread }: EffectiveSettings, name: string): Cell {
+  const setting = settings.get(name);
+  if (setting !== undefined) return { state: "set", ...setting };
+  return { state: unread.length > 0 ? "not-readable" : "absent" };
+}
+
+function refusalOf(
+  { format, separator, keepCase }: Definition,
+  layers: readonly (readonly PrefixKey[])[],
+): string | undefined {
+  // This format takes single keys, and accepts any bytes.
+  if (format === "raw") return undefined;
+  try {
+    const defaults = { isAllStrings: false, envPrefix: "", allowed: [] };
+    renderLayers(layers, { ...defaults, format, separator, keepsCase: keepCase });
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof OperationError)) throw error;
+    return error.message;
+  }
+}
+
+/** A key without a usable name is left out. It makes `render` refuse, but the other settings are still shown. */
+const entriesOf = (layer: readonly PrefixKey[], separator: string) =>
+  layer.flatMap((stored) => {
+    const keyName = textOf(stored.name) ?? "";
+    return keyName === "" ? [] : [{ ...stored, keyName, path: pathOf(keyName, separator) }];
+  });
+
+/** `contents` has one item for each prefix of the environment. */
+export function effectiveOf(
+  definition: Definition,
+  environment: Environment,
+  contents: readonly PrefixContent[],
+): EffectiveSettings {
+  const { prefixes } = environment;
+  const layers = contents.map((content) =>
+    typeof content === "string" ? [] : content.filter((stored) => !isFolder(stored)),
+  );
+  const lastUnread = contents.findLastIndex((content) => typeof content === "string");
+  const entries = layers.map((layer) => entriesOf(layer, definition.separator));
+  const combined = combineLayers(entries, namingOf(definition));
+  const settings = new Map<string, EffectiveSetting>();
+  for (const { entry, first, name, layer } of combined.settings) {
+    if (layer < lastUnread) continue;
+    const { key, keyName, value, modRevision, lease } = entry;
+    const origin = { key, prefix: prefixes[layer]!, keyName, modRevision, lease };
+    const isInherited = layer < prefixes.length - 1;
+    settings.set(name, { ...origin, name, path: first.path, value, isInherited });
+  }
+  return {
+    environment,
+    settings,
+    unread: contents.flatMap((why, at) =>
+      typeof why === "string" ? [{ prefix: prefixes[at]!, why }] : [],
+    ),
+    emptyPrefixes: prefixes.filter(
+      (_, at) => typeof contents[at] !== "string" && layers[at]!.length === 0,
+    ),
+    // An unread prefix may override the key that an earlier one would be refused for.
+    refusal: refusalOf(definition, layers.slice(lastUnread + 1)),
+  };
+}

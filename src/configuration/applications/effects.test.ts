@@ -1,0 +1,73 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { changesOf, declare, emptyCluster, mayRead, store, text } from "./applications.fixture.ts";
+import type { Cell } from "./effective.ts";
+import { type EnvironmentEffect, readEffects } from "./effects.ts";
+import { readApplications } from "./list.ts";
+import type { ReadOptions } from "./read-options.ts";
+
+const etcd = await emptyCluster();
+const stored = {
+  "common/hosts[0]": "a",
+  "common/hosts[1]": "b",
+  "common/db/pool": "5",
+  "prod/db/pool": "9",
+  "staging/debug": "true",
+};
+
+const cellText = (cell: Cell): string => (cell.state === "set" ? text(cell.value) : cell.state);
+
+const linesOf = ({ environment, altered, overridden, refusal }: EnvironmentEffect): string[] => [
+  environment.name,
+  ...altered.map(
+    ({ name, before, after, isSideEffect }) =>
+      `${isSideEffect ? "also " : ""}${name}: ${cellText(before)} -> ${cellText(after)}`,
+  ),
+  ...overridden.map(({ key, by }) => `${text(by)} overrides ${text(key)}`),
+  ...(refusal === undefined ? [] : [refusal]),
+];
+
+async function effectsOf(
+  changes: Record<string, string | undefined>,
+  options: ReadOptions = {},
+): Promise<string[][]> {
+  await declare(etcd, "shop");
+  const at = await store(etcd, stored);
+  const known = await readApplications(etcd);
+  return (await readEffects(etcd, known, changesOf(changes), { ...options, at })).map(linesOf);
+}
+
+test("a change to a shared prefix names every environment, also where it is overridden", async () => {
+  assert.deepEqual(await effectsOf({ "common/db/pool": "6", "other/a": "1" }), [
+    ["staging", "db.pool: 5 -> 6"],
+    ["prod", "prod/db/pool overrides common/db/pool"],
+  ]);
+});
+
+test("an override of a list's first item drops the others", async () => {
+  assert.deepEqual(await effectsOf({ "prod/hosts[0]": "c" }), [
+    ["prod", "hosts[0]: a -> c", "also hosts[1]: b -> absent"],
+  ]);
+});
+
+test("deleting an override shows the value that then applies, and that the prefix is empty", async () => {
+  assert.deepEqual(await effectsOf({ "prod/db/pool": undefined }), [
+    ["prod", "db.pool: 9 -> 5", 'the prefix "prod/" is empty, which only --optional allows'],
+  ]);
+});
+
+test("a second spelling in one prefix makes render refuse", async () => {
+  const [lines] = await effectsOf({ "prod/db.pool": "9" });
+  assert.deepEqual(lines, [
+    "prod",
+    'the key "prod/db/pool" collides with "prod/db.pool": both are named db.pool',
+  ]);
+});
+
+test("an environment that the user may not read is named, and its values are unknown", async () => {
+  const permissions = mayRead("common/", "staging/");
+  assert.deepEqual(await effectsOf({ "common/db/pool": "6" }, { permissions }), [
+    ["staging", "db.pool: 5 -> 6"],
+    ["prod", "db.pool: not-readable -> not-readable"],
+  ]);
+});

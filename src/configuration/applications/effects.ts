@@ -1,0 +1,100 @@
+// What a set of changes does to each environment that reads one of its keys.
+import { escapeForTerminal } from "../../base/index.ts";
+import type { Etcd } from "../../client/index.ts";
+import {
+  type ChangedEnvironment,
+  changedEnvironments,
+  type KeyChange,
+  readTransition,
+  type Transition,
+} from "./changed-environments.ts";
+import type { Environment } from "./definition.ts";
+import { type Cell, cellOf, type EffectiveSettings } from "./effective.ts";
+import type { Application, KnownApplications } from "./list.ts";
+import { PrefixReader } from "./prefixes.ts";
+import type { ReadAtOptions } from "./read-options.ts";
+import { hasSameValue } from "./table.ts";
+
+export interface AlteredSetting {
+  readonly name: string;
+  readonly before: Cell;
+  readonly after: Cell;
+  /** No changed key has this name. For example, an override of `hosts[0]` drops `hosts[1]`. */
+  readonly isSideEffect: boolean;
+}
+
+export interface EnvironmentEffect {
+  readonly application: Application;
+  readonly environment: Environment;
+  /** The changed keys that this environment reads. */
+  readonly keys: readonly Uint8Array[];
+  /** Each setting whose value changes, and each changed one whose value is unknown. */
+  readonly altered: readonly AlteredSetting[];
+  /** The changed keys that make no difference, because a key of a later prefix overrides them. */
+  readonly overridden: readonly { readonly key: Uint8Array; readonly by: Uint8Array }[];
+  /** Why `render` would refuse after the change. The change is the cause if `refusalBefore` differs. */
+  readonly refusal: string | undefined;
+  readonly refusalBefore: string | undefined;
+  readonly unread: EffectiveSettings["unread"];
+}
+
+function alteredSettings(
+  { changes }: ChangedEnvironment,
+  transition: Transition,
+): AlteredSetting[] {
+  const changed = new Set(changes.flatMap(({ setting }) => setting?.name ?? []));
+  const names = new Set([
+    ...changed,
+    ...transition.before.settings.keys(),
+    ...transition.after.settings.keys(),
+  ]);
+  return [...names].sort().flatMap((name) => {
+    const before = cellOf(transition.before, name);
+    const after = cellOf(transition.after, name);
+    if (hasSameValue(before, after) && after.state !== "not-readable") return [];
+    return [{ name, before, after, isSideEffect: !changed.has(name) }];
+  });
+}
+
+function overriddenKeys(
+  { environment: { prefixes }, changes }: ChangedEnvironment,
+  { settings }: EffectiveSettings,
+): EnvironmentEffect["overridden"] {
+  return changes.flatMap(({ key, prefix, setting }) => {
+    const winner = setting && settings.get(setting.name);
+    if (winner === undefined || prefixes.indexOf(winner.prefix) <= prefixes.indexOf(prefix))
+      return [];
+    return [{ key, by: winner.key }];
+  });
+}
+
+function refusalAfter({ before, after }: Transition): string | undefined {
+  const emptied = after.emptyPrefixes.find((prefix) => !before.emptyPrefixes.includes(prefix));
+  if (after.refusal !== undefined || emptied === undefined) return after.refusal;
+  return `the prefix "${escapeForTerminal(emptied)}" is empty, which only --optional allows`;
+}
+
+/** Returns an entry for each known environment that reads a changed key, even if nothing is altered there. */
+export async function readEffects(
+  etcd: Etcd,
+  known: KnownApplications,
+  changes: readonly KeyChange[],
+  options: ReadAtOptions,
+): Promise<EnvironmentEffect[]> {
+  const reader = new PrefixReader(etcd, options);
+  const effects: EnvironmentEffect[] = [];
+  for (const changed of changedEnvironments(known.applications, changes)) {
+    const transition = await readTransition(reader, changed);
+    effects.push({
+      application: changed.application,
+      environment: changed.environment,
+      keys: changed.changes.map(({ key }) => key),
+      altered: alteredSettings(changed, transition),
+      overridden: overriddenKeys(changed, transition.after),
+      refusal: refusalAfter(transition),
+      refusalBefore: transition.before.refusal,
+      unread: transition.after.unread,
+    });
+  }
+  return effects;
+}

@@ -1,0 +1,29 @@
+// configuration/applications: a team's applications, their environments and their schemas, stored as ordinary
+// keys on any etcd. Both keys are untrusted input, and neither changes what a machine gets. This module only
+// reads, under the user's own login, and reports what the user may not read as unknown. Its messages never
+// contain a stored value.
+export type { KeyChange } from "./changed-environments.ts";
+export {
+  type Definition,
+  definitionFormats,
+  encodeDefinition,
+  type Environment,
+  parseDefinition,
+} from "./definition.ts";
+export { type Cell, cellOf, type EffectiveSetting, type EffectiveSettings } from "./effective.ts";
+export { type AlteredSetting, type EnvironmentEffect, readEffects } from "./effects.ts";
+export type { Invalid } from "./json.ts";
+export { applicationsPrefix, definitionKeyOf, schemaKeyOf, whyInvalidName } from "./keys.ts";
+export {
+  type Application,
+  type ApplicationPage,
+  type InvalidApplication,
+  type KnownApplications,
+  listApplications,
+  readApplication,
+  readApplications,
+} from "./list.ts";
+export { settingNameOf } from "./naming.ts";
+export type { ReadAtOptions, ReadOptions } from "./read-options.ts";
+export { differsOnPurpose, type Reader, readersOf } from "./readers.ts";
+export { readTable, type Row, type SettingsTable } from "./table.ts";

@@ -1,0 +1,19 @@
+// The two keys of an application. Their names are a released format.
+import { ownPrefix } from "../../settings/index.ts";
+
+export const applicationsPrefix = `${ownPrefix}applications/`;
+
+export const definitionKeyOf = (name: string): string => `${applicationsPrefix}${name}/definition`;
+export const schemaKeyOf = (name: string): string => `${applicationsPrefix}${name}/schema`;
+
+const nameLengthMax = 100;
+
+/** Applications and environments have the same rule for their names. */
+export function whyInvalidName(name: string): string | undefined {
+  if (name === "") return "the name is empty";
+  if (name.length > nameLengthMax) return `the name has more than ${nameLengthMax} characters`;
+  if (name.includes("/")) return "the name contains a slash";
+  if (/[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/u.test(name))
+    return "the name contains an invisible character";
+  return name.trim() === name ? undefined : "the name begins or ends with a space";
+}

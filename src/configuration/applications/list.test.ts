@@ -1,0 +1,72 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { declare, emptyCluster, mayRead, store } from "./applications.fixture.ts";
+import { applicationsPrefix, definitionKeyOf, schemaKeyOf } from "./keys.ts";
+import { listApplications, readApplication, readApplications } from "./list.ts";
+import { differsOnPurpose, readersOf } from "./readers.ts";
+
+const etcd = await emptyCluster();
+
+test("applications are listed page by page, each with its schema's revision or its problem", async () => {
+  for (const name of ["a", "b", "b\\x", "d", "team/e"]) await declare(etcd, name);
+  await store(etcd, { [definitionKeyOf("c")]: "{", [schemaKeyOf("orphan")]: "{}" });
+  const revision = await store(etcd, { [schemaKeyOf("b")]: "{}" });
+  const pages: unknown[] = [];
+  let after: string | undefined;
+  do {
+    const page = await listApplications(etcd, { after, limit: 2 });
+    pages.push(
+      page.applications.map((each) => [
+        each.name,
+        "problem" in each ? each.problem : each.schemaRevision,
+      ]),
+    );
+    after = page.next;
+  } while (after !== undefined);
+  assert.deepEqual(pages, [
+    [
+      ["a", 0],
+      ["b", revision],
+    ],
+    [
+      ["b\\x", 0],
+      ["c", "it is not valid JSON"],
+    ],
+    [
+      ["d", 0],
+      ["team/e", "the name contains a slash"],
+    ],
+  ]);
+  const one = await readApplication(etcd, "b");
+  assert.equal(one && "schemaRevision" in one && one.schemaRevision, revision);
+  assert.equal(await readApplication(etcd, "orphan"), undefined);
+});
+
+test("the list is complete only if every definition could be read", async () => {
+  await declare(etcd, "a");
+  await declare(etcd, "b");
+  const namesFor = async (...prefixes: string[]): Promise<unknown[]> => {
+    const known = await readApplications(etcd, { permissions: mayRead(...prefixes) });
+    return [...known.applications.map(({ name }) => name), known.isComplete];
+  };
+  assert.deepEqual(await namesFor("_quorate/"), ["a", "b", true]);
+  assert.deepEqual(await namesFor(`${applicationsPrefix}b/`), ["b", false]);
+  assert.deepEqual(await namesFor("prod/"), [false]);
+  await store(etcd, { [definitionKeyOf("c")]: "{" });
+  assert.deepEqual(await namesFor("_quorate/"), ["a", "b", false]);
+});
+
+test("a key is read by every environment that has its prefix", async () => {
+  await declare(etcd, "shop", { differ: ["db/host"] });
+  await declare(etcd, "mail", { environments: [{ name: "all", prefixes: ["common/"] }] });
+  const { applications } = await readApplications(etcd);
+  const readers = (key: string): string[] =>
+    readersOf(applications, Buffer.from(key)).map(
+      ({ application, environment }) => `${application.name} ${environment.name}`,
+    );
+  assert.deepEqual(readers("common/a"), ["mail all", "shop staging", "shop prod"]);
+  assert.deepEqual(readers("prod/a"), ["shop prod"]);
+  assert.deepEqual(readers("production/a"), []);
+  assert.equal(differsOnPurpose(applications, Buffer.from("prod/db.host")), true);
+  assert.equal(differsOnPurpose(applications, Buffer.from("prod/db/port")), false);
+});

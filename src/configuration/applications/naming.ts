@@ -1,0 +1,19 @@
+// The names of an application's settings, by the rules of `render` with the options of its definition.
+import { nameInFormat, type NameOf, pathOf, propertyOf } from "../../settings/index.ts";
+import type { Definition } from "./definition.ts";
+
+export const namingOf = ({ format, keepCase }: Definition): NameOf =>
+  nameInFormat({ format, keepsCase: keepCase });
+
+export const nameOfPath = (definition: Definition, path: readonly string[]): string =>
+  namingOf(definition)(propertyOf(path));
+
+/** Returns the name, such as `db.host` or `DB_HOST`, of a key without its prefix. */
+export const settingNameOf = (definition: Definition, keyName: string): string =>
+  nameOfPath(definition, pathOf(keyName, definition.separator));
+
+/** Returns a test for the names of the settings that hold a whole file. */
+export function fileRuleOf(definition: Definition): (name: string) => boolean {
+  const names = new Set(definition.files.map((file) => settingNameOf(definition, file)));
+  return (name) => definition.format === "raw" || names.has(name);
+}

@@ -1,0 +1,38 @@
+// Finds the environments that read a key.
+import { equalBytes } from "../../base/index.ts";
+import type { Environment } from "./definition.ts";
+import type { Application } from "./list.ts";
+import { settingNameOf } from "./naming.ts";
+
+export interface Reader {
+  readonly application: Application;
+  readonly environment: Environment;
+  /** The last of the environment's prefixes that contains the key. */
+  readonly prefix: string;
+}
+
+export const startsWith = (key: Uint8Array, prefix: Uint8Array): boolean =>
+  equalBytes(key.subarray(0, prefix.length), prefix);
+
+/** Includes the environments in which a later prefix overrides the key. */
+export function readersOf(applications: readonly Application[], key: Uint8Array): Reader[] {
+  // Comparing the texts first spares the encoding of nearly every prefix.
+  const text = Buffer.from(key).toString();
+  const contains = (prefix: string): boolean =>
+    text.startsWith(prefix) && startsWith(key, Buffer.from(prefix));
+  const readers: Reader[] = [];
+  for (const application of applications) {
+    for (const environment of application.definition.environments) {
+      const prefix = environment.prefixes.findLast(contains);
+      if (prefix !== undefined) readers.push({ application, environment, prefix });
+    }
+  }
+  return readers;
+}
+
+/** Returns true if an application that reads the key lists its setting in `differ`, in any spelling. */
+export const differsOnPurpose = (applications: readonly Application[], key: Uint8Array): boolean =>
+  readersOf(applications, key).some(({ application: { definition }, prefix }) => {
+    const name = settingNameOf(definition, Buffer.from(key).toString().slice(prefix.length));
+    return definition.differ.some((each) => settingNameOf(definition, each) === name);
+  });

@@ -1,0 +1,85 @@
+// An application's settings by environment.
+import { equalBytes } from "../../base/index.ts";
+import type { Etcd } from "../../client/index.ts";
+import type { Definition } from "./definition.ts";
+import {
+  type Cell,
+  cellOf,
+  effectiveOf,
+  type EffectiveSetting,
+  type EffectiveSettings,
+} from "./effective.ts";
+import { fileRuleOf, settingNameOf } from "./naming.ts";
+import { PrefixReader } from "./prefixes.ts";
+import type { ReadAtOptions } from "./read-options.ts";
+
+export interface Row {
+  readonly name: string;
+  /** The spelling and the path are those of the first environment that has the setting. */
+  readonly keyName: string;
+  readonly path: readonly string[];
+  /** One for each environment, in the definition's order. */
+  readonly cells: readonly Cell[];
+  /** An absent setting counts as a value. It is "unknown" if the readable cells agree, but one is not readable. */
+  readonly comparison: "same" | "different" | "unknown";
+  readonly differsOnPurpose: boolean;
+  readonly isFile: boolean;
+}
+
+export interface SettingsTable {
+  readonly revision: number;
+  readonly environments: readonly EffectiveSettings[];
+  /** Sorted by name. */
+  readonly rows: readonly Row[];
+  /** The number of rows that differ, but not on purpose. There may be more unless `isComplete` is true. */
+  readonly unexpectedCount: number;
+  readonly isComplete: boolean;
+}
+
+export const hasSameValue = (one: Cell, other: Cell): boolean =>
+  one.state === "set" && other.state === "set"
+    ? equalBytes(one.value, other.value)
+    : one.state === other.state;
+
+function comparisonOf(cells: readonly Cell[]): Row["comparison"] {
+  const known = cells.filter(({ state }) => state !== "not-readable");
+  if (!known.every((cell) => hasSameValue(cell, known[0]!))) return "different";
+  return known.length === cells.length ? "same" : "unknown";
+}
+
+function rowsOf(definition: Definition, environments: readonly EffectiveSettings[]): Row[] {
+  const firsts = new Map<string, EffectiveSetting>();
+  for (const { settings } of environments.toReversed())
+    for (const [name, setting] of settings) firsts.set(name, setting);
+  const expected = new Set(definition.differ.map((each) => settingNameOf(definition, each)));
+  const isFile = fileRuleOf(definition);
+  return [...firsts.values()]
+    .sort((a, b) => (a.name < b.name ? -1 : 1))
+    .map(({ name, keyName, path }) => {
+      const cells = environments.map((effective) => cellOf(effective, name));
+      const marks = { differsOnPurpose: expected.has(name), isFile: isFile(name) };
+      return { name, keyName, path, cells, comparison: comparisonOf(cells), ...marks };
+    });
+}
+
+export async function readTable(
+  etcd: Etcd,
+  definition: Definition,
+  options: ReadAtOptions,
+): Promise<SettingsTable> {
+  const reader = new PrefixReader(etcd, options);
+  const environments: EffectiveSettings[] = [];
+  for (const environment of definition.environments)
+    environments.push(
+      effectiveOf(definition, environment, await reader.read(environment.prefixes)),
+    );
+  const rows = rowsOf(definition, environments);
+  const unexpected = rows.filter((row) => row.comparison === "different" && !row.differsOnPurpose);
+  return {
+    revision: options.at,
+    environments,
+    rows,
+    unexpectedCount: unexpected.length,
+    isComplete: environments.every(({ unread }) => unread.length === 0),
+  };
+}
