@@ -31,6 +31,11 @@ export interface ClusterPlan {
   readonly snapshotCount: number;
   /** How many applied entries stay in memory. If absent, all do. */
   readonly catchUpEntries?: number;
+  /**
+   * Members sometimes send a database under an older index, as this version of Go's etcd does. With
+   * 3.5, the cluster has that version too.
+   */
+  readonly labelsLike?: "3.5" | "3.6";
   readonly segmentBytes: number;
   readonly compactionSleepMs: number;
   /** How many records a compaction scans between pauses. Defaults to etcd's value. */

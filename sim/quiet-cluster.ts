@@ -3,7 +3,7 @@ import { assert } from "../src/base/index.ts";
 import type { EtcdMember } from "../src/server/member/index.ts";
 import type { SimMember } from "./member/member.ts";
 import { ByteNetwork } from "./network/rafthttp/network.ts";
-import { faultlessNetwork } from "./plan.ts";
+import { type ClusterPlan, faultlessNetwork } from "./plan.ts";
 import { planFrom } from "./swarm.ts";
 import { World } from "./world.ts";
 
@@ -14,6 +14,8 @@ export interface QuietOptions {
   readonly electionMs?: number;
   /** The applied entries that stay in memory. A member that lacks more gets a snapshot. */
   readonly catchUpEntries?: number;
+  /** Further settings of the members. */
+  readonly settings?: Partial<ClusterPlan>;
 }
 
 export class QuietCluster {
@@ -27,9 +29,10 @@ export class QuietCluster {
     roundTripMs = 1,
     electionMs = 1000,
     catchUpEntries = 5000,
+    settings = {},
   }: QuietOptions) {
     const plan = planFrom({ seed, members, registers: true });
-    const { leaseCheckpointMs: _, ...cluster } = plan.cluster;
+    const { leaseCheckpointMs: _, labelsLike: __, ...cluster } = plan.cluster;
     const delayUs = 500 * roundTripMs;
     this.world = new World({
       ...plan,
@@ -40,6 +43,7 @@ export class QuietCluster {
         electionMs,
         preVote: true,
         clockRates: [],
+        ...settings,
       },
       network: { ...faultlessNetwork, delayUsMin: delayUs, delayUsMax: delayUs + 500 },
       disk: { syncUsMin: 200, syncUsMax: 2000, slowSyncPpm: 0 },

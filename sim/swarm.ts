@@ -165,6 +165,7 @@ function withSnapshots(cluster: ClusterPlan, seed: number): ClusterPlan {
     ...cluster,
     snapshotCount: pick(random, [5, 25, 100]),
     catchUpEntries: pick(random, [0, 1, 10, 50]),
+    ...(chance(random, 60) && { labelsLike: pick(random, ["3.5", "3.6"] as const) }),
   };
 }
 

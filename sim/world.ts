@@ -9,6 +9,7 @@ import { Connections } from "./network/connections.ts";
 import { Faults } from "./faults.ts";
 import { checkHashes } from "./judge/hash-checks.ts";
 import { checkLiveness } from "./judge/liveness.ts";
+import { checkMemberLists } from "./judge/member-checks.ts";
 import { History } from "./judge/history.ts";
 import { Loop, runEvent, type SimEvent } from "./loop.ts";
 import { founderOf, type Joining, SimMember } from "./member/member.ts";
@@ -146,6 +147,7 @@ export class World implements Stage {
     this.heal();
     checkLiveness(this, endMs * 1000, (untilUs) => this.runUntil(untilUs));
     this.hashesCompared += checkHashes(this.members);
+    checkMemberLists(this.members);
     this.unanswered = this.history?.close((call) => this.oracle.effectOf(call)) ?? 0;
   }
 
@@ -370,6 +372,7 @@ export class World implements Stage {
   #scheduleHashes(): void {
     const check = (): void => {
       this.hashesCompared += checkHashes(this.members);
+      checkMemberLists(this.members);
       this.loop.after(hashCheckUs, undefined, "hashes", check);
     };
     this.loop.after(hashCheckUs, undefined, "hashes", check);

@@ -22,6 +22,7 @@ import { authorsAsker } from "./author-requests.ts";
 import { SimClock } from "./clock.ts";
 import { simCredentials } from "./credentials.ts";
 import { type HealingLife, SimHealing } from "./healing.ts";
+import { type LabelOptions, labelOlder, randomLabel } from "./older-labels.ts";
 import { Scaling } from "./scaling.ts";
 import { simAsker } from "./peer-questions.ts";
 import { clusterNames, healingOptions, serverOptions, snapDirectory } from "./settings.ts";
@@ -101,6 +102,8 @@ export class SimMember implements Endpoint {
   #capacityBytes = unlimitedBytes;
   /** Called with the id of each request proposed while it is set. */
   asking: ((requestId: Id64) => void) | undefined;
+  /** Chooses the index of each snapshot that it sends, if the plan has `labelsLike`. */
+  chooseLabel: LabelOptions["choose"];
   #isCalm = false;
 
   constructor(
@@ -117,6 +120,7 @@ export class SimMember implements Endpoint {
     const { seed } = scope.plan;
     this.#random = seededRandom(seedFor(seed, `member ${name}`));
     this.#diskRandom = seededRandom(seedFor(seed, `disk ${name}`));
+    this.chooseLabel = randomLabel(seededRandom(seedFor(seed, `labels ${name}`)));
     this.#disk = new SimDisk(this.#diskOptions(undefined));
     this.#disk.mkdir(snapDirectory);
     this.#disk.settleEverything();
@@ -256,7 +260,11 @@ export class SimMember implements Endpoint {
     server.restoreFrom = (...received) => {
       this.installs++;
       restoreFrom(...received);
+      this.#restoredIndex = server.database.appliedIndex;
     };
+    const like = this.#scope.plan.cluster.labelsLike;
+    const choose: LabelOptions["choose"] = (...range) => this.chooseLabel(...range);
+    if (like !== undefined) labelOlder(server, booted.storage, { like, choose });
     const { ids } = server.loop;
     const takeId = ids.nextSuffix.bind(ids);
     ids.nextSuffix = () => {

@@ -39,7 +39,7 @@ export function serverOptions(plan: Plan, name: string): ServerOptions {
     leaseCheckpointPersist: plan.cluster.leaseCheckpointMs !== undefined,
     autoCompaction: { mode: "periodic", retention: 0 },
     watchProgressNotifyMs: watchProgressMs,
-    serverVersion: "3.7.0",
+    serverVersion: plan.cluster.labelsLike === "3.5" ? "3.5.0" : "3.7.0",
   };
 }
 

@@ -83,8 +83,8 @@ const databaseMutants = mutantsOf("seeds", [
     "applied-again",
     "etcd 14685: entries whose effects the database holds are applied again after a start",
     "core/apply/applier.ts",
-    "return index > this.#consistentIndex;",
-    "return index > Math.min(0, this.#consistentIndex);",
+    "if (index <= heldIndex) return",
+    "if (index <= Math.min(0, heldIndex)) return",
   ],
   [
     "leases-forgotten",
@@ -111,8 +111,8 @@ const databaseMutants = mutantsOf("seeds", [
     "unwritten-database-is-not-sent",
     "a leader whose database had no commit since its start sends it to nobody (the simulator found it)",
     "server/member/snapshot/snapshot-service.ts",
-    "this.#committed ?? this.#stateAtOpening(),",
-    "this.#committed,",
+    "this.#committed ?? this.#stateAtOpening();",
+    "this.#committed;",
   ],
 ]);
 
@@ -241,10 +241,21 @@ const watchMutants = mutantsOf("seeds", [
   ],
 ]);
 
+const snapshotMutants = mutantsOf("seeds", [
+  [
+    "snapshot-must-equal-its-database",
+    "a member exits on a database that is ahead of its snapshot, which Go's etcd sends after a crash",
+    "server/member/snapshot/snapshot-service.ts",
+    "assert(held >= index,",
+    "assert(held === index,",
+  ],
+]);
+
 export const storageMutants: readonly Mutant[] = [
   ...walMutants,
   ...crashMutants,
   ...databaseMutants,
+  ...snapshotMutants,
   ...mvccMutants,
   ...watchMutants,
 ];

@@ -18,7 +18,7 @@ export interface ClusterOptions {
   /** The parent of each member's data directory. Default: the system's temporary directory. */
   parents?: readonly (string | undefined)[];
   /** How each initial member's process is started. */
-  process?: Pick<ServerOptions, "program" | "wrapper" | "onSpawn">;
+  process?: Pick<ServerOptions, "program" | "wrapper" | "onSpawn" | "environment">;
   /** How long a start may take. */
   readyMilliseconds?: number;
   /** Maps a member's peer URL to the one that it advertises. */

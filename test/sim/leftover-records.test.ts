@@ -92,10 +92,11 @@ test("files that were put back during a repair are not set aside before the peer
 
 test("a refill refuses a log from before its repair, and goes on with its own", () => {
   const healer = new Directory().put(1n, 9n).healerWith("repair", repairAt("refilling"));
+  const database = { consistentIndex: 0, isOurs: false };
   const bootAt = (term: number): unknown => {
     const storage = new MemoryStorage();
     storage.setHardState({ term, vote: 0n, commit: 0 });
-    return healer.checkBooted({ ...roster, storage, peers: [] } as never, 0);
+    return healer.checkBooted({ ...roster, storage, peers: [] } as never, database);
   };
   assert.throws(() => bootAt(5), /member\/repair records an unfinished repair/);
   bootAt(6);

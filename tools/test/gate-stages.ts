@@ -32,6 +32,7 @@ const chosen: Readonly<Record<string, readonly string[]>> = {
     "test/conformance/",
     "test/e2e/cluster-faults.",
     "test/e2e/cluster-mixed.",
+    "test/e2e/cluster-mixed-crashes.",
     "test/e2e/power-cut.",
     "src/",
   ],

@@ -7,8 +7,8 @@
 //   again from the beginning once they are loaded.
 // - An entry that changes very many keys (large-change.ts).
 //
-// After a restart, Raft replays entries whose effects the database already has. Those at or below
-// the consistent index are skipped.
+// After a restart, and after a snapshot whose database is ahead of its index, Raft hands out entries
+// whose effects the database already has. Those at or below the consistent index are skipped.
 import { assert, type Id64, zeroId } from "../../base/index.ts";
 import { EtcdError, errors } from "../errors/index.ts";
 import { ReadAttempts, type Store, whenLoaded } from "../mvcc/index.ts";
@@ -98,6 +98,8 @@ export class Applier {
   readonly #machine: Machine;
   readonly #leases: LeaseLookup;
   #consistentIndex: number;
+  /** See `membershipIndex`. */
+  #membershipIndex: number;
   #unfinished: Unfinished | undefined;
   /** Retries the entry that had to wait for its records to be loaded. */
   #retry: (() => EntryOutcome | undefined) | undefined;
@@ -107,6 +109,7 @@ export class Applier {
     this.#machine = machine;
     this.#leases = { leaseExists: (id) => machine.lessor.has(id) };
     this.#consistentIndex = machine.records.consistentIndex();
+    this.#membershipIndex = this.#consistentIndex;
   }
 
   /** The last entry whose effects are in the backend. */
@@ -114,14 +117,32 @@ export class Applier {
     return this.#consistentIndex;
   }
 
-  /** Continues from the consistent index of an installed snapshot. */
-  restored(): void {
-    this.#consistentIndex = this.#machine.records.consistentIndex();
+  /**
+   * The last entry whose effects are in the members and the cluster version. It equals the consistent
+   * index, except for a while after `restored`.
+   */
+  get membershipIndex(): number {
+    return this.#membershipIndex;
+  }
+
+  /**
+   * Continues from a database that was opened or installed. `loggedIndex` is the end of the log.
+   *
+   * The members in a database of etcd 3.5 can be wrong, so they were replaced with those of the snapshot
+   * and the log. If the database is ahead of the log, that has undone the changes in between. As in
+   * etcd 3.5, those entries are then applied to the members, and to nothing else.
+   */
+  restored(loggedIndex: number): void {
+    const { records, cluster } = this.#machine;
+    const index = records.consistentIndex();
+    this.#consistentIndex = index;
+    const isLegacy = admitsLegacyMembers(cluster.version);
+    this.#membershipIndex = isLegacy ? Math.min(index, loggedIndex) : index;
   }
 
   /** Applies a leader's empty first entry, which only advances the consistent index. */
   applyEmpty(index: number, term: number): void {
-    if (this.#isNew(index)) this.#advance(index, term);
+    this.#advance(index, term);
   }
 
   /**
@@ -140,20 +161,22 @@ export class Applier {
   #applyRequest(index: number, term: number, data: Uint8Array): EntryOutcome | undefined {
     const legacy = legacyRequestOf(data);
     if (legacy !== undefined) {
-      if (this.#isNew(index)) this.#applyLegacy(legacy);
-      this.applyEmpty(index, term);
+      if (index > this.#membershipIndex) this.#applyLegacy(legacy);
+      this.#advance(index, term);
       return { requestId: legacy.id, outcome: undefined };
     }
     const request = decodeInternalRaftRequest(data);
     const requestId = request.header?.ID ?? request.ID;
-    if (!this.#isNew(index)) return { requestId, outcome: undefined };
+    const kind = request.request?.case;
+    const isAboutMembers = kind === "clusterMemberAttrSet" || kind === "clusterVersionSet";
+    const heldIndex = isAboutMembers ? this.#membershipIndex : this.#consistentIndex;
+    if (index <= heldIndex) return { requestId, outcome: undefined };
     const revision = this.#machine.store.currentRevision;
     const outcome = this.#run(request.request, request.header);
     if (outcome === cold) {
       this.#retry = () => this.apply(index, term, data);
       return undefined;
     }
-    const kind = request.request?.case;
     if (outcome instanceof LargeChange) {
       this.#unfinished = { change: outcome, header: request.header, requestId, kind, index, term };
       return undefined;
@@ -210,7 +233,7 @@ export class Applier {
     const change = decodeConfChange(data);
     const requestId = change.id;
     // Skip a change that the backend already holds. Raft started from that configuration.
-    if (!this.#isNew(index)) return { requestId, outcome: undefined };
+    if (index <= this.#membershipIndex) return { requestId, outcome: undefined };
     const membership = changeOf(change);
     try {
       this.#machine.cluster.validate(membership);
@@ -242,11 +265,9 @@ export class Applier {
     authored?.(store.currentRevision, header.username, kind === "leaseRevoke");
   }
 
-  #isNew(index: number): boolean {
-    return index > this.#consistentIndex;
-  }
-
   #advance(index: number, term: number): void {
+    this.#membershipIndex = Math.max(this.#membershipIndex, index);
+    if (index <= this.#consistentIndex) return;
     this.#consistentIndex = index;
     this.#machine.effects.applied(index, term);
   }

@@ -28,6 +28,7 @@ import {
   newMessage,
 } from "./messages.ts";
 import { becomeFollower } from "./roles.ts";
+import { adoptInstalled } from "./snapshot.ts";
 import { isSound } from "./soundness.ts";
 import { RaftState } from "./state.ts";
 import { step } from "./step.ts";
@@ -154,6 +155,15 @@ export class RawNode {
    */
   applyConfChange(change: AnyConfChange): ConfState {
     return applyChange(this.#raft, change);
+  }
+
+  /**
+   * Sets the configuration of the state that the host has installed for the snapshot at `index`. That
+   * state may be newer than the snapshot. The host must then not reapply the changes that produced it.
+   * Call this before the storage thread's response is delivered.
+   */
+  installedSnapshot(index: number, confState: ConfState): void {
+    adoptInstalled(this.#raft, index, confState);
   }
 
   /** Requests the index for a linearizable read. It arrives as a ReadState, unless the request is lost. */

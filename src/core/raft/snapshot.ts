@@ -2,6 +2,7 @@
 import { assert } from "../../base/index.ts";
 import { restoreMembership } from "./membership.ts";
 import {
+  type ConfState,
   emptySnapshot,
   type Message,
   MessageType,
@@ -13,6 +14,7 @@ import {
 } from "./messages.ts";
 import { send } from "./outbox.ts";
 import type { RaftState } from "./state.ts";
+import { confStateOf, equivalentConfStates } from "./tracker/configuration.ts";
 
 /** Restores or ignores a snapshot, and responds with the index that this log now reaches. */
 export function receiveSnapshot(raft: RaftState, message: Message): void {
@@ -27,6 +29,19 @@ export function receiveSnapshot(raft: RaftState, message: Message): void {
   const response = newMessage(MessageType.MsgAppResp, message.from);
   response.index = outcome === "restored" ? raft.log.lastIndex() : raft.log.committed;
   send(raft, response);
+}
+
+/**
+ * Activates the configuration of the state that the host has installed for the snapshot at `index`.
+ * Does nothing if a later snapshot has arrived since, because that one has replaced the configuration.
+ */
+export function adoptInstalled(raft: RaftState, index: number, confState: ConfState): void {
+  const { snapshot } = raft.log.unstable;
+  assert(snapshot !== undefined, "a snapshot is installed before it is acknowledged");
+  if (snapshotIndex(snapshot) !== index) return;
+  assert(raft.role === "follower", "a node does not campaign while it installs a snapshot");
+  if (equivalentConfStates(confStateOf(raft.tracker.config), confState)) return;
+  restoreMembership(raft, confState);
 }
 
 function restore(raft: RaftState, snapshot: Snapshot): "restored" | "ignored" | "commit moved" {

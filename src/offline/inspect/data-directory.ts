@@ -20,6 +20,7 @@ import {
 } from "../../io/snap/index.ts";
 import {
   newestSnapshotEntry,
+  pickFromWal,
   readIdentity,
   validSnapshotEntries,
   WalError,
@@ -180,7 +181,15 @@ function inspectPast(wal: WalLocation, snapDirectory: string, stored: Stored): F
   }
   // A database that a received one is about to replace says nothing about the members.
   if (consistentIndex < base.index) return v2;
-  return { ...v2, refusals: disagreements(stored.members, replayed.membership.members) };
+  const refusals = disagreements(stored.members, replayed.membership.members);
+  // A database that is ahead of the log may contain membership changes that the log does not have yet.
+  if (refusals.length > 0 && !logReaches(wal, base, consistentIndex)) return v2;
+  return { ...v2, refusals };
+}
+
+function logReaches(wal: WalLocation, base: Base, index: number): boolean {
+  if (index === base.index) return true;
+  return pickFromWal(wal, index - 1, (entry) => entry.index === index || undefined).length > 0;
 }
 
 const snapFileRemedy =

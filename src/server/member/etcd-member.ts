@@ -9,7 +9,13 @@ import type { Cluster } from "../../core/membership/index.ts";
 import type { Store } from "../../core/mvcc/index.ts";
 import { WatchHub } from "../../core/mvcc/watch/index.ts";
 import { AlarmType } from "../../core/proto/index.ts";
-import { type Message, type RawNode, type Snapshot, snapshotIndex } from "../../core/raft/index.ts";
+import {
+  type ConfState,
+  type Message,
+  type RawNode,
+  type Snapshot,
+  snapshotIndex,
+} from "../../core/raft/index.ts";
 import { committingUntil } from "../../io/backend/index.ts";
 import { type Cancel, type Clock, drive, type Log } from "../../io/host/index.ts";
 import { AuthorRecord } from "../extensions/authors/index.ts";
@@ -27,13 +33,13 @@ import type { MemberDatabase } from "./member-database.ts";
 import { MemberMachine } from "./member-machine.ts";
 import { ReplicatedState } from "./replicated-state.ts";
 import { RaftLoop } from "./turn/raft-loop.ts";
-import { endRemoved, membersConfState } from "./cluster/membership-log.ts";
+import { endRemoved } from "./cluster/membership-log.ts";
 import { Peers } from "./cluster/peers.ts";
 import { publish, type Publishing } from "./cluster/publishing.ts";
 import type { Prepared } from "./snapshot/received-database.ts";
 import type { ServerOptions, MemberDeps } from "./member-deps.ts";
 import type { MemberState } from "./member-state.ts";
-import { loopSettings, startRaft } from "./raft-setup.ts";
+import { loopSettings, membersConfState, startRaft } from "./raft-setup.ts";
 import { type ReceivedCheck, SnapshotService } from "./snapshot/snapshot-service.ts";
 import { LeaseService } from "./leases/lease-service.ts";
 import { CommitSteps } from "./upkeep/commit-steps.ts";
@@ -115,13 +121,14 @@ export class EtcdMember implements MemberState {
     checkLogReaches(booted, this.cluster.members(), consistentIndex);
     this.raft = startRaft(deps);
     this.#commitSteps = new CommitSteps(this.clock, () => this.loop.wake());
-    this.#snapshots = new SnapshotService(this, deps);
     this.authors = this.#openAuthors();
     const machine = new MemberMachine(this, {
       removed: () => this.#removed(),
       forceSnapshot: () => this.#snapshots.force(),
     });
     this.#applier = new Applier(machine);
+    this.#applier.restored(booted.storage.lastIndex() + booted.peers.length);
+    this.#snapshots = new SnapshotService(this, this.#applier, deps);
     this.peers = this.#makePeers();
     this.#fullDisk = new FullDiskPolicy(this, deps);
     this.loop = this.#makeLoop();
@@ -244,6 +251,11 @@ export class EtcdMember implements MemberState {
     this.#snapshots.checkReceived = check;
   }
 
+  /** See `SnapshotService.onDatabaseAhead`. */
+  onDatabaseAhead(listener: (index: number) => void): void {
+    this.#snapshots.onDatabaseAhead = listener;
+  }
+
   /** Stops the member. Calls `done` when the log and the database are written and closed. */
   stop(done: (error: Error | undefined) => void): void {
     this.#stopAutoCompaction();
@@ -283,7 +295,7 @@ export class EtcdMember implements MemberState {
   }
 
   /** Installs a snapshot atomically (EtcdServer.applySnapshot). */
-  #installSnapshot(snapshot: Snapshot): void {
+  #installSnapshot(snapshot: Snapshot): ConfState {
     const { log } = this;
     const index = snapshotIndex(snapshot);
     const fields = {
@@ -291,20 +303,29 @@ export class EtcdMember implements MemberState {
       "incoming-leader-snapshot-index": index,
     };
     log.info("applying snapshot", fields);
-    this.#snapshots.install(snapshot, (backend, prepared) => this.restoreFrom(backend, prepared));
-    this.#publishing?.snapshotInstalled();
-    log.info("applied snapshot", fields);
+    const confState = this.#snapshots.install(snapshot);
+    if (this.cluster.isRemoved(this.memberId)) this.#removed();
+    else this.#publishing?.snapshotInstalled();
+    log.info("applied snapshot", { ...fields, "consistent-index": this.#applier.consistentIndex });
+    return confState;
   }
 
   /** Replaces all replicated state by that of another database, and tells those who track it. */
   restoreFrom(backend: BackendHost, prepared?: Prepared): void {
     const old = this.#state.replace(backend, prepared);
-    this.#applier.restored();
+    this.#applier.restored(this.#deps.booted.storage.lastIndex());
     this.authors?.databaseReplaced({ store: this.store, stamped: backend.durable });
     this.compactions.storeReplaced();
     this.peers?.replace();
     this.hub.storeReplaced();
     old.retire();
+  }
+
+  /** Loads the members again, after their records were corrected. */
+  restoreMembers(): void {
+    this.#state.restoreCluster();
+    this.#applier.restored(this.#deps.booted.storage.lastIndex());
+    this.peers?.replace();
   }
 
   downgradeInfo(): { enabled: boolean; targetVersion: string } {

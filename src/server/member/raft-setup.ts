@@ -1,6 +1,7 @@
 // Turns a member's options into its raft node and the settings of its raft loop.
-import { RawNode } from "../../core/raft/index.ts";
-import { seededRandom } from "../../base/index.ts";
+import type { Member } from "../../core/membership/index.ts";
+import { type ConfState, RawNode } from "../../core/raft/index.ts";
+import { type Id64, seededRandom } from "../../base/index.ts";
 import { raftLog } from "./cluster/raft-log.ts";
 import { inflightBytesMin } from "./cluster/round-trips.ts";
 import type { MemberDeps } from "./member-deps.ts";
@@ -8,6 +9,19 @@ import type { MemberSettings } from "./turn/raft-loop-deps.ts";
 
 /** The request timeout: 5 s for the disk, plus two election timeouts (etcd's ReqTimeout). */
 export const requestTimeoutMs = (electionMs: number): number => 5000 + 2 * electionMs;
+
+/** Builds Raft's configuration from the stored members (bootstrap.go, buildConfStateFromV3store). */
+export function membersConfState(members: readonly Member[]): ConfState {
+  const ids = (isLearner: boolean): Id64[] =>
+    members.filter((member) => member.isLearner === isLearner).map(({ id }) => id);
+  return {
+    voters: ids(false),
+    learners: ids(true),
+    votersOutgoing: [],
+    learnersNext: [],
+    autoLeave: false,
+  };
+}
 
 export function startRaft({ options, booted, random, log }: MemberDeps): RawNode {
   const raft: RawNode = new RawNode({

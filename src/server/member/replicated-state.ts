@@ -35,7 +35,7 @@ export class ReplicatedState {
     this.auth = new AuthStore({ backend: store.backend, tokens: credentials.tokens, log });
     log.info("kvstore restored", { "current-rev": store.currentRevision });
     this.alarms.restore(records.alarms());
-    this.#restoreCluster();
+    this.restoreCluster();
   }
 
   get database(): MemberDatabase {
@@ -63,7 +63,7 @@ export class ReplicatedState {
     this.auth.recover(backend.backend);
     log.info("restored auth store");
     log.info("restoring cluster configuration");
-    this.#restoreCluster();
+    this.restoreCluster();
     log.info("restored cluster configuration");
     return old;
   }
@@ -76,7 +76,7 @@ export class ReplicatedState {
     store.visitLeases((key, lease) => this.lessor.setLease(key, lease));
   }
 
-  #restoreCluster(): void {
+  restoreCluster(): void {
     const { options, log } = this.#deps;
     const { records } = this.#database;
     this.cluster.restore(records.members(), records.removedIds());

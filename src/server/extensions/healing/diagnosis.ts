@@ -9,7 +9,7 @@ import {
   WalError,
   type WalErrorCode,
 } from "../../../io/wal/index.ts";
-import { type Booted, type DamagedPart, DamageError } from "../../member/index.ts";
+import { type DamagedPart, DamageError } from "../../member/index.ts";
 import type { HealingOptions } from "./ports.ts";
 
 const notDamage: readonly WalErrorCode[] = [
@@ -30,14 +30,6 @@ export function damagedPart(error: unknown): DamagedPart | undefined {
     return error.path.endsWith(".wal") ? "log" : "database";
   }
   return undefined;
-}
-
-/** Throws when the member has committed or applied entries that its log no longer has. */
-export function checkLogEnd({ storage, peers }: Booted, consistentIndex: number): void {
-  const last = storage.lastIndex() + peers.length;
-  const known = Math.max(consistentIndex, storage.initialState().hardState?.commit ?? 0);
-  if (known <= last) return;
-  throw new DamageError("log", `the log ends at entry ${last}, but entry ${known} was committed`);
 }
 
 /** Returns the last term of the log, or undefined if the log is damaged. */

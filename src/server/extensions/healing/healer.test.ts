@@ -31,6 +31,7 @@ test("a refill finishes once, even if a second snapshot interrupts its commit", 
     store: { currentRevision: 1 },
     cluster: { members: () => [] },
     backend: { durable: { commit: (done: Synced) => commits.push(done) } },
+    onDatabaseAhead: () => {},
     start: (published: () => void) => published(),
   };
   const options = {

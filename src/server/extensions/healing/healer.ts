@@ -18,7 +18,7 @@
 import { assert } from "../../../base/index.ts";
 import { AlarmType } from "../../../core/proto/index.ts";
 import { LostEntriesError } from "../../../core/raft/index.ts";
-import { DiskError, existsOn, type Synced } from "../../../io/host/index.ts";
+import { existsOn, type Synced } from "../../../io/host/index.ts";
 import type { AskPeer } from "../../../io/rafthttp/index.ts";
 import { readIdentity, walExists } from "../../../io/wal/index.ts";
 import {
@@ -29,8 +29,9 @@ import {
   type JoinedCluster,
 } from "../../member/index.ts";
 import { AlarmCheck } from "./alarm-check.ts";
-import { checkLogEnd, damagedPart } from "./diagnosis.ts";
+import { damagedPart } from "./diagnosis.ts";
 import { FoundingMonitor } from "./founding-monitor.ts";
+import { LogEnd, type OpenedDatabase } from "./log-end.ts";
 import type { HealingOptions, RepairLink } from "./ports.ts";
 import {
   canBeRepaired,
@@ -38,6 +39,7 @@ import {
   type Repair,
   type RepairHistory,
   type Roster,
+  unlessDiskRefuses,
 } from "./records.ts";
 import { damageText, logRepaired, logUnrepaired } from "./reports.ts";
 import { databasePath, hasOldFiles, hasSpaceToKeep, keptPaths } from "./set-aside.ts";
@@ -65,6 +67,7 @@ export class Healer {
   readonly #rosterFile: RecordFile<Roster>;
   readonly #repairFile: RecordFile<Repair>;
   readonly #historyFile: RecordFile<RepairHistory>;
+  readonly #logEnd: LogEnd;
   #history: RepairHistory | undefined;
   #founding: FoundingMonitor | undefined;
   #roster: Roster | undefined;
@@ -83,6 +86,7 @@ export class Healer {
     this.#rosterFile = new RecordFile(options, "roster");
     this.#repairFile = new RecordFile(options, "repair");
     this.#historyFile = new RecordFile(options, "repairs");
+    this.#logEnd = new LogEnd(options);
     this.#history = this.#historyFile.readIfPermitted();
     this.#roster = this.#rosterFile.readIfPermitted();
     if (found === undefined) this.#dropForeignFiles();
@@ -155,7 +159,7 @@ export class Healer {
    * Throws if the log ends too early. For a member that is being refilled, it also supplies the
    * peers.
    */
-  checkBooted(booted: Booted, consistentIndex: number): Booted {
+  checkBooted(booted: Booted, database: OpenedDatabase): Booted {
     const { id, clusterId } = booted;
     if (
       this.#roster !== undefined &&
@@ -165,7 +169,8 @@ export class Healer {
       this.#forget();
       this.#endRepair();
     }
-    if (this.#canRepair) checkLogEnd(booted, consistentIndex);
+    const damage = this.#roster && this.#logEnd.inspect(booted, database);
+    if (damage !== undefined && this.#canRepair) throw damage;
     if (!this.#isRefilling) return booted;
     const {
       roster: { members },
@@ -204,6 +209,7 @@ export class Healer {
    * up.
    */
   start(member: EtcdMember, booted: Booted, hooks: Hooks): void {
+    member.onDatabaseAhead((index) => this.#logEnd.excuse(index));
     const serve = (): void => {
       this.#watch(member, hooks);
       hooks.ready();
@@ -359,6 +365,7 @@ export class Healer {
     this.#keepRoster(member);
     repeat(member, hooks, () => {
       this.#keepRoster(member);
+      this.#logEnd.logged(member.loop.appliedIndex);
       if (this.#canRepair) alarm.tick();
       if (mayDisarm() && !member.alarms.isRaised(AlarmType.CORRUPT)) this.#endRepair();
     });
@@ -389,17 +396,5 @@ function orFail({ fail }: Hooks, run: () => void): void {
     run();
   } catch (error) {
     fail(error as Error);
-  }
-}
-
-/**
- * Ignores disk errors for a write that will be retried or is only a statistic. A full disk must not
- * stop the member.
- */
-function unlessDiskRefuses(write: () => void): void {
-  try {
-    write();
-  } catch (error) {
-    if (!(error instanceof DiskError)) throw error;
   }
 }

@@ -1,6 +1,7 @@
 // The small files that healing keeps next to etcd's. `roster` lists this member and its peers, in
 // case the log and the database are unreadable. `repair` records the stage of a repair, and
-// `repairs` counts the finished ones. Each has one line of JSON and one line with a checksum.
+// `repairs` counts the finished ones. `ahead` is explained in log-end.ts. Each has one line of JSON
+// and one line with a checksum.
 import {
   crc32c,
   decodeUtf8,
@@ -10,7 +11,13 @@ import {
   id64Hex,
 } from "../../../base/index.ts";
 import { type Member, quorumOf as majorityOf } from "../../../core/membership/index.ts";
-import { existsOn, isDiskError, readWholeFile, writeWholeFile } from "../../../io/host/index.ts";
+import {
+  DiskError,
+  existsOn,
+  isDiskError,
+  readWholeFile,
+  writeWholeFile,
+} from "../../../io/host/index.ts";
 import type { DamagedPart } from "../../member/index.ts";
 import type { HealingOptions } from "./ports.ts";
 
@@ -135,5 +142,17 @@ export class RecordFile<Content> {
       if (isDiskError(error, "EIO")) return "";
       throw error;
     }
+  }
+}
+
+/**
+ * Ignores disk errors for a write that the member can do without. A full disk must not
+ * stop the member.
+ */
+export function unlessDiskRefuses(write: () => void): void {
+  try {
+    write();
+  } catch (error) {
+    if (!(error instanceof DiskError)) throw error;
   }
 }

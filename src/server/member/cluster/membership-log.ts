@@ -1,21 +1,7 @@
-// Log lines for membership changes, and the membership as raft's ConfState.
+// Log lines for membership changes.
 import { type Id64, id64Hex } from "../../../base/index.ts";
 import type { Member } from "../../../core/membership/index.ts";
-import type { ConfState } from "../../../core/raft/index.ts";
 import type { Clock, Log } from "../../../io/host/index.ts";
-
-/** Builds Raft's configuration from the stored members (bootstrap.go, buildConfStateFromV3store). */
-export function membersConfState(members: readonly Member[]): ConfState {
-  const ids = (isLearner: boolean): Id64[] =>
-    members.filter((member) => member.isLearner === isLearner).map(({ id }) => id);
-  return {
-    voters: ids(false),
-    learners: ids(true),
-    votersOutgoing: [],
-    learnersNext: [],
-    autoLeave: false,
-  };
-}
 
 interface Before {
   readonly isNew: boolean;

@@ -24,6 +24,8 @@ export interface ReceivedDeps {
 /** The key index and leases of the database received for the snapshot at `index`. */
 export interface Prepared {
   readonly index: number;
+  /** The last entry that the database contains. */
+  readonly consistentIndex: number;
   readonly restore: IndexRestore;
   readonly lessor: Lessor;
   readonly members: readonly Member[];
@@ -96,6 +98,7 @@ export class ReceivedDatabase {
       lessor.setLease(key, lease);
       if (++attached % stepRecords === 0) yield;
     }
-    return { index, restore, lessor, members: records.members() };
+    const consistentIndex = records.consistentIndex();
+    return { index, consistentIndex, restore, lessor, members: records.members() };
   }
 }

@@ -1,12 +1,25 @@
 // Coordinates a member's snapshots: taking its own, sending them to lagging members, and receiving
 // the leader's.
+//
+// A received database may be ahead of its snapshot's index. Go's etcd labels a snapshot with the last
+// entry that it has applied since its start, and after a restart its database already contains later
+// ones. The member is then in the same state as after a start: the log begins at the snapshot, the
+// members come from the database, and the entries in between are skipped when they arrive. All of
+// them are committed, so no leader can have others at their indexes.
 import { assert } from "../../../base/index.ts";
-import { admitsLegacyMembers, ClusterRecords } from "../../../core/apply/index.ts";
+import { admitsLegacyMembers, type Applier, ClusterRecords } from "../../../core/apply/index.ts";
 import type { Member } from "../../../core/membership/index.ts";
-import { type Message, type Snapshot, snapshotIndex } from "../../../core/raft/index.ts";
+import {
+  type ConfState,
+  type Message,
+  type Snapshot,
+  snapshotConfState,
+  snapshotIndex,
+} from "../../../core/raft/index.ts";
 import { readV2Store, type StoredMembership, type V2Content } from "../../../io/snap/index.ts";
 import type { AuthorRecord } from "../../extensions/authors/index.ts";
 import type { BackendHost } from "../backend-host.ts";
+import { membersConfState } from "../raft-setup.ts";
 import { correctMembers } from "./old-members.ts";
 import { lessorFor } from "../leases/lease-clock.ts";
 import type { MemberDeps } from "../member-deps.ts";
@@ -18,7 +31,11 @@ import { Snapshots } from "./snapshots.ts";
 
 type Owner = Pick<MemberState, "backend" | "cluster" | "loop" | "peers"> & {
   readonly authors: AuthorRecord | undefined;
+  readonly restoreFrom: (backend: BackendHost, prepared?: Prepared) => void;
+  readonly restoreMembers: () => void;
 };
+
+type Position = Pick<Applier, "consistentIndex" | "membershipIndex">;
 
 /**
  * Checks the member list of a snapshot from the leader. Returning an error stops this member before
@@ -32,21 +49,28 @@ export class SnapshotService {
    * without this member's data (server/extensions/healing/founding.ts).
    */
   checkReceived: ReceivedCheck = () => undefined;
+  /**
+   * Healing sets this, to learn that the database contains entries up to `index` that the log does not
+   * have yet. It is called before the database's next commit (server/extensions/healing/log-end.ts).
+   */
+  onDatabaseAhead: (index: number) => void = () => {};
   readonly #owner: Owner;
+  readonly #position: Position;
   readonly #deps: MemberDeps;
   /** Undefined for a member whose backend lives in memory. */
   readonly #files: Snapshots | undefined;
   readonly #received: ReceivedDatabase;
   readonly #sending: SnapshotSending;
-  /** The database's consistent index when the member started. */
-  readonly #indexAtOpen: number;
+  /** The database's consistent index when it was opened or installed. */
+  #indexAtOpen: number;
   /** The index, term and members as of the backend's last commit. */
   #committed: CommittedState | undefined;
 
-  constructor(owner: Owner, deps: MemberDeps) {
+  constructor(owner: Owner, position: Position, deps: MemberDeps) {
     this.#owner = owner;
+    this.#position = position;
     this.#deps = deps;
-    this.#indexAtOpen = new ClusterRecords(owner.backend.backend).consistentIndex();
+    this.#indexAtOpen = position.consistentIndex;
     this.#files = this.#makeFiles();
     this.#received = new ReceivedDatabase({
       clock: deps.clock,
@@ -59,7 +83,7 @@ export class SnapshotService {
       clock: deps.clock,
       log: deps.log,
       durable: () => owner.backend.durable,
-      committed: () => this.#committed ?? this.#stateAtOpening(),
+      committed: () => this.#stateToSend(),
       authorsStamp: () => owner.authors?.snapshotStamp,
       send: (snapshot) => owner.peers?.transport.sendSnapshot(snapshot),
     });
@@ -77,8 +101,8 @@ export class SnapshotService {
 
   /** Makes a snapshot if enough entries were applied since the last one. */
   applied(index: number): void {
-    // After a restart, the members are loaded from the database, which is ahead of the entries that
-    // Raft replays. A snapshot of such an entry would have the member list of a later index. etcd
+    // The members were loaded from the database, which may be ahead of the entries that Raft hands
+    // out. A snapshot of such an entry would have the member list of a later index. etcd
     // 3.5, as a peer or after a rollback, takes its members from the snapshot, and would then
     // accept or reject the following membership changes differently.
     if (index >= this.#indexAtOpen) this.#files?.applied(index);
@@ -127,8 +151,34 @@ export class SnapshotService {
     );
   }
 
-  /** Puts a received database in place. `restore` rebuilds the member's state from it. */
-  install(snapshot: Snapshot, restore: (backend: BackendHost, prepared?: Prepared) => void): void {
+  /** Brings the member's state up to a durable snapshot, and returns that state's configuration. */
+  install(snapshot: Snapshot): ConfState {
+    const index = snapshotIndex(snapshot);
+    const prepared = this.#received.take(index);
+    // An earlier snapshot may have brought a database that is ahead of this one. Replacing it would take
+    // back revisions that clients have seen. A start after a crash would keep it too.
+    if (this.#position.consistentIndex > index) this.#keepDatabase(snapshot);
+    else this.#replaceDatabase(snapshot, prepared);
+    const held = this.#position.consistentIndex;
+    const isAhead = held > index;
+    this.#indexAtOpen = held;
+    this.#committed = undefined;
+    this.#files?.installed(index);
+    if (isAhead) this.onDatabaseAhead(held);
+    // Until our first commit, a start cannot tell whether the log must reach this database. A failed
+    // commit stops the member by itself.
+    this.#owner.backend.durable.commit(() => {});
+    return isAhead ? membersConfState(this.#owner.cluster.members()) : snapshotConfState(snapshot);
+  }
+
+  #keepDatabase(snapshot: Snapshot): void {
+    const old = v2ContentOf(snapshot);
+    if (old === undefined) return;
+    correctMembers(new ClusterRecords(this.#owner.backend.backend), old, this.#deps.log);
+    this.#owner.restoreMembers();
+  }
+
+  #replaceDatabase(snapshot: Snapshot, prepared: Prepared | undefined): void {
     const index = snapshotIndex(snapshot);
     const { databaseFile, failpoint, log } = this.#deps;
     failpoint?.("applyBeforeOpenSnapshot");
@@ -137,12 +187,11 @@ export class SnapshotService {
     log.info("applySnapshot: opened snapshot backend");
     const records = new ClusterRecords(backend.backend);
     const held = records.consistentIndex();
-    assert(held === index, "a snapshot's database stands at its index", held, index);
+    assert(held >= index, "a snapshot's database reaches its index", held, index);
     const old = v2ContentOf(snapshot);
     if (old !== undefined) correctMembers(records, old, log);
-    this.#committed = undefined;
-    restore(backend, this.#received.take(index));
-    this.#files?.installed(index);
+    // Another leader may have sent a different database under the same index while the first was read.
+    this.#owner.restoreFrom(backend, prepared?.consistentIndex === held ? prepared : undefined);
   }
 
   #makeFiles(): Snapshots | undefined {
@@ -160,6 +209,12 @@ export class SnapshotService {
       membership: () => this.#membership(),
     };
     return new Snapshots(deps, booted.snapshotIndex);
+  }
+
+  /** Returns undefined while the members lag behind the database (`Applier.restored`). Raft asks again. */
+  #stateToSend(): CommittedState | undefined {
+    if (this.#position.membershipIndex < this.#position.consistentIndex) return undefined;
+    return this.#committed ?? this.#stateAtOpening();
   }
 
   /** Returns the state with which the database was opened, for use until its first commit. */

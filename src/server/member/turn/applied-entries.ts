@@ -8,7 +8,6 @@ import {
   EntryType,
   type RawNode,
   type Snapshot,
-  snapshotConfState,
   snapshotIndex,
   snapshotTerm,
 } from "../../../core/raft/index.ts";
@@ -119,10 +118,10 @@ export class AppliedEntries {
   }
 
   /** Continues from an installed snapshot. */
-  installed(snapshot: Snapshot): void {
+  installed(snapshot: Snapshot, confState: ConfState): void {
     this.#index = snapshotIndex(snapshot);
     this.#term = snapshotTerm(snapshot);
-    this.#confState = snapshotConfState(snapshot);
+    this.#confState = confState;
     // The snapshot may contain any of these proposals, so none of them may be proposed again.
     for (const proposal of this.#open.inRaft()) proposal.isRepeatable = false;
   }

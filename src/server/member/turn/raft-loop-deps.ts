@@ -2,7 +2,13 @@
 import type { Id64 } from "../../../base/index.ts";
 import type { Applier, Outcome } from "../../../core/apply/index.ts";
 import type { EtcdError } from "../../../core/errors/index.ts";
-import type { MemoryStorage, Message, RawNode, Snapshot } from "../../../core/raft/index.ts";
+import type {
+  ConfState,
+  MemoryStorage,
+  Message,
+  RawNode,
+  Snapshot,
+} from "../../../core/raft/index.ts";
 import type { Clock, Failpoint, Log } from "../../../io/host/index.ts";
 import type { Wal } from "../../../io/wal/index.ts";
 
@@ -55,8 +61,8 @@ export interface RaftLoopDeps {
   readonly timeoutError: (sinceMs: number) => EtcdError;
   /** Makes a received snapshot durable, including its record in the log. */
   readonly saveSnapshot: (snapshot: Snapshot, done: (error: Error | undefined) => void) => void;
-  /** Replaces the member's state by that of a received snapshot. */
-  readonly installSnapshot: (snapshot: Snapshot) => void;
+  /** Replaces the member's state by that of a received snapshot. Returns that state's configuration. */
+  readonly installSnapshot: (snapshot: Snapshot) => ConfState;
   /**
    * Returns the index after which entries must stay in memory, for members that are receiving a
    * snapshot.

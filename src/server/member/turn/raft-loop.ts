@@ -446,7 +446,7 @@ export class RaftLoop {
 
   /** Replaces this member's state with a snapshot that is already durable. */
   #install(snapshot: Snapshot): void {
-    const { storage, installSnapshot } = this.#deps;
+    const { raft, storage, installSnapshot } = this.#deps;
     const index = snapshotIndex(snapshot);
     assert(
       index > this.#applied.index,
@@ -455,8 +455,9 @@ export class RaftLoop {
       this.#applied.index,
     );
     storage.applySnapshot(snapshot);
-    installSnapshot(snapshot);
-    this.#applied.installed(snapshot);
+    const confState = installSnapshot(snapshot);
+    raft.installedSnapshot(index, confState);
+    this.#applied.installed(snapshot, confState);
     this.#memory.installed(index);
     this.#reads.applied(index);
   }

@@ -45,7 +45,10 @@ export function* recovering(
     const { booted, correction } = yield* openingLog(deps, findingCluster);
     const records = new ClusterRecords(backend.host.backend);
     if (correction !== undefined) correctMembers(records, correction, deps.log);
-    const checked = healer.checkBooted(booted, records.consistentIndex());
+    const checked = healer.checkBooted(booted, {
+      consistentIndex: records.consistentIndex(),
+      isOurs: backend.stampedTxid > 0,
+    });
     const snapDirectory = `${deps.config.dataDirectory}/member/snap`;
     // Entries that etcd 3.5 or 3.6 has applied must not be replayed by our rules (see old-log.ts).
     // Those that the database already contains are dropped from the in-memory log.
@@ -74,7 +77,7 @@ function* openingLog(
   if (!isNew && new ClusterRecords(backend.host.backend).consistentIndex() > 0) {
     dropForeignMark({ disk: host.disk, directory: walDirectory, log }, backend.stampedTxid);
   }
-  let { correction } = deps;
+  let hasLaterEntries = false;
   const booted = openLog({
     disk: host.disk,
     clock: host.clock,
@@ -96,14 +99,16 @@ function* openingLog(
     recoverDatabase: (logBegins) => {
       const inspected = backend.host;
       const index = recoverDatabase(log, backend, logBegins);
-      // A power loss can undo the rename of an installed database, but keep its later commits. The
-      // correction then lists the members as of the snapshot, and would undo the changes since. That
-      // database needs none, because its members were corrected when it was first installed.
-      if (backend.host !== inspected && index > logBegins) correction = undefined;
+      hasLaterEntries = backend.host !== inspected && index > logBegins;
       return index;
     },
   });
-  return { booted, correction };
+  // A power loss can undo the rename of an installed database, but keep its later commits. The
+  // correction then lists the members as of the snapshot, and would undo the changes since. That
+  // database needs none, because its members were corrected when it was first installed. One that
+  // was already ahead when it arrived has no commit of ours, and still needs it.
+  const isCorrected = hasLaterEntries && backend.stampedTxid > 0;
+  return { booted, correction: isCorrected ? undefined : deps.correction };
 }
 
 /**
