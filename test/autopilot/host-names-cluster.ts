@@ -3,12 +3,18 @@ import assert from "node:assert/strict";
 import { cpSync, mkdtempDisposableSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
+import { etcdctl } from "../e2e/command.ts";
 import { lightWhenIdle, PutLoad } from "../e2e/put-load.ts";
 import { executable } from "../e2e/server-process.ts";
 import { type Attachment, Network } from "../long/deploy/network.ts";
 import { quorate } from "../operations/quorate.ts";
+import { scaled } from "../scale.ts";
 import { untilTrue } from "../until.ts";
 import { Fleet, type Machine, quick } from "./fleet.ts";
+
+/** How long each wrong answer lasts. */
+const wrongAnswerMs = scaled(7000, 30_000);
 
 using folder = mkdtempDisposableSync(join(tmpdir(), "quorate-names-"));
 const network = new Network(folder.path);
@@ -103,8 +109,8 @@ async function clone(): Promise<Machine> {
 
 async function staleNames(): Promise<Machine> {
   for (const machine of [a, b, c]) await machine.stop();
-  // Both peers of b connect to a wrong machine for it, and neither of those machines restarts.
-  publish({ a, b: c, c });
+  // Two pods have swapped their addresses. Both peers of b connect to c for it, and neither restarts.
+  publish({ a, b: c, c: b });
   fleet.start("abc");
   for (const machine of [a, c]) await machine.ready();
   publish({ a, b, c });
@@ -114,7 +120,39 @@ async function staleNames(): Promise<Machine> {
   return b;
 }
 
-const newcomer = await (process.argv[2] === "clone" ? clone() : staleNames());
+async function wrongNames(): Promise<Machine> {
+  const granted = await fleet.ctl("a", "lease", "grant", "600");
+  const lease = /lease ([0-9a-f]+) granted/.exec(granted)![1]!;
+  // Two of the three members forward each renewal to the leader.
+  const renewFor = async (ms: number): Promise<void> => {
+    const endMs = performance.now() + ms;
+    do {
+      await pause(ms / 4);
+      for (const { endpoint } of [a, b, c]) {
+        const { stdout, stderr } = await etcdctl(endpoint, [
+          "lease",
+          "keep-alive",
+          "--once",
+          lease,
+        ]);
+        assert.match(stdout, /TTL\(600\)/, stderr);
+      }
+    } while (performance.now() < endMs);
+  };
+  await renewFor(0);
+  // The fourth machine runs no process.
+  publish({ a: copy, b: copy, c: copy });
+  await renewFor(wrongAnswerMs);
+  publish({ a: b, b: c, c: a });
+  await renewFor(wrongAnswerMs);
+  publish({ a, b, c });
+  await renewFor(0);
+  assert.deepEqual(fleet.changes("abc"), []);
+  return c;
+}
+
+const scenarios = { clone, "stale-names": staleNames, "wrong-names": wrongNames };
+const newcomer = await scenarios[process.argv[2] as keyof typeof scenarios]();
 await load.stop();
 await load.check(newcomer.endpoint);
 process.stdout.write("passed\n");

@@ -12,7 +12,8 @@ const skip = tried.status !== 0 && "network namespaces need root and iproute2";
 
 const scenarios = {
   clone: "a clone with its original's host name stays refused until a move is declared",
-  "stale-names": "a lost member is replaced after the names have led to the wrong machines",
+  "stale-names": "a lost member is replaced after two pods have swapped their addresses",
+  "wrong-names": "leases are renewed while the names lead to nobody, and then to other members",
 };
 
 for (const [name, title] of Object.entries(scenarios)) {

@@ -8,7 +8,6 @@ import { connectTls, type TlsDialOptions } from "../x509/index.ts";
 import { type Dial, Dials } from "./dials.ts";
 import { Agent } from "./node-http.ts";
 import { nodeHttps } from "./node-tls.ts";
-import { PooledAddresses } from "./pooled-addresses.ts";
 import { type ClientTls, defaultTls } from "./tls/client-tls.ts";
 
 /** etcd's time limit for the TLS handshake. */
@@ -35,7 +34,6 @@ export class PeerAgents {
   readonly #dialsByAddress = new Map<string, Dials>();
   /** Sockets that are still connecting. No agent owns them yet, so `close` must destroy them. */
   readonly #dialling = new Set<Socket>();
-  readonly #addresses = new PooledAddresses(() => this.#closeOutdated());
   readonly #plain: PlainAgent;
   #secure: TlsAgent | undefined;
 
@@ -102,31 +100,15 @@ export class PeerAgents {
       if (error !== undefined) dials.failed(dial);
       // If its call was aborted, the connection becomes free for others on the next turn of the event
       // loop.
-      else setImmediate(() => this.#open(to, dials, dial, socket));
+      else setImmediate(() => this.#open(dials, dial, socket));
     });
     return undefined;
   }
 
-  #open(to: RequestOptions, dials: Dials, dial: Dial, socket: Socket): void {
+  #open(dials: Dials, dial: Dial, socket: Socket): void {
     if (socket.destroyed) return dials.failed(dial);
     socket.once("close", () => dials.closed());
-    this.#addresses.add(to.host ?? "", socket);
-    // This runs after the agent's own listener has returned the connection to the pool.
-    socket.on("free", () => {
-      if (this.#addresses.isOutdated(socket)) this.#closeOutdated();
-    });
     dials.connected(dial);
-  }
-
-  /** Closes the outdated connections that are idle. The others are closed when their requests end. */
-  #closeOutdated(): void {
-    const pools = [this.#plain, this.#secure].flatMap((agent) =>
-      Object.values(agent?.freeSockets ?? {}),
-    );
-    for (const socket of pools.flatMap((pool) => pool ?? [])) {
-      // The event takes it out of the pool now, instead of when it has closed.
-      if (this.#addresses.isOutdated(socket)) socket.destroy().emit("agentRemove");
-    }
   }
 
   /** Enforces the dial timeout. Calls `done` once, when the socket connects or fails. */

@@ -191,8 +191,10 @@ class NodePeerCall implements PeerCall {
 }
 
 function headOf(response: IncomingMessage): PeerAnswerHead {
+  const { socket } = response;
   return {
     status: response.statusCode ?? 0,
+    closeConnection: () => void socket.destroy(),
     header: (name) => {
       const value = response.headers[name.toLowerCase()];
       return Array.isArray(value) ? value.join(",") : (value ?? "");

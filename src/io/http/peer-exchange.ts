@@ -23,12 +23,16 @@ export interface PeerAnswerHead {
   readonly status: number;
   /** The field's value, or "" when there is none. */
   header(name: string): string;
+  /**
+   * Closes the connection that brought this response, so that the next request resolves the host name
+   * again. Call it no later than in `onEnd`, because another request may use the connection afterwards.
+   */
+  closeConnection?(): void;
 }
 
-/** The events of a call. None fires before `open` has returned, or after `abort`. */
 /**
- * No event follows `onEnd` or `onError`. A call that fails before any response also ends in
- * `onError`.
+ * The events of a call. None fires before `open` has returned, or after `abort`, `onEnd` or `onError`.
+ * A call that fails before any response also ends in `onError`.
  */
 export interface PeerCallEvents extends PeerBodyEvents {
   onHead(head: PeerAnswerHead): void;

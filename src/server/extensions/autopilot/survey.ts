@@ -124,9 +124,23 @@ export class Survey {
     const last = this.#answers.get(url);
     if (last === undefined) return;
     const content = read(answer, last);
+    if (!(answer instanceof Error) && this.#isFromWrongServer(url, content))
+      answer.closeConnection?.();
     const isSame = identityOf(last) === identityOf(content);
     const sinceMs = isSame ? last.sinceMs : this.#options.clock.nowMs();
     this.#answers.set(url, { ...content, sinceMs, askedMs });
+  }
+
+  /**
+   * Whether a stale DNS answer has led the connection for `url` to another server. The polls keep it
+   * busy, so it would never be replaced. Only the response may decide this. A later DNS answer may be the
+   * wrong one, and forwarded lease renewals depend on the same connections.
+   */
+  #isFromWrongServer(url: string, { report }: Content): boolean {
+    // A process that polls us from this URL has an autopilot, and would have sent a report.
+    if (report === undefined) return this.#callers.has(url);
+    const recorded = report.cluster?.members.find(({ id }) => id === report.id)?.peerUrls ?? [];
+    return !overlap([url], [...report.peerUrls, ...recorded]);
   }
 }
 
