@@ -246,7 +246,7 @@ const snapshotMutants = mutantsOf("seeds", [
     "snapshot-must-equal-its-database",
     "a member exits on a database that is ahead of its snapshot, which Go's etcd sends after a crash",
     "server/member/snapshot/snapshot-service.ts",
-    "assert(held >= index,",
+    "assert(covers(held, index, old),",
     "assert(held === index,",
   ],
 ]);

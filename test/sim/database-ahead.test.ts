@@ -70,6 +70,16 @@ class Scene {
     }
   }
 
+  /** The leader sends the true index, with a database that records an earlier one. */
+  understateIndex(): void {
+    const leader = this.cluster.leader!;
+    const { records } = leader.server!.database;
+    const save = records.saveConsistentIndex.bind(records);
+    records.saveConsistentIndex = (index, term) => save(index - 1, term);
+    leader.chooseLabel = (_, highest) => highest;
+    this.write(1);
+  }
+
   install(): void {
     const { cluster, late } = this;
     cluster.world.start(late);
@@ -146,6 +156,7 @@ for (const like of ["3.5", "3.6"] as const) {
     const { cluster, late, labelIndex } = scene;
     scene.install();
     const revision = late.server!.store.currentRevision;
+    late.server!.checkSnapshotsWith(() => new Error("an older member list proves nothing"));
     cluster.leader!.chooseLabel = () => labelIndex + 2;
     cluster.leader!.booted!.storage.compact(labelIndex + 2);
     cluster.passUntil(() => late.booted!.storage.lastIndex() === labelIndex + 2);
@@ -153,6 +164,26 @@ for (const like of ["3.5", "3.6"] as const) {
     scene.catchUp();
   });
 }
+
+test("a database that is behind its snapshot is accepted from etcd 3.5, which may send one", () => {
+  const scene = new Scene("3.5");
+  scene.understateIndex();
+  scene.cluster.world.start(scene.late);
+  scene.cluster.passUntil(() => scene.late.installs === 1);
+  scene.cluster.pass(500);
+  scene.restart({ power: true });
+  scene.catchUp();
+});
+
+test("from a later etcd it is refused, before any file is replaced", () => {
+  const scene = new Scene("3.6");
+  const { cluster, late } = scene;
+  scene.understateIndex();
+  cluster.world.start(late);
+  assert.throws(() => cluster.pass(5000), /snapshot is of entry \d+, but its database ends at \d+/);
+  scene.restart({ power: false });
+  assert.ok(late.stateIndex < scene.labelIndex);
+});
 
 test("no snapshot of its own gives an old entry the members of a later one", () => {
   const scene = new Scene("3.6");

@@ -46,9 +46,9 @@ export class ReceivedDatabase {
     this.#cancel = drive(this.#deps.clock, this.#preparing(index, done));
   }
 
-  /** The members in the database that was prepared last; undefined if it could not be read. */
-  get members(): readonly Member[] | undefined {
-    return this.#ready?.members;
+  /** The database that was prepared last; undefined if it could not be read. */
+  get prepared(): Prepared | undefined {
+    return this.#ready;
   }
 
   /** Removes and returns what was prepared for `index`. */

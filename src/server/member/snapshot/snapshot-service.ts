@@ -15,6 +15,7 @@ import {
   type Snapshot,
   snapshotConfState,
   snapshotIndex,
+  snapshotTerm,
 } from "../../../core/raft/index.ts";
 import { readV2Store, type StoredMembership, type V2Content } from "../../../io/snap/index.ts";
 import type { AuthorRecord } from "../../extensions/authors/index.ts";
@@ -135,11 +136,25 @@ export class SnapshotService {
   receive(snapshot: Snapshot, done: (error: Error | undefined) => void): void {
     this.#received.prepare(snapshotIndex(snapshot), () => {
       const old = v2ContentOf(snapshot);
-      const refusal =
-        this.#refuseV2Keys(old) ?? this.checkReceived(old?.members ?? this.#received.members);
+      const refusal = this.#refuseV2Keys(old) ?? this.#refuseDatabase(snapshotIndex(snapshot), old);
       if (refusal !== undefined) return done(refusal);
       this.#files?.saveReceived(snapshot, done);
     });
+  }
+
+  #refuseDatabase(index: number, old: V2Content | undefined): Error | undefined {
+    const ownIndex = this.#position.consistentIndex;
+    // A database that is ahead of the log may be newer than the leader's. It is then kept, and the
+    // leader's older member list proves nothing about it.
+    if (ownIndex > index && ownIndex > this.#deps.booted.storage.lastIndex()) return undefined;
+    const { prepared } = this.#received;
+    if (prepared !== undefined && !covers(prepared.consistentIndex, index, old)) {
+      return new Error(
+        `the leader's snapshot is of entry ${index}, but its database ends at ${prepared.consistentIndex}. ` +
+          "No file of this member was replaced. Check the leader's data with `quorate doctor`",
+      );
+    }
+    return this.checkReceived(old?.members ?? prepared?.members);
   }
 
   #refuseV2Keys(old: V2Content | undefined): Error | undefined {
@@ -187,8 +202,9 @@ export class SnapshotService {
     log.info("applySnapshot: opened snapshot backend");
     const records = new ClusterRecords(backend.backend);
     const held = records.consistentIndex();
-    assert(held >= index, "a snapshot's database reaches its index", held, index);
     const old = v2ContentOf(snapshot);
+    assert(covers(held, index, old), "a snapshot's database reaches its index", held, index);
+    if (held < index) records.saveConsistentIndex(index, snapshotTerm(snapshot));
     if (old !== undefined) correctMembers(records, old, log);
     // Another leader may have sent a different database under the same index while the first was read.
     this.#owner.restoreFrom(backend, prepared?.consistentIndex === held ? prepared : undefined);
@@ -238,6 +254,14 @@ export class SnapshotService {
     };
   }
 }
+
+/**
+ * Whether a database with the consistent index `held` has the effects of all entries up to `index`. Early
+ * patches of etcd 3.5 do not store the index of an entry that changes nothing, such as that of `alarm list`
+ * (applyEntryNormal of 3.5.4).
+ */
+const covers = (held: number, index: number, old: V2Content | undefined): boolean =>
+  held >= index || (held > 0 && old !== undefined);
 
 /**
  * Returns the snapshot's v2 store if the sender may be etcd 3.5, and otherwise undefined. In 3.5

@@ -189,6 +189,19 @@ test("overlapping requests may reach the leader in either order", () => {
   assert.deepEqual(all.answers, ["a ok", "b ok"]);
 });
 
+test("a read waits for the one before it if a restarted leader responds with a lower index", () => {
+  const all = rounds();
+  for (const [at, index] of [9, 8].entries()) {
+    all.join(String(index));
+    all.reads.start();
+    all.reads.confirm(index, all.asked[at]!);
+  }
+  all.reads.applied(8);
+  assert.deepEqual(all.answers, []);
+  all.reads.applied(9);
+  assert.deepEqual(all.answers, ["9 ok", "8 ok"]);
+});
+
 test("with lost, repeated and reordered responses, only a later request serves a read", () => {
   const step = fc.tuple(fc.constantFrom("join", "start", "tick", "respond"), fc.nat(5));
   fc.assert(

@@ -7,7 +7,7 @@
 // A slow round repeats its request. The response to a request is valid for every read that arrived
 // before the request was sent, including those in the next batch. A read therefore does not have to
 // wait for two slow rounds.
-import { assert, equalBytes } from "../../../base/index.ts";
+import { equalBytes } from "../../../base/index.ts";
 import { type EtcdError, errors } from "../../../core/errors/index.ts";
 
 export type ReadDone = (error: EtcdError | undefined) => void;
@@ -39,8 +39,6 @@ interface Request {
   readonly context: Uint8Array;
   /** How many of the waiting reads, counted from the oldest, had arrived when it was sent. */
   reads: number;
-  /** Another request was confirmed after this one was sent, so the leader may have seen them in either order. */
-  overlaps: boolean;
 }
 
 interface Confirmed {
@@ -58,7 +56,11 @@ export class ReadIndex {
   #forming: ReadDone[] = [];
   #inFlight: Batch | undefined;
   #requests: Request[] = [];
-  /** Batches that know their index and wait for it to be applied. They are served in order. */
+  /**
+   * Batches that know their index and wait for it to be applied. They are served in order, although a
+   * later one may have a lower index: requests can overtake each other, and a single voter of Go's etcd
+   * responds after a crash before it has regained its commit index.
+   */
   #confirmed: Confirmed[] = [];
   readonly #counts: ReadCounts;
 
@@ -92,7 +94,7 @@ export class ReadIndex {
 
   #ask(batch: Batch): void {
     const context = this.#round.nextContext();
-    this.#requests.push({ context, reads: this.waiting, overlaps: false });
+    this.#requests.push({ context, reads: this.waiting });
     batch.askedMs = this.#round.nowMs();
     this.#round.ask(context);
   }
@@ -104,15 +106,9 @@ export class ReadIndex {
   confirm(index: number, context: Uint8Array): void {
     const request = this.#requests.find((each) => equalBytes(each.context, context));
     if (request === undefined) return;
-    const last = this.#confirmed.at(-1);
-    if (last !== undefined && !request.overlaps)
-      assert(last.index <= index, "read indexes never go back");
     const reads = this.#takeOldest(request.reads);
     this.#confirmed.push({ index, reads });
-    for (const each of this.#requests) {
-      each.reads -= reads.length;
-      each.overlaps = true;
-    }
+    for (const each of this.#requests) each.reads -= reads.length;
     this.#requests = this.#requests.filter((each) => each.reads > 0);
   }
 
