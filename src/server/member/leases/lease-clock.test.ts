@@ -448,6 +448,22 @@ test("a stall while the leader confirms its leadership expires no further lease"
   assert.deepEqual(member.revoked, [1n]);
 });
 
+test("a renewal that has waited through a stall is not confirmed by old heartbeat responses", () => {
+  const { clock, lessor, member, leaseClock } = host(0);
+  lessor.grant(1n, 60, 0);
+  const answers: unknown[] = [];
+  member.hasRecentQuorum = false;
+  leaseClock.renewals.renew(1n, (outcome) => answers.push(outcome), isOver);
+  member.reads = [];
+  clock.pause(5000);
+  member.hasRecentQuorum = true;
+  clock.advance(100);
+  assert.deepEqual(answers, []);
+  lessor.demote();
+  for (const done of member.reads.splice(0)) done(undefined);
+  assert.deepEqual(answers, [errors.notPrimaryLessor()]);
+});
+
 test("a waiting renewal sees the heartbeat responses that a slow leader reads after its tick", () => {
   const { clock, member, leaseClock } = host(1);
   const answers: unknown[] = [];

@@ -192,9 +192,8 @@ export class LeaseRenewals {
     if (!this.#lessor.isPrimary) return done(errors.notPrimaryLessor());
     const status = this.#lessor.status(id, nowMs);
     if (status === "unknown" && isApplied) return this.#confirmUnknown(id, done, isAbandoned);
-    if (status === "alive" || status === "checkpointed") {
-      return this.#renewHere(id, done, isAbandoned);
-    }
+    // The member may have stalled during the wait, and the responses that it reads then may be old.
+    if (status === "alive" || status === "checkpointed") return this.renew(id, done, isAbandoned);
     if (status === "unknown" && nowMs >= one.endMs) {
       return done(errors.timeoutWaitAppliedIndex());
     }
