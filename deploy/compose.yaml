@@ -5,6 +5,8 @@ name: quorate
 x-member: &member
   image: ${QUORATE_IMAGE:-localhost/quorate:0.8.0}
   restart: unless-stopped
+  # On a busy machine, an orderly stop can take longer than the default of 10 s.
+  stop_grace_period: 30s
   user: "999:999"
   read_only: true
   cap_drop: [ALL]

@@ -43,7 +43,8 @@ export class RenewalTimes {
 
   /**
    * Returns the time until the next lease has used two thirds of its TTL, or Infinity if all of them have.
-   * Clients renew after a third or a half.
+   * Most clients renew after a third or a half. For one that renews later, such as etcd-cpp-apiv3, the
+   * whole time passes.
    */
   untilExpected(nowMs: number): number {
     const waitsMs = [...this.#last.values()].map(
