@@ -131,6 +131,12 @@ test("connections cut at any byte lose messages, but never duplicate, reorder or
       [MessageType.MsgApp, 0],
       [MessageType.MsgVote, 0],
     ]);
+    const arrivalCounts = new Map<number, number>();
+    for (const { index } of pair.raftB.messages) {
+      arrivalCounts.set(index, (arrivalCounts.get(index) ?? 0) + 1);
+    }
+    const repeated = [...arrivalCounts].filter(([, count]) => count > 1);
+    assert.deepEqual(repeated, [], `seed ${seed}: each message arrives once, by either way`);
     let streamed = 0;
     for (const message of pair.raftB.messages) {
       checkWhole(message);
