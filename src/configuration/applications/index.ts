@@ -3,6 +3,8 @@
 // reads, under the user's own login, and reports what the user may not read as unknown. Its messages never
 // contain a stored value.
 export type { KeyChange } from "./changed-environments.ts";
+export { type Check, checkChanges, type CheckedKey } from "./check/changes.ts";
+export type { Verdict } from "./check/verdict.ts";
 export {
   type Definition,
   definitionFormats,
@@ -26,4 +28,9 @@ export {
 export { settingNameOf } from "./naming.ts";
 export type { ReadAtOptions, ReadOptions } from "./read-options.ts";
 export { differsOnPurpose, type Reader, readersOf } from "./readers.ts";
+export { helpOf, type SettingHelp } from "./schema/help.ts";
+export { type MissingSetting, missingSettings } from "./schema/missing.ts";
+export { parseSchema, type Schema } from "./schema/parse.ts";
+export { readSchema, type StoredSchema } from "./schema/read.ts";
+export { type WriteOnlyRule, writeOnlyRuleOf } from "./schema/write-only.ts";
 export { readTable, type Row, type SettingsTable } from "./table.ts";

@@ -146,7 +146,7 @@ export async function readApplication(
 export async function readApplications(
   etcd: Etcd,
   options: ReadOptions = {},
-): Promise<KnownApplications> {
+): Promise<KnownApplications & { readonly revision: number }> {
   const applications: Application[] = [];
   const invalid: InvalidApplication[] = [];
   let bytes = 0;
@@ -164,5 +164,5 @@ export async function readApplications(
     bytes < definitionsBytesMax
   );
   const isComplete = page.next === undefined && !page.mayHideSome && invalid.length === 0;
-  return { applications, invalid, isComplete };
+  return { applications, invalid, isComplete, revision: page.revision };
 }

@@ -17,3 +17,7 @@ export function fileRuleOf(definition: Definition): (name: string) => boolean {
   const names = new Set(definition.files.map((file) => settingNameOf(definition, file)));
   return (name) => definition.format === "raw" || names.has(name);
 }
+
+/** All spellings of a name have the same letters, such as `db/max-size`, `DB_MAX_SIZE` and `db.maxSize`. */
+export const lettersOf = (name: string): string =>
+  name.toLowerCase().replaceAll(/[^\p{L}\p{N}]/gu, "");

@@ -1,0 +1,124 @@
+// Validates a value with the library, and finds out in which parts it fails.
+import { validate } from "@cfworker/json-schema";
+import { isObject } from "../json.ts";
+import { expectationOf, shown } from "../schema/expectation.ts";
+import { nearestPath } from "../schema/nearest-name.ts";
+import {
+  allowsType,
+  isDeclared,
+  itemOf,
+  keywordIn,
+  memberOf,
+  requiredNames,
+  type Rules,
+  type Step,
+} from "../schema/rules.ts";
+
+const problemsMax = 5;
+
+/** The validator could not apply the rules. The message says why, in our words. */
+export class UnusableRulesError extends Error {}
+
+function causeOf(error: unknown): string {
+  if (error instanceof RangeError)
+    return "the schema's references form a cycle, or the value is nested too deeply";
+  if (error instanceof SyntaxError) return "the schema has a pattern that JavaScript cannot read";
+  return "the schema has a reference that is not a path within it";
+}
+
+/** @throws UnusableRulesError */
+export function fits(
+  value: unknown,
+  { schema: { draft, references }, subschemas }: Rules,
+): boolean {
+  try {
+    return subschemas.every((subschema) => validate(value, subschema, draft, references).valid);
+  } catch (error) {
+    throw new UnusableRulesError(causeOf(error));
+  }
+}
+
+export interface Disclosure {
+  /** The schema marks the value as `writeOnly`. */
+  readonly isSecret: boolean;
+  /** The names in a file are those of settings. In any other value, an undeclared name is part of the data. */
+  readonly isFile: boolean;
+}
+
+export function demandOf(rules: Rules, disclosure: Pick<Disclosure, "isSecret">): string {
+  const expected = expectationOf(rules, disclosure);
+  return expected === undefined ? "does not fit the schema" : `must be ${expected}`;
+}
+
+interface Child {
+  readonly value: unknown;
+  readonly step: Step;
+  readonly label: string;
+  readonly name?: string;
+}
+
+const joined = (label: string, name: string): string => (label === "" ? name : `${label}.${name}`);
+
+function* childrenOf(
+  value: unknown,
+  rules: Rules,
+  label: string,
+  { isFile, isSecret }: Disclosure,
+): Generator<Child> {
+  if (Array.isArray(value) && allowsType(rules, "array")) {
+    for (const [index, item] of value.entries())
+      yield { value: item, step: itemOf(rules, index), label: `${label}[${index}]` };
+  } else if (isObject(value) && allowsType(rules, "object")) {
+    for (const [name, member] of Object.entries(value)) {
+      // A typing mistake in YAML can make a value part of a name, as in `{password:abc}`.
+      const isShown = isDeclared(rules, name) || (isFile && !isSecret && /^[\w.-]+$/.test(name));
+      const childLabel = joined(label, isShown ? shown(name) : "*");
+      yield { value: member, step: memberOf(rules, name), label: childLabel, name };
+    }
+  }
+}
+
+/** Yields what is wrong with the items or members of a value that does not fit. */
+function* innerProblems(
+  value: unknown,
+  rules: Rules,
+  label: string,
+  outer: Disclosure,
+): Generator<string> {
+  const disclosure = {
+    ...outer,
+    isSecret: outer.isSecret || keywordIn(rules, "writeOnly") === true,
+  };
+  for (const child of childrenOf(value, rules, label, disclosure)) {
+    const { step, name } = child;
+    if (step === "forbidden") {
+      const nearest = name === undefined ? undefined : nearestPath(rules, [name]);
+      const hint = nearest === undefined ? "" : ` (did you mean ${shown(nearest.join("."))}?)`;
+      yield `${child.label} is not allowed${hint}`;
+    } else if (step !== "undecided" && !fits(child.value, step)) {
+      const inner = firstProblems(innerProblems(child.value, step, child.label, disclosure));
+      const isSecret = disclosure.isSecret || keywordIn(step, "writeOnly") === true;
+      yield* inner.length > 0 ? inner : [`${child.label} ${demandOf(step, { isSecret })}`];
+    }
+  }
+  if (!isObject(value) || !allowsType(rules, "object")) return;
+  for (const name of requiredNames(rules))
+    if (!Object.hasOwn(value, name)) yield `${joined(label, shown(name))} is missing`;
+}
+
+function firstProblems(problems: Iterable<string>): string[] {
+  const first: string[] = [];
+  for (const problem of problems) if (first.push(problem) === problemsMax) break;
+  return first;
+}
+
+/**
+ * Words what is wrong with a value that does not fit.
+ *
+ * @throws UnusableRulesError
+ */
+export function misfitOf(value: unknown, rules: Rules, disclosure: Disclosure): string {
+  const problems = firstProblems(innerProblems(value, rules, "", disclosure));
+  if (problems.length === 0) return demandOf(rules, disclosure);
+  return `does not fit the schema: ${problems.join("; ")}`;
+}

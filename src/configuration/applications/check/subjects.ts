@@ -1,0 +1,66 @@
+// Chooses the settings that a set of changes needs to have checked in one environment.
+import { equalBytes } from "../../../base/index.ts";
+import { pathOf } from "../../../settings/index.ts";
+import type { ChangedEnvironment, Transition } from "../changed-environments.ts";
+import type { KnownApplications } from "../list.ts";
+import { fileRuleOf } from "../naming.ts";
+import { readersOf } from "../readers.ts";
+import { isFlat } from "../schema/locate.ts";
+import type { CheckedSetting } from "./setting.ts";
+
+interface Candidate {
+  readonly key: Uint8Array;
+  readonly prefix: string;
+  readonly name: string;
+  readonly keyName: string;
+  readonly value: Uint8Array;
+}
+
+export interface Subject extends CheckedSetting {
+  readonly key: Uint8Array;
+}
+
+/** A key that a later prefix overrides is included, because it applies as soon as the override is deleted. */
+export const writtenSettings = ({ changes }: ChangedEnvironment): Candidate[] =>
+  changes.flatMap(({ key, prefix, setting, wanted }) =>
+    setting && wanted ? [{ key, prefix, ...setting, value: wanted.value }] : [],
+  );
+
+/** Returns the stored values that begin to apply, because their override is deleted. */
+const uncoveredSettings = ({ before, after }: Transition): Candidate[] =>
+  [...after.settings.values()].filter(({ name, key, modRevision }) => {
+    const earlier = before.settings.get(name);
+    return modRevision !== 0 && (earlier === undefined || !equalBytes(earlier.key, key));
+  });
+
+function excuseOf(
+  { key, keyName, prefix }: Candidate,
+  { application, environment }: ChangedEnvironment,
+  { known, hasUnread }: { readonly known: KnownApplications; readonly hasUnread: boolean },
+): string | undefined {
+  const other = readersOf(known.applications, key).find((each) => each.application !== application);
+  if (other !== undefined) return `the application ${other.application.name} also reads it`;
+  // An environment's last prefix is taken to be its own. Otherwise a team that may read only its own
+  // definition would never hear of a typing mistake.
+  if (!known.isComplete && prefix !== environment.prefixes.at(-1))
+    return "it may belong to an application whose definition could not be read";
+  if (hasUnread && !isFlat(application.definition) && /[.[]/.test(keyName))
+    return "it may override another spelling in a prefix that could not be read";
+  return undefined;
+}
+
+export function subjectsOf(
+  changed: ChangedEnvironment,
+  transition: Transition,
+  known: KnownApplications,
+): Subject[] {
+  const { definition } = changed.application;
+  const { settings, unread } = transition.after;
+  const isFile = fileRuleOf(definition);
+  return [...writtenSettings(changed), ...uncoveredSettings(transition)].map((candidate) => {
+    const { key, name, keyName, value } = candidate;
+    const path = settings.get(name)?.path ?? pathOf(keyName, definition.separator);
+    const excuse = excuseOf(candidate, changed, { known, hasUnread: unread.length > 0 });
+    return { key, keyName, path, value, isFile: isFile(name), excuse };
+  });
+}

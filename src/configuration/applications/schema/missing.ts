@@ -1,0 +1,94 @@
+// Finds the required settings that an environment lacks.
+import type { Definition } from "../definition.ts";
+import type { EffectiveSetting, EffectiveSettings } from "../effective.ts";
+import { fileRuleOf, nameOfPath } from "../naming.ts";
+import { isFlat, locate } from "./locate.ts";
+import type { Schema } from "./parse.ts";
+import { hasType, keywordIn, memberOf, requiredNames, rootRulesOf, type Rules } from "./rules.ts";
+
+const missingMax = 1000;
+const depthMax = 20;
+const absentNamesMax = 20_000;
+
+export interface MissingSetting {
+  readonly name: string;
+  readonly keyName: string;
+  readonly path: readonly string[];
+}
+
+/** The settings that exist below one name, in the schema's spelling. A single value has no members. */
+type Members = Map<string, Members | "value">;
+
+/** Defaults often have an empty map for a later prefix to fill. */
+export const isEmptyMap = (value: Uint8Array): boolean =>
+  value.length === 2 && Buffer.from(value).toString() === "{}";
+
+function membersOf(
+  settings: Iterable<EffectiveSetting>,
+  pathOf: (setting: EffectiveSetting) => readonly string[],
+): Members {
+  const root: Members = new Map();
+  for (const setting of settings) {
+    const path = pathOf(setting);
+    let members = root;
+    for (const [depth, name] of path.entries()) {
+      const isValue = depth === path.length - 1 && !isEmptyMap(setting.value);
+      const next = members.get(name) ?? (isValue ? "value" : new Map());
+      members.set(name, next);
+      if (next === "value") break;
+      members = next;
+    }
+  }
+  return root;
+}
+
+/** Returns the paths of what is missing. A missing object is named by its own required settings. */
+function missingPaths(root: Rules, existing: Members, definition: Definition): string[][] {
+  const paths: string[][] = [];
+  let absentNamesLeft = absentNamesMax;
+  const visit = (rules: Rules, members: Members, path: readonly string[]): void => {
+    if (path.length === depthMax) return;
+    for (const [name, inner] of members) {
+      const step = inner === "value" ? "undecided" : memberOf(rules, name);
+      if (inner !== "value" && typeof step !== "string") visit(step, inner, [...path, name]);
+    }
+    for (const name of requiredNames(rules).filter((each) => !members.has(each))) {
+      if (--absentNamesLeft < 0) return;
+      const step = memberOf(rules, name);
+      if (typeof step !== "string" && keywordIn(step, "default") !== undefined) continue;
+      const isGroup = typeof step !== "string" && hasType(step, "object");
+      const count = paths.length;
+      if (isGroup) visit(step, new Map(), [...path, name]);
+      // Variables and properties cannot express an empty object, so the program must supply it.
+      if (paths.length === count && !(isGroup && isFlat(definition))) paths.push([...path, name]);
+    }
+  };
+  visit(root, existing, []);
+  return paths;
+}
+
+/**
+ * Returns the settings that are required, have no default and are absent. Returns undefined if that is
+ * unknown, because a prefix is unread or a whole file may set them.
+ */
+export function missingSettings(
+  schema: Schema,
+  definition: Definition,
+  { settings, unread }: EffectiveSettings,
+): MissingSetting[] | undefined {
+  if (unread.length > 0 || [...settings.keys()].some(fileRuleOf(definition))) return undefined;
+  const pathInSchema = ({ path }: EffectiveSetting): readonly string[] => {
+    if (!isFlat(definition)) return path;
+    const location = locate(schema, definition, path);
+    return location.kind === "found" ? location.place.path : [];
+  };
+  const existing = membersOf(settings.values(), pathInSchema);
+  return missingPaths(rootRulesOf(schema), existing, definition)
+    .map((path) => ({
+      name: nameOfPath(definition, path),
+      keyName: path.join(definition.separator),
+      path,
+    }))
+    .filter(({ name }) => !(isFlat(definition) && settings.has(name)))
+    .slice(0, missingMax);
+}

@@ -1,0 +1,42 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { definitionOf } from "../applications.fixture.ts";
+import { bytesOf, fromPydantic, fromZod } from "./schemas.fixture.ts";
+import { writeOnlyRuleOf } from "./write-only.ts";
+
+function assertHidden(document: object, expected: { hidden: string; shown: string }): void {
+  const rule = writeOnlyRuleOf(definitionOf({ files: ["values.yaml"] }), bytesOf(document));
+  const hides = (entry: string): boolean => {
+    const [key = "", value = "x"] = entry.split("=");
+    return rule(Buffer.from(key), Buffer.from(value));
+  };
+  const entries = `${expected.hidden} ${expected.shown}`.split(" ");
+  assert.equal(entries.filter(hides).join(" "), expected.hidden);
+}
+
+test("writeOnly hides every spelling of a setting, in each of the application's prefixes", () => {
+  assertHidden(fromZod, {
+    hidden: "prod/db/login common/db.login staging/DB_LOGIN prod/dbLogin prod/DB__LOGIN",
+    shown: "prod/db/host prod/db/login_url prod/login other/db/login",
+  });
+});
+
+test("writeOnly hides entries of maps and lists, and values that may contain them", () => {
+  assertHidden(fromZod, {
+    hidden:
+      "prod/users/ann/phrase prod/servers[0].seal prod/servers=[{}] prod/db={} prod/values.yaml",
+    shown: "prod/users/ann/age prod/servers[0].port prod/weights={}",
+  });
+  assertHidden(fromPydantic, {
+    hidden: "prod/mail/phrase prod/partners/acme prod/PARTNERS_BIG_CORP prod/db/login",
+    shown: "prod/mail/relay prod/limits/acme",
+  });
+});
+
+test("a secret object hides all below it, even in a broken or cyclic schema", () => {
+  const properties = { vault: { writeOnly: true }, next: { $ref: "#" }, pool: { type: "int" } };
+  assertHidden(
+    { properties },
+    { hidden: "prod/vault/a/b prod/next/next/vault", shown: "prod/vaults prod/pool" },
+  );
+});

@@ -1,0 +1,128 @@
+// Decides which stored keys a schema marks as secrets. Unlike the check, this errs towards a match: it follows
+// every alternative, ignores case and punctuation, and also reads a schema that is too broken for a check.
+import { pathOf } from "../../../settings/index.ts";
+import type { Definition } from "../definition.ts";
+import { type Fields, isObject, parseObject } from "../json.ts";
+import { fileRuleOf, lettersOf, settingNameOf } from "../naming.ts";
+import { resolveReference } from "./references.ts";
+
+const stepsMax = 10_000;
+
+interface Edge {
+  readonly to: Fields;
+  /** The letters of a member's name, nothing for the same place, or undefined for any name or index. */
+  readonly letters: string | undefined;
+}
+
+const samePlace = ["allOf", "anyOf", "oneOf", "if", "then", "else"];
+const anyName = `additionalProperties unevaluatedProperties items prefixItems additionalItems
+  unevaluatedItems contains`.split(/\s+/);
+const scalarTypes = new Set<unknown>(["string", "number", "integer", "boolean"]);
+
+const entriesOf = (map: unknown): [string, unknown][] => (isObject(map) ? Object.entries(map) : []);
+
+function edgesOf(root: Fields, subschema: Fields): Edge[] {
+  const edgesTo = (targets: unknown[], letters: string | undefined): Edge[] =>
+    targets.flat().flatMap((to) => (isObject(to) ? [{ to, letters }] : []));
+  const valuesOf = (keyword: string): unknown[] =>
+    entriesOf(subschema[keyword]).map(([, to]) => to);
+  const reference = subschema["$ref"];
+  return [
+    ...edgesTo(typeof reference === "string" ? [resolveReference(root, reference)] : [], ""),
+    ...samePlace.flatMap((keyword) => edgesTo([subschema[keyword]], "")),
+    ...edgesTo([...valuesOf("dependentSchemas"), ...valuesOf("dependencies")], ""),
+    ...anyName.flatMap((keyword) => edgesTo([subschema[keyword]], undefined)),
+    ...edgesTo(valuesOf("patternProperties"), undefined),
+    ...entriesOf(subschema["properties"]).flatMap(([name, to]) => edgesTo([to], lettersOf(name))),
+  ];
+}
+
+const isWriteOnly = (subschema: Fields): boolean => Boolean(subschema["writeOnly"]);
+
+/** Returns the subschemas that are or contain a secret, each with the edges that lead to one. */
+function secretGraphOf(root: Fields): Map<Fields, Edge[]> {
+  const incoming = new Map<Fields, { from: Fields; edge: Edge }[]>([[root, []]]);
+  for (const from of incoming.keys()) {
+    for (const edge of edgesOf(root, from)) {
+      if (!incoming.has(edge.to)) incoming.set(edge.to, []);
+      incoming.get(edge.to)!.push({ from, edge });
+    }
+  }
+  const secrets = [...incoming.keys()].filter(isWriteOnly);
+  const graph = new Map(secrets.map((secret) => [secret, [] as Edge[]]));
+  for (const to of graph.keys()) {
+    for (const { from, edge } of incoming.get(to)!) {
+      if (!graph.has(from)) graph.set(from, []);
+      graph.get(from)!.push(edge);
+    }
+  }
+  return graph;
+}
+
+interface Spelling {
+  readonly letters: string;
+  /** The positions in `letters` at which a word ends. */
+  readonly wordEnds: readonly number[];
+  /** The value may be a list or an object. */
+  readonly mayHaveMembers: boolean;
+}
+
+function spellingOf(path: readonly string[], value: Uint8Array | undefined): Spelling {
+  const wordEnds: number[] = [];
+  let letters = "";
+  for (const word of path.join("/").split(/[^\p{L}\p{N}]+/u)) {
+    letters += lettersOf(word);
+    wordEnds.push(letters.length);
+  }
+  const text = value && Buffer.from(value).toString();
+  return { letters, wordEnds, mayHaveMembers: text === undefined || /^\s*[[{]|:\s/.test(text) };
+}
+
+function reachesSecret(graph: Map<Fields, Edge[]>, root: Fields, spelling: Spelling): boolean {
+  const { letters, wordEnds, mayHaveMembers } = spelling;
+  const visited = new Map<Fields, Set<number>>();
+  const pending = [{ subschema: root, at: 0 }];
+  for (const { subschema, at } of pending) {
+    if (pending.length > stepsMax) return true;
+    const positions = visited.get(subschema) ?? new Set();
+    if (positions.has(at)) continue;
+    visited.set(subschema, positions.add(at));
+    if (at === letters.length && (mayHaveMembers || isWriteOnly(subschema))) return true;
+    // `token/0` may be a part of a secret `token`, but `token_url` is not a part of a secret string.
+    const isAbove = !scalarTypes.has(subschema["type"]) && (at === 0 || wordEnds.includes(at));
+    if (isAbove && isWriteOnly(subschema)) return true;
+    for (const { to, letters: name } of graph.get(subschema)!) {
+      if (pending.length > stepsMax) return true;
+      if (name === undefined)
+        for (const end of wordEnds.filter((each) => each > at))
+          pending.push({ subschema: to, at: end });
+      else if (letters.startsWith(name, at)) pending.push({ subschema: to, at: at + name.length });
+    }
+  }
+  return false;
+}
+
+/** Without a value, the rule assumes that the key holds a list or an object. */
+export type WriteOnlyRule = (key: Uint8Array, value?: Uint8Array) => boolean;
+
+/**
+ * The rule is true for every spelling of a `writeOnly` setting in any of the application's prefixes, for
+ * what lies below one, and for a list, object or whole file that may contain one.
+ */
+export function writeOnlyRuleOf(definition: Definition, schemaBytes: Uint8Array): WriteOnlyRule {
+  const parsed = parseObject(schemaBytes);
+  const root = "problem" in parsed ? {} : parsed.fields;
+  const graph = secretGraphOf(root);
+  if (!graph.has(root)) return () => false;
+  const prefixes = [...new Set(definition.environments.flatMap((each) => each.prefixes))];
+  const isFile = fileRuleOf(definition);
+  return (key, value) => {
+    const text = Buffer.from(key).toString();
+    return prefixes.some((prefix) => {
+      if (!text.startsWith(prefix)) return false;
+      const keyName = text.slice(prefix.length);
+      if (isFile(settingNameOf(definition, keyName))) return true;
+      return reachesSecret(graph, root, spellingOf(pathOf(keyName, definition.separator), value));
+    });
+  };
+}
