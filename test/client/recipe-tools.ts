@@ -39,5 +39,7 @@ function pythonPackage(name: string, version: string): string {
 
 export const pythonClient = (): string => pythonPackage("etcd3gw", "2.7.0");
 
+export const pydantic = (): string => pythonPackage("pydantic-settings", "2.17.0");
+
 export const pythonParsers = (): string =>
   [pythonPackage("PyYAML", "6.0.3"), pythonPackage("python-dotenv", "1.2.2")].join(":");

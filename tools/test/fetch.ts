@@ -1,6 +1,11 @@
 // npm run test:fetch: downloads what the end-to-end tests need, after set-up has built the Go programs.
 import { execFileSync } from "node:child_process";
-import { pythonClient, pythonParsers, whyNoPytest } from "../../test/client/recipe-tools.ts";
+import {
+  pydantic,
+  pythonClient,
+  pythonParsers,
+  whyNoPytest,
+} from "../../test/client/recipe-tools.ts";
 import { fetchedVersions, npmTool } from "../../test/npm-tool.ts";
 import { nodeFolder, nodeVersions } from "../../test/package/nodes.ts";
 import { goModuleFolder } from "../../test/peers/go-module.ts";
@@ -21,4 +26,5 @@ if (whyNoSpringBoot() === false) springBoot();
 if (whyNoPytest() === false) {
   pythonClient();
   pythonParsers();
+  pydantic();
 }

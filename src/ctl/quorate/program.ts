@@ -67,6 +67,11 @@ const diff: CommandSpec = {
       : (await import("./run/revisions.ts")).diff(call),
 };
 
+const validate = bool(
+  "validate",
+  "write nothing if a changed setting does not fit its application's schema, or has no readable schema",
+);
+
 const promote: CommandSpec = {
   use: "promote [options] <source prefix> <target prefix> [name]...",
   short: "Copy chosen keys from one environment to another, in one transaction",
@@ -82,6 +87,7 @@ const promote: CommandSpec = {
       "at",
       "take the source as it was at this revision or time, and refuse if the target has changed since",
     ),
+    validate,
     dryRun,
     full,
     json,
@@ -236,6 +242,7 @@ A directory is imported with one value for each file.`,
     ),
     bool("if-absent", "do not overwrite existing keys"),
     bool("force", "has no effect: an import overwrites existing keys by default"),
+    validate,
     ...writeFlags.filter(({ name }) => name !== "force"),
   ],
   arguments: atLeast(1),

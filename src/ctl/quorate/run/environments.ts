@@ -169,6 +169,10 @@ export const promote = (call: Call): Promise<number | void> =>
     await checkSource(call, etcd, environments, at, changes);
     const tooLarge = whyTooLarge(changes);
     if (tooLarge !== undefined) throw new ExitError(1, `nothing was promoted: ${tooLarge}`);
+    // Only two commands need the validator, so it is loaded late.
+    const { checkSchemas } = await import("./schema-check.ts");
+    const targets = [environments.target];
+    await checkSchemas(call, etcd, settings, { verb: "promoted", changes, targets });
     const record = await planRecord(call, etcd, settings, changes);
     if (record?.request !== undefined) warnOfEqualKeys(call, environments, names, changes);
     const writes = changes.length > 0 && !call.flags.bool("dry-run");

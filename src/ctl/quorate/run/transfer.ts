@@ -48,6 +48,10 @@ export const importKeys = (call: Call): Promise<number | void> =>
       throw new ExitError(128, "--if-absent and --force cannot be used together");
     const plan = await planWrites(etcd, combined.keys, { ...planOptionsOf(call), ifAbsent });
     const storedNotes = await storedKeyNotes(etcd, combined, { ...options, ifAbsent });
+    // Only two commands need the validator, so it is loaded late.
+    const { checkSchemas } = await import("./schema-check.ts");
+    const targets = combined.keys.map(({ key }) => key);
+    await checkSchemas(call, etcd, settings, { verb: "imported", changes: plan.changes, targets });
     const existing = plan.leftOut.filter(({ reason }) => reason === "exists").length;
     const leased = plan.leftOut.filter(({ reason }) => isLeaseReason(reason));
     const summaryOf = (count: number, verb: string, appeared = 0): string =>
