@@ -50,24 +50,28 @@ function useDelivery(change: Change): Answer<"delivery"> | undefined {
   return answer;
 }
 
-const keptFile = "It keeps its old file.";
+const keptFile = "It keeps its old settings.";
 
 const states: Record<DeliveryRow["state"], readonly [tone: string, label: string, text: string]> = {
-  gone: ["bad", "gone", "Its renderer has died or cannot reach the cluster."],
+  gone: ["bad", "gone", "Its process has died or cannot reach the cluster."],
   "reload-failed": ["bad", "reload failed", "Its reload command fails, and is being retried."],
   unreachable: ["bad", "stale", `It cannot read the keys in time. ${keptFile}`],
   "read-refused": ["bad", "stale", `The cluster refuses to let it read the keys. ${keptFile}`],
   "no-keys": ["bad", "stale", `One of its prefixes has no keys. ${keptFile}`],
-  "invalid-settings": ["bad", "stale", `The keys cannot be written in its format. ${keptFile}`],
+  "invalid-settings": ["bad", "stale", `The keys do not fit its format or its schema. ${keptFile}`],
   "check-failed": ["bad", "stale", `Its check command rejects the new content. ${keptFile}`],
   "write-failed": ["bad", "stale", "It cannot write its file."],
   stale: ["bad", "stale", keptFile],
   waiting: ["warn", "waiting", "It has not reported this change yet."],
   skipped: ["warn", "skipped", "Its --allow keeps all or part of this change out of its file."],
   overridden: ["warn", "overridden", "A later prefix overrides all or part of this change."],
-  "no-effect": ["accent", "no effect", "It has read this change, and its file stayed the same."],
+  "no-effect": [
+    "accent",
+    "no effect",
+    "It has read this change, and its settings stayed the same.",
+  ],
   delivered: ["good", "delivered", ""],
-  stopped: ["neutral", "stopped", "Its renderer was stopped, so it is not counted."],
+  stopped: ["neutral", "stopped", "Its process was stopped, so it is not counted."],
 };
 
 function reasonOf({ state, hasChange, isFailing, staleCode }: DeliveryRow): string {
