@@ -88,6 +88,8 @@ export type { LockOptions } from "./recipes/claim-queue.ts";
 export type { RegisterOptions, Registration, Registry } from "./recipes/registry.ts";
 export type { Permit, Semaphore } from "./recipes/semaphore.ts";
 export type { CallOptions } from "./options.ts";
+export type { LiveSettings } from "./settings/live-settings.ts";
+export type { SettingsOptions } from "./settings/options.ts";
 export type { TlsOptions } from "./tls.ts";
 export type { Draft } from "./transact.ts";
 export type { Change, View, ViewOptions } from "./view.ts";

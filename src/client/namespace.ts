@@ -10,6 +10,8 @@ import { Lock, runWhileHeld } from "./recipes/claim.ts";
 import { Election } from "./recipes/election.ts";
 import { Registry } from "./recipes/registry.ts";
 import { Semaphore } from "./recipes/semaphore.ts";
+import { LiveSettings } from "./settings/live-settings.ts";
+import type { SettingsOptions } from "./settings/options.ts";
 
 /** The keys under one prefix. The client itself is the namespace of all keys. */
 export class Namespace extends Kv {
@@ -47,6 +49,29 @@ export class Namespace extends Kv {
   ): Keyspace<Text, Value, Input> {
     const { session, scope } = this;
     return new Keyspace({ kv: this, session, scope }, template, codecOf(codec));
+  }
+
+  /**
+   * Returns the keys below the prefixes as one validated object, which is kept up to date. A later
+   * prefix overrides an earlier one, by the rules of `quorate render --format json`.
+   * @throws {EtcdError} If the settings are invalid or the cluster does not respond in time, unless
+   * the cache has valid ones. Also if the read is refused, or a prefix that is not optional has no keys.
+   * @example await using settings = await etcd.settings(["common/shop/", "prod/shop/"], { schema });
+   */
+  settings<Value>(
+    prefixes: string | readonly string[],
+    options: SettingsOptions<Value> & { readonly schema: StandardSchema<unknown, Value> },
+  ): Promise<LiveSettings<Value>>;
+  /** Without a schema, the object equals the parsed output of `quorate render --format json`. */
+  settings(
+    prefixes: string | readonly string[],
+    options?: SettingsOptions<Record<string, unknown>>,
+  ): Promise<LiveSettings>;
+  settings(
+    prefixes: string | readonly string[],
+    options: SettingsOptions = {},
+  ): Promise<LiveSettings<unknown>> {
+    return LiveSettings.open({ session: this.session, scope: this.scope, prefixes }, options);
   }
 
   /**

@@ -27,6 +27,7 @@ export {
   variableNameOf,
 } from "./names.ts";
 export { allowTestOf, hashOfAllowed, type LayerEntry, overridingEntries } from "./reach.ts";
+export { hasInexactInteger, otherReadingOf } from "./readings.ts";
 export {
   type DecodedRecord,
   decodeRecord,
@@ -87,4 +88,4 @@ export {
   valueText,
 } from "./settings.ts";
 export { type Tree, treeOf } from "./tree.ts";
-export { isList, isTypedValue, jsonTokens, whyText } from "./value-types.ts";
+export { isList, isTypedValue, whyText } from "./value-types.ts";

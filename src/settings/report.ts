@@ -87,14 +87,15 @@ export function encodeReport(report: Report): string {
 const isName = (name: string): boolean =>
   name.length <= nameLengthMax && /^[\w.:@-]+(?:\/[\w.:@-]+)*$/.test(name);
 
-/** Returns the reason if this renderer must not write reports. */
+/** Returns the reason if this renderer must not write reports. `option` is what the user has given the name to. */
 export function whyCannotReport(
   renderer: Renderer,
   sources: readonly Source[],
+  option = "--report",
 ): string | undefined {
   if (!isName(renderer.name))
     return (
-      `--report needs a name for this machine, such as web1 or prod/web1. It may have up to ${nameLengthMax} ` +
+      `${option} needs a name for this machine, such as web1 or prod/web1. It may have up to ${nameLengthMax} ` +
       'ASCII letters, digits and "_.:@-", with single slashes between them'
     );
   // The reports of others count too, because two renderers could trigger each other.
@@ -104,7 +105,7 @@ export function whyCannotReport(
   );
   if (overlapping !== undefined)
     return (
-      `--report cannot be used with "${escapeForTerminal(overlapping.key)}", because reports are stored ` +
+      `${option} cannot be used with "${escapeForTerminal(overlapping.key)}", because reports are stored ` +
       `below ${reportsPrefix}. Each report would cause another update`
     );
   const longest = encodeReport({

@@ -69,5 +69,5 @@ function numberSpelling(text: string): string | undefined {
   return isExact && isLiteral(spelling) ? spelling : undefined;
 }
 
-const significantDigits = (number: string): string =>
+export const significantDigits = (number: string): string =>
   /[1-9](?:\d*[1-9])?/.exec(number.replaceAll(/e.*|\./gi, ""))?.[0] ?? "";

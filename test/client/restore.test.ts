@@ -6,35 +6,18 @@ import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { test } from "node:test";
 import { connect, isRolledBack } from "../../src/client/index.ts";
-import { run } from "../e2e/command.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { waitMsMax } from "../wait-limit.ts";
-import { projectRoot } from "../project-root.ts";
 import {
   aborted,
   counterparts,
   enableAuth,
   kinds,
   nameOf,
+  restore,
   startCounterpart,
   take,
 } from "./servers.ts";
-
-/** Starts a stopped member on a snapshot. */
-async function restore(server: ServerProcess, file: string): Promise<void> {
-  rmSync(server.dataDirectory, { recursive: true });
-  const { name, peerUrl, dataDirectory } = server;
-  const member = [`--name=${name}`, `--initial-advertise-peer-urls=${peerUrl}`];
-  const flags = [`--data-dir=${dataDirectory}`, `--initial-cluster=${name}=${peerUrl}`, ...member];
-  const restored = await run(join(projectRoot, "bin/etcdutl"), [
-    "snapshot",
-    "restore",
-    file,
-    ...flags,
-  ]);
-  assert.equal(restored.code, 0, restored.stderr);
-  await server.restart();
-}
 
 for (const kind of kinds) {
   test(`after a restore a view reloads, a watch throws and a lock is lost (${kind})`, async (t) => {

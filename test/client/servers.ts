@@ -1,7 +1,9 @@
 // Servers for the client's tests: etcd and Quorate, alone and in clusters, with connections that can be
 // cut.
+import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { once } from "node:events";
+import { rmSync } from "node:fs";
 import {
   type AddressInfo,
   connect as connectSocket,
@@ -9,8 +11,11 @@ import {
   type Server,
   type Socket,
 } from "node:net";
+import { join } from "node:path";
 import { connect, type ConnectOptions, type Etcd } from "../../src/client/index.ts";
+import { run } from "../e2e/command.ts";
 import { bothKinds, type Kind, ServerProcess } from "../e2e/server-process.ts";
+import { projectRoot } from "../project-root.ts";
 import { startProxy } from "../proxy/proxy-process.ts";
 import { waitMsMax } from "../wait-limit.ts";
 
@@ -91,6 +96,22 @@ export async function enableAuth(etcd: Etcd): Promise<{ username: string; passwo
   await etcd.auth.grantRole("root", "root");
   await etcd.auth.enable();
   return login;
+}
+
+/** Starts a stopped member on a snapshot. */
+export async function restore(server: ServerProcess, file: string): Promise<void> {
+  rmSync(server.dataDirectory, { recursive: true });
+  const { name, peerUrl, dataDirectory } = server;
+  const member = [`--name=${name}`, `--initial-advertise-peer-urls=${peerUrl}`];
+  const flags = [`--data-dir=${dataDirectory}`, `--initial-cluster=${name}=${peerUrl}`, ...member];
+  const restored = await run(join(projectRoot, "bin/etcdutl"), [
+    "snapshot",
+    "restore",
+    file,
+    ...flags,
+  ]);
+  assert.equal(restored.code, 0, restored.stderr);
+  await server.restart();
 }
 
 /** A TCP proxy in front of a server. It can cut or blackhole its connections. */

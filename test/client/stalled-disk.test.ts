@@ -24,7 +24,7 @@ async function stallSyncs(pid: number): Promise<Disposable> {
 
 describe("a follower's disk hangs", { concurrency: true, skip: whyNot() }, () => {
   for (const kind of kinds) {
-    test(`a view moves, or is not current until the disk is back (${kind})`, async () => {
+    test(`a view and settings move, or are not current until the disk is back (${kind})`, async () => {
       await using cluster = await TestCluster.start(["etcd", "etcd", kind], {
         flags: [steadyLeader, "--bcrypt-cost=4"],
       });
@@ -45,6 +45,9 @@ describe("a follower's disk hangs", { concurrency: true, skip: whyNot() }, () =>
       await using several = connect(app);
       await using staying = await single.view("c/");
       await using moving = await several.view("c/");
+      const optional = ["c/"];
+      await using stayingSettings = await single.settings("c/", { optional });
+      await using movingSettings = await several.settings("c/", { optional });
       // The watch is open at the follower before the client learns of the other members.
       await several.cluster.sync();
       {
@@ -53,8 +56,17 @@ describe("a follower's disk hangs", { concurrency: true, skip: whyNot() }, () =>
         await moving.until((now) => now.isCurrent && now.has("c/a"), options);
         await untilTrue("the view is not current", () => !staying.isCurrent);
         assert.equal(staying.has("c/a"), false);
+        assert.deepEqual([stayingSettings.isCurrent, stayingSettings.value], [false, {}]);
+        await untilTrue(
+          "the settings have moved",
+          () => movingSettings.isCurrent && "a" in movingSettings.value,
+        );
       }
       await staying.until((now) => now.isCurrent && now.has("c/a"), options);
+      await untilTrue(
+        "the settings have caught up",
+        () => stayingSettings.isCurrent && "a" in stayingSettings.value,
+      );
     });
   }
 });

@@ -1,6 +1,9 @@
 // Compile-time tests. `npm run types` fails if a line that is marked as an error compiles.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { type } from "arktype";
+import * as v from "valibot";
+import { z } from "zod";
 import { connect, json, op, type Pair, type StandardSchema, when } from "../../src/client/index.ts";
 
 interface Service {
@@ -24,6 +27,33 @@ const port: StandardSchema<{ port: string }, Service> = {
     },
   },
 };
+
+/** Never called: it is only compiled. */
+export async function compiledSettings(): Promise<void> {
+  const etcd = connect("127.0.0.1:1");
+
+  const zod = await etcd.settings("a/", { schema: z.object({ pool: z.number().default(10) }) });
+  same<typeof zod.value, { pool: number }>(true);
+  for await (const next of zod.changes()) same<typeof next, { pool: number }>(true);
+  const valibot = await etcd.settings(["a/"], {
+    schema: v.object({
+      url: v.pipe(
+        v.string(),
+        v.transform((text) => new URL(text)),
+      ),
+    }),
+    onInvalid: (error) => same<typeof error.key, string | undefined>(true),
+  });
+  same<typeof valibot.value, { url: URL }>(true);
+  const ark = await etcd.namespace("a/").settings("", { schema: type({ pool: "number = 10" }) });
+  same<typeof ark.value, { pool: number }>(true);
+  const plain = await etcd.settings("a/", { report: "web1" });
+  same<typeof plain.value, Record<string, unknown>>(true);
+  // @ts-expect-error: only a schema gives the object a type.
+  await etcd.settings<Service>("a/", {});
+  // @ts-expect-error: the schema has no such setting.
+  void zod.value.size;
+}
 
 /** Never called: it is only compiled. */
 export async function compiled(): Promise<void> {

@@ -11,6 +11,7 @@ import { isLeftOut, isSavedFile, userPages } from "./shell-page.ts";
 const runElsewhere: readonly { page: string; language: string; test: string }[] = [
   { page: "README.md", language: "js", test: "test/package/install.test.ts" },
   { page: "docs/client.md", language: "ts", test: "test/client/pages.test.ts" },
+  { page: "docs/client.md", language: "js", test: "test/client/guide-service.test.ts" },
   { page: "docs/from-etcd3.md", language: "ts", test: "test/client/pages.test.ts" },
   { page: "docs/reference/client.md", language: "ts", test: "test/client/pages.test.ts" },
   { page: "docs/reference/client.md", language: "js", test: "test/docs/programs.test.ts" },

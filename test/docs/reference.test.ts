@@ -62,6 +62,10 @@ test("each variable that the source names is on a page", () => {
     "QUORATE_ELECTION",
     "QUORATE_SHARED_NAME",
     "QUORATE_STALE_READ",
+    "QUORATE_INVALID_SETTINGS",
+    "QUORATE_IGNORED_SETTING",
+    "QUORATE_SETTINGS_CACHE",
+    "QUORATE_SETTINGS_REPORT",
     "QUORATE_IGNORED_OPTION",
     "QUORATE_IGNORED_FLAG",
     "QUORATE_OLD_FLAG",
@@ -83,6 +87,7 @@ import { startServer } from "SERVER";
 declare const etcd: Etcd, lock: Lock, election: Election, pair: Pair, view: View;
 declare const server: TestEtcd, cluster: TestCluster, t: import("node:test").TestContext;
 declare const runJob: (options: { signal: AbortSignal }) => Promise<void>;
+declare const schema: import("zod").ZodType<{ pool: number }>;
 const services = etcd.keyspace("/svc/{env}/{name}", json<{ port: number }>());`
   .replace("CLIENT", "../../src/client/index.ts")
   .replace("TESTING", "../../src/testing/index.ts")

@@ -5,9 +5,9 @@ import { keepCurrent, type RenderHost } from "./keep-current.ts";
 import { DeliveryProgress } from "./progress.ts";
 import { watchSource } from "./read-layers.ts";
 import { Reporter, type ReportOptions } from "./reporter.ts";
-import type { RenderResult } from "./schedule.ts";
+import type { RenderResult, ScheduleOptions } from "./schedule.ts";
 
-const watchRetryMs = 1000;
+const watchRetryMsDefault = 1000;
 
 /** Whatever receives the settings, such as a file. */
 export interface Destination {
@@ -17,12 +17,15 @@ export interface Destination {
   readonly render: (progress: DeliveryProgress) => Promise<RenderResult>;
   /** Called if a render has asked for it. Returns the reason if it fails. */
   readonly reload: (progress: DeliveryProgress) => Promise<string | undefined>;
+  /** Gets the messages about its own state. By default, they go to the host's log with those of the report. */
+  readonly log?: (message: string) => void;
 }
 
-interface FollowerOptions {
-  readonly etcd: Kv;
+interface FollowerOptions extends ScheduleOptions {
+  readonly etcd: Pick<Kv, "watch">;
   readonly sources: readonly Source[];
-  readonly settleMs: number;
+  /** The pause before a watch that has ended is replaced. */
+  readonly watchRetryMs?: number;
   /** Undefined if no report is written. */
   readonly report: ReportOptions | undefined;
   readonly host: Pick<RenderHost, "nowMs" | "pause" | "log">;
@@ -58,13 +61,14 @@ export class Follower {
    * @throws OperationError if the first render fails for another reason than an outage.
    */
   run(signal: AbortSignal): Promise<void> {
-    const { sources, settleMs, host } = this.#options;
+    const { sources, settleMs, isInProgram, host } = this.#options;
     const destination = this.#destination;
     const progress = this.#progress;
     this.#tasks = sources.map((source) => this.#watch(source, signal));
     if (this.#reporter !== undefined) this.#tasks.push(this.#reporter.run(signal));
     const loopHost: RenderHost = {
       ...host,
+      log: destination.log ?? host.log,
       subscribe: (onChange) => (this.#onChange = onChange),
       render: () => destination.render(progress),
       reload: () => destination.reload(progress),
@@ -73,7 +77,7 @@ export class Follower {
         this.#reporter?.notify();
       },
     };
-    return keepCurrent(loopHost, { name: destination.name, settleMs, signal });
+    return keepCurrent(loopHost, { name: destination.name, settleMs, isInProgram, signal });
   }
 
   /** Waits for the watches to end, and writes the last report. */
@@ -83,7 +87,7 @@ export class Follower {
   }
 
   async #watch(source: Source, signal: AbortSignal): Promise<void> {
-    const { etcd, host } = this.#options;
+    const { etcd, host, watchRetryMs = watchRetryMsDefault } = this.#options;
     const onChange = (revision?: number): void => {
       if (revision !== undefined) this.#progress.keysChanged(revision);
       this.requestRender();

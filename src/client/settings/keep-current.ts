@@ -1,7 +1,7 @@
-// The loop of `render --watch`. It carries out the steps of a Schedule, and reports what goes wrong.
+// The loop of `render --watch` and of `settings`. It carries out the steps of a Schedule, and reports what goes wrong.
 import { OperationError } from "../../base/index.ts";
 import type { StaleCode } from "../../settings/index.ts";
-import { type RenderResult, Schedule } from "./schedule.ts";
+import { type RenderResult, Schedule, type ScheduleOptions } from "./schedule.ts";
 
 /** The state of the loop after a render or a reload. */
 export interface RenderStatus {
@@ -23,10 +23,9 @@ export interface RenderHost {
   readonly onStatus?: (status: RenderStatus) => void;
 }
 
-interface LoopOptions {
+interface LoopOptions extends ScheduleOptions {
   /** The name of the file, for messages. */
   readonly name: string;
-  readonly settleMs: number;
   readonly signal: AbortSignal;
 }
 
@@ -36,9 +35,9 @@ interface LoopOptions {
  */
 export async function keepCurrent(
   host: RenderHost,
-  { name, settleMs, signal }: LoopOptions,
+  { name, signal, ...timing }: LoopOptions,
 ): Promise<void> {
-  const schedule = new Schedule(settleMs);
+  const schedule = new Schedule(timing);
   let wakeUp = new AbortController();
   let stale: { readonly outcome: StaleCode; readonly reason: string } | undefined;
   let hasReloadFailed = false;

@@ -83,7 +83,7 @@ export function readFailureOf(error: unknown, endpoints: readonly string[]): Ren
  * The failure is not reported, because only a read can tell whether the file is stale.
  */
 export async function watchSource(
-  etcd: Kv,
+  etcd: Pick<Kv, "watch">,
   source: Source,
   onChange: (revision?: number) => void,
   signal: AbortSignal,

@@ -21,8 +21,19 @@ export const settleTimesMax = 10;
 export const reloadRetryMsMax = 60_000;
 const reloadRetryMsMin = 1000;
 
+export interface ScheduleOptions {
+  readonly settleMs: number;
+  /**
+   * True for the settings of a program, which differ from `render` in two ways. The program decides itself
+   * whether it can start. And because there can be thousands of programs, their watches end at every
+   * interruption, so that they need to poll only after a read has failed.
+   */
+  readonly isInProgram?: boolean | undefined;
+}
+
 export class Schedule {
   readonly #settleMs: number;
+  readonly #isInProgram: boolean;
   /** When the changes arrived that no render has begun to read. */
   #changes: { readonly firstMs: number; readonly lastMs: number } | undefined;
   #pollAtMs = -Infinity;
@@ -30,8 +41,9 @@ export class Schedule {
   #reloadRetryMs = reloadRetryMsMin;
   #hasRendered = false;
 
-  constructor(settleMs: number) {
+  constructor({ settleMs, isInProgram = false }: ScheduleOptions) {
     this.#settleMs = settleMs;
+    this.#isInProgram = isInProgram;
   }
 
   /** True from a render that needs a reload until that reload has succeeded. */
@@ -56,8 +68,10 @@ export class Schedule {
 
   /** Returns the reason if the command must exit. */
   rendered(nowMs: number, result: RenderResult): string | undefined {
-    this.#pollAtMs = nowMs + pollMs;
+    const hasReadFailed = result.outcome === "unreachable" || result.outcome === "read-refused";
+    this.#pollAtMs = this.#isInProgram && !hasReadFailed ? Infinity : nowMs + pollMs;
     if ("reason" in result) {
+      if (this.#isInProgram) return undefined;
       // At the start, anything but an outage is probably a mistake in the command line.
       return result.outcome !== "unreachable" && !this.#hasRendered ? result.reason : undefined;
     }

@@ -51,7 +51,13 @@ export class Watch implements AsyncIterable<WatchEvent>, AsyncDisposable {
   readonly #scope: Scope;
   #loops = 0;
 
-  constructor(hub: ClientWatchHub, scope: Scope, target: Target, options: WatchOptions) {
+  constructor(
+    hub: ClientWatchHub,
+    scope: Scope,
+    target: Target,
+    options: WatchOptions,
+    onInterruption: "verify" | "fail" = "verify",
+  ) {
     checkOptions("watch", options, watchRules, target);
     const {
       only,
@@ -68,7 +74,7 @@ export class Watch implements AsyncIterable<WatchEvent>, AsyncDisposable {
       prevKv: previous,
       filters: only === undefined ? [] : [without],
     };
-    const feed = new Feed(hub, request, { onInterruption: "verify", signal, throwOnRefusal });
+    const feed = new Feed(hub, request, { onInterruption, signal, throwOnRefusal });
     this.#feed = feed;
     this.#scope = scope;
     if (timeoutMs === Infinity) return;

@@ -1,0 +1,147 @@
+// The file that keeps a program's last valid keys. It has the stored keys instead of the object, so that
+// a later release of the program can validate them with its own schema.
+import { randomBytes } from "node:crypto";
+import { mkdir, open, readFile, rename, rm, stat } from "node:fs/promises";
+import { dirname, resolve } from "node:path";
+import { errorText, escapeForTerminal } from "../../base/index.ts";
+import { textOf } from "../../io/text/index.ts";
+import { type Layer, layerOf, type Source, type StoredKey } from "../../settings/index.ts";
+import { isObject } from "../options.ts";
+
+const version = 1;
+
+export interface CachedKeys {
+  readonly revision: number;
+  readonly layers: readonly Layer[];
+}
+
+interface CacheOptions {
+  readonly path: string;
+  readonly namespace: Uint8Array;
+  readonly sources: readonly Source[];
+}
+
+export function warnOfCache(text: string): void {
+  process.emitWarning(text, { code: "QUORATE_SETTINGS_CACHE" });
+}
+
+/** Names are always text in valid settings, but an overridden value need not be. */
+function encodeKey({ name, value }: StoredKey): object {
+  const text = textOf(value);
+  if (text !== undefined) return { name: textOf(name), value: text };
+  return { name: textOf(name), valueBase64: Buffer.from(value).toString("base64") };
+}
+
+const damaged = (): Error => new Error("it is damaged");
+
+function decodeKey(prefix: string, fields: unknown): StoredKey {
+  const { name, value, valueBase64 } = isObject(fields) ? fields : ({} as Record<string, unknown>);
+  if (typeof name !== "string") throw damaged();
+  const names = { key: Buffer.from(prefix + name), name: Buffer.from(name) };
+  if (typeof value === "string") return { ...names, value: Buffer.from(value) };
+  if (typeof valueBase64 === "string")
+    return { ...names, value: Buffer.from(valueBase64, "base64") };
+  throw damaged();
+}
+
+function parse(bytes: Uint8Array): Record<string, unknown> {
+  try {
+    return Object(JSON.parse(textOf(bytes) ?? "")) as Record<string, unknown>;
+  } catch {
+    // The parser's message would quote the file.
+    throw damaged();
+  }
+}
+
+export class SettingsCache {
+  /** The path, safe to print. */
+  readonly name: string;
+  readonly #path: string;
+  readonly #sources: readonly Source[];
+  /** The fields that say whose keys the file has. */
+  readonly #owner: { readonly namespaceBase64: string; readonly prefixes: readonly string[] };
+  /** Keys that wait for a write. Only the newest matter. */
+  #unwritten: CachedKeys | undefined;
+  #writes = Promise.resolve();
+  #failure: string | undefined;
+
+  constructor({ path, namespace, sources }: CacheOptions) {
+    // The program may change its working directory later.
+    this.#path = resolve(path);
+    this.name = escapeForTerminal(this.#path);
+    this.#sources = sources;
+    const namespaceBase64 = Buffer.from(namespace).toString("base64");
+    this.#owner = { namespaceBase64, prefixes: sources.map(({ key }) => key) };
+  }
+
+  /** Resolves when the keys that were saved so far are written, or have caused a warning. */
+  get written(): Promise<void> {
+    return this.#writes;
+  }
+
+  /** @throws Error with the reason why the file cannot be used. It quotes no value. */
+  async read(): Promise<CachedKeys & { readonly ageMs: number }> {
+    const stats = await stat(this.#path);
+    if (!stats.isFile()) throw new Error("it is not a regular file");
+    const fields = parse(await readFile(this.#path));
+    const { namespaceBase64, prefixes, revision, layers } = fields;
+    if (fields["version"] !== version) throw new Error(`its format is not version ${version}`);
+    if (JSON.stringify({ namespaceBase64, prefixes }) !== JSON.stringify(this.#owner))
+      throw new Error("it belongs to other prefixes or to another namespace");
+    if (!Number.isSafeInteger(revision) || !Array.isArray(layers)) throw damaged();
+    const decoded = this.#sources.map((source, index) => {
+      const keys: unknown = layers[index];
+      if (!Array.isArray(keys)) throw damaged();
+      return layerOf(
+        source,
+        keys.map((key) => decodeKey(source.key, key)),
+      );
+    });
+    const ageMs = Math.max(0, Date.now() - stats.mtimeMs);
+    return { revision: Number(revision), layers: decoded, ageMs };
+  }
+
+  /** Writes in the background, so that a slow disk does not delay the settings. */
+  save(keys: CachedKeys): void {
+    if (this.#unwritten === undefined) this.#writes = this.#writes.then(() => this.#writeNewest());
+    this.#unwritten = keys;
+  }
+
+  async #writeNewest(): Promise<void> {
+    const { revision, layers } = this.#unwritten!;
+    this.#unwritten = undefined;
+    try {
+      const encoded = layers.map((layer) => layer.map(encodeKey));
+      await this.#replace(JSON.stringify({ version, ...this.#owner, revision, layers: encoded }));
+      this.#failure = undefined;
+    } catch (error) {
+      const failure = (error as NodeJS.ErrnoException).code ?? errorText(error);
+      if (failure !== this.#failure)
+        warnOfCache(`cannot write the cache ${this.name}: ${escapeForTerminal(errorText(error))}`);
+      this.#failure = failure;
+    }
+  }
+
+  /**
+   * The new file is synced before the rename, so the path has a complete file even after a loss of power.
+   * Its name is random, because several processes may share the cache.
+   */
+  async #replace(text: string): Promise<void> {
+    const old = await stat(this.#path).catch(() => undefined);
+    // A rename would replace a device, such as /dev/null.
+    if (old?.isFile() === false) throw new Error("it is not a regular file");
+    await mkdir(dirname(this.#path), { recursive: true, mode: 0o700 });
+    const candidate = `${this.#path}.${randomBytes(6).toString("hex")}.tmp`;
+    const file = await open(candidate, "wx", 0o600);
+    try {
+      await file.writeFile(text);
+      await file.sync();
+      await rename(candidate, this.#path);
+    } catch (error) {
+      await rm(candidate, { force: true });
+      throw error;
+    } finally {
+      await file.close();
+    }
+  }
+}

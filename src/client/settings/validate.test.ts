@@ -1,0 +1,201 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { inspect } from "node:util";
+import { type } from "arktype";
+import * as v from "valibot";
+import { z } from "zod";
+import type { StandardSchema } from "../keyspace/standard-schema.ts";
+import type { CallError } from "../wire/index.ts";
+import { SettingsDocument } from "./document.ts";
+import { spellingWarnings } from "./spellings.ts";
+import { validate } from "./validate.ts";
+
+type Keys = Readonly<Record<string, string>>;
+
+/** The layers have the prefixes `0/`, `1/` and so on. */
+function documentOf(...layers: Keys[]): SettingsDocument {
+  const stored = layers.map((keys, index) =>
+    Object.entries(keys).map(([name, value]) => ({
+      key: Buffer.from(`${index}/${name}`),
+      name: Buffer.from(name),
+      value: Buffer.from(value),
+    })),
+  );
+  return new SettingsDocument(stored, "/");
+}
+
+const read = (schema: StandardSchema, keys: Keys): Promise<unknown> =>
+  validate(documentOf(keys), schema);
+
+const refusal = (schema: StandardSchema, keys: Keys): Promise<CallError> =>
+  read(schema, keys).then(
+    () => assert.fail("it was accepted"),
+    (error: CallError) => error,
+  );
+
+const schemas: Readonly<Record<string, StandardSchema>> = {
+  Zod: z.object({
+    db: z.object({ password: z.string(), pool: z.number().min(1).default(10) }),
+    optional: z.object({ ratio: z.number(), isOn: z.boolean() }).optional(),
+    nullable: z.object({ code: z.string() }).nullable().optional(),
+    ports: z.array(z.number()).optional(),
+  }),
+  Valibot: v.object({
+    db: v.object({ password: v.string(), pool: v.optional(v.pipe(v.number(), v.minValue(1)), 10) }),
+    optional: v.optional(v.object({ ratio: v.number(), isOn: v.boolean() })),
+    nullable: v.nullish(v.object({ code: v.string() })),
+    ports: v.optional(v.array(v.number())),
+  }),
+  ArkType: type({
+    db: { password: "string", pool: "number >= 1 = 10" },
+    "optional?": { ratio: "number", isOn: "boolean" },
+    "nullable?": type({ code: "string" }).or("null"),
+    "ports?": "number[]",
+  }),
+};
+
+const password = { "db/password": "123456" };
+const db = { password: "123456", pool: 10 };
+
+for (const [library, schema] of Object.entries(schemas)) {
+  test(`${library}: the schema chooses between a setting's text and its JSON`, async () => {
+    const keys = {
+      "optional/ratio": "1.0",
+      "optional/isOn": "true",
+      "nullable/code": "true",
+      ports: "[1, 2]",
+    };
+    assert.deepEqual(await read(schema, { ...password, ...keys }), {
+      db,
+      optional: { ratio: 1, isOn: true },
+      nullable: { code: "true" },
+      ports: [1, 2],
+    });
+    const whole = { db: '{"password":"123456"}', nullable: "null" };
+    assert.deepEqual(await read(schema, whole), { db, nullable: null });
+    for (const text of ["1.10", "null", "[1]", "{}", '"quoted"', ""])
+      assert.deepEqual(await read(schema, { "db/password": text }), {
+        db: { ...db, password: text },
+      });
+  });
+
+  test(`${library}: nothing else is guessed, and no integer is rounded`, async () => {
+    const refused: readonly (readonly [string, string])[] = [
+      ["optional/isOn", "False"],
+      ["optional/ratio", "0x10"],
+      ["optional/ratio", ""],
+      ["optional/ratio", "9007199254740993"],
+      ["optional/ratio", "9.007199254740993e15"],
+      ["optional/ratio", "1e400"],
+      ["ports", "[1, 9007199254740993]"],
+    ];
+    const valid = { ...password, "optional/isOn": "false", "optional/ratio": "1e30" };
+    await read(schema, valid);
+    for (const [name, text] of refused) {
+      const { message, key } = await refusal(schema, { ...valid, [name]: text });
+      assert.deepEqual([message, key], [`the schema refuses the key "0/${name}"`, `0/${name}`]);
+    }
+  });
+
+  test(`${library}: a refusal has the first issues of the settings that fail, and no other value`, async () => {
+    const error = await refusal(schema, { ...password, "db/pool": "0" });
+    assert.equal(error.message, 'the schema refuses the key "0/db/pool"');
+    const first = await schema["~standard"].validate({ db: { ...db, pool: 0 } });
+    assert.deepEqual(error.cause, [{ message: first.issues![0]!.message, path: ["db", "pool"] }]);
+    assert.doesNotMatch(inspect(error, { depth: null }), /123456/);
+    const missing = await refusal(schema, { "db/pool": "1" });
+    assert.equal(missing.message, 'the schema refuses the absence of "db/password"');
+  });
+
+  test(`${library}: another spelling of a setting causes a warning, and an unrelated name does not`, async () => {
+    const warningsOf = async (keys: Keys): Promise<string[]> => {
+      const document = documentOf({ ...password, ...keys });
+      return spellingWarnings(document, await validate(document, schema));
+    };
+    for (const name of ["db.pool", "DB_POOL", "db/Pool"])
+      assert.deepEqual(await warningsOf({ [name]: "20" }), [
+        `the key "0/${name}" does not set "db/pool" of the schema, because it is spelt "${name}"`,
+      ]);
+    assert.deepEqual(await warningsOf({ "db/pool": "20", "mail/pool": "5" }), []);
+  });
+}
+
+test("a schema that renames a setting on purpose causes no warning", async () => {
+  const schema = z
+    .object({ DB_POOL: z.number() })
+    .transform(({ DB_POOL }) => ({ dbPool: DB_POOL }));
+  const document = documentOf({ DB_POOL: "2.0" });
+  assert.deepEqual(spellingWarnings(document, await validate(document, schema)), []);
+});
+
+test("only settings at or above an issue are retried, each once, also if the validator stops early", async () => {
+  const seen: unknown[] = [];
+  const early = v.config(v.object({ a: v.string(), b: v.string(), c: v.unknown(), d: v.null() }), {
+    abortEarly: true,
+  });
+  const schema = v.pipe(
+    v.unknown(),
+    v.check((input) => seen.push(input) > 0),
+    early,
+  );
+  await refusal(schema, { a: "1", b: "2", c: "3", d: "4" });
+  assert.deepEqual(seen, [
+    { a: 1, b: 2, c: 3, d: 4 },
+    { a: "1", b: 2, c: 3, d: 4 },
+    { a: "1", b: "2", c: 3, d: 4 },
+    { a: "1", b: "2", c: 3, d: "4" },
+  ]);
+});
+
+test("a plain union and a fallback get no second reading, as the manual says", async () => {
+  const union = z.union([z.object({ a: z.string() }), z.object({ b: z.string() })]);
+  assert.equal(
+    (await refusal(union, { a: "1" })).message,
+    "the schema refuses the settings as a whole",
+  );
+  assert.deepEqual(await read(z.object({ a: z.string().catch("none") }), { a: "1" }), {
+    a: "none",
+  });
+});
+
+test("a refusal names an unknown key, but nothing inside a value and nothing that a schema throws", async () => {
+  const strict = await refusal(z.strictObject({}), { greting: "hi" });
+  assert.equal(strict.message, 'the schema refuses the key "0/greting"');
+  const inside = await refusal(z.object({ a: z.array(z.strictObject({})) }), {
+    a: '[{"secret":1}]',
+  });
+  assert.equal(inside.message, 'the schema refuses the key "0/a"');
+  const throwing = z.object({ a: z.string().transform((text) => BigInt(text)) });
+  assert.equal(
+    (await refusal(throwing, { a: "secret" })).message,
+    "the schema of the settings threw an error",
+  );
+});
+
+test("__proto__ and constructor are ordinary names, also for a second reading", async () => {
+  const keys = Object.fromEntries([
+    ["__proto__/a", "1"],
+    ["constructor/prototype/b", "2"],
+    ["c/__proto__", "{ }"],
+  ]);
+  let rounds = 0;
+  const paths = Object.keys(keys).map((name) => ({ message: "", path: name.split("/") }));
+  const schema: StandardSchema = {
+    "~standard": {
+      version: 1,
+      vendor: "test",
+      validate: (value) => (rounds++ === 0 ? { issues: paths } : { value }),
+    },
+  };
+  const expected =
+    '{"__proto__":{"a":"1"},"constructor":{"prototype":{"b":"2"}},"c":{"__proto__":{}}}';
+  assert.deepEqual(await read(schema, keys), JSON.parse(expected));
+  assert.deepEqual(Object.keys(Object.prototype), []);
+});
+
+test("a list with an integer beyond 2^53 is refused, unless it is quoted or overridden", () => {
+  const large = { ids: "[9007199254740993]" };
+  assert.throws(() => documentOf(large), /^OperationError: the key "0\/ids" has an integer beyond/);
+  const exact = '[9007199254740991,"9007199254740993",1e+30]';
+  assert.deepEqual(documentOf(large, { ids: exact }).toObject(), { ids: JSON.parse(exact) });
+});

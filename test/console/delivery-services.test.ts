@@ -1,0 +1,75 @@
+// The console counts programs that use `settings` together with renderers.
+import assert from "node:assert/strict";
+import { describe, test } from "node:test";
+import { z } from "zod";
+import { connect } from "../../src/client/index.ts";
+import { bothKinds, type Kind } from "../e2e/server-process.ts";
+import { untilTrue } from "../until.ts";
+import { waitMsMax } from "../wait-limit.ts";
+import { reportOf, reports, startFleet } from "./fleet.ts";
+
+const schema = z.object({ a: z.number().max(100) });
+const onInvalid = (): void => {};
+
+async function countsWithRenderers(kind: Kind): Promise<void> {
+  await using fleet = await startFleet(kind);
+  const { etcd } = fleet;
+  fleet.render("nginx");
+  await using _shop = await etcd
+    .namespace("prod/")
+    .settings("", { schema, report: "shop", onInvalid });
+  await using _lenient = await etcd.settings("prod/", { report: "shop" });
+  const options = { report: "pod", record: false, optional: ["local/"] };
+  const pod = await etcd.settings(["prod/", "local/"], options);
+  await fleet.shows(await fleet.put("prod/a", "2"), "3 of 3");
+  assert.equal(await etcd.count({ prefix: `${reports.prefix}shop/` }), 3);
+  assert.equal(await etcd.count({ prefix: `${reports.prefix}pod/` }), 1);
+
+  const refused = await fleet.put("prod/a", "a secret");
+  await fleet.shows(refused, "2 of 3", "shop invalid-settings");
+  for (const { text } of await etcd.list(reports).all())
+    assert.doesNotMatch(text, /secret|prod\/a/);
+  await assert.rejects(etcd.settings("prod/", { schema, report: "starter" }), /refuses/);
+  await fleet.shows(refused, "2 of 4", "starter gone", "shop invalid-settings");
+
+  await using _starter = await etcd.settings("prod/", { report: "starter" });
+  await fleet.put("local/a", "4");
+  const fixed = await fleet.put("prod/a", "3");
+  await fleet.shows(fixed, "4 of 4", "pod overridden");
+  await pod.close();
+  await fleet.shows(fixed, "3 of 3", "pod stopped");
+  assert.equal(await etcd.count({ prefix: `${reports.prefix}pod/` }), 0);
+}
+
+async function replacesPredecessor(kind: Kind): Promise<void> {
+  await using fleet = await startFleet(kind);
+  const { etcd } = fleet;
+  const startProcess = async (record: boolean) => {
+    const client = connect({ endpoints: fleet.server.endpoint, timeoutMs: waitMsMax });
+    return { client, settings: await client.settings("prod/", { report: "shop", record }) };
+  };
+  const revision = await fleet.put("prod/a", "2");
+  for (const record of [true, true, false]) {
+    const { client } = await startProcess(record);
+    await fleet.shows(revision, "1 of 1");
+    await untilTrue("the record", async () => (await etcd.count(reports)) === (record ? 2 : 1));
+    // Closing only the client is like a death: the report stays until its lease expires.
+    client.close();
+    await etcd.leases.revoke((await reportOf(etcd, "shop"))!.lease);
+    await fleet.shows(revision, "0 of 1", "shop gone");
+  }
+  const { client, settings } = await startProcess(true);
+  await fleet.shows(revision, "1 of 1");
+  await settings.close();
+  client.close();
+  assert.deepEqual([await etcd.count(reports), await etcd.leases.ids()], [0, []]);
+}
+
+describe("services", { concurrency: true }, () => {
+  for (const kind of bothKinds) {
+    test(`${kind}: they count with renderers, and a refusal shows`, () =>
+      countsWithRenderers(kind));
+    test(`${kind}: one that ends without closing is gone until its restart`, () =>
+      replacesPredecessor(kind));
+  }
+});
