@@ -9,11 +9,13 @@ import { startService } from "./service.mjs";
 async function start(t, ...names) {
   const server = await startTestEtcd();
   const etcd = connect({ endpoints: server.endpoint, timeoutMs: 120_000 });
-  await etcd.put("settings", '{"intervalMs":50}');
+  await etcd.put("test/settings", '{"intervalMs":50}');
   const logged = [];
   const log = (line) => logged.push(line);
   const services = await Promise.all(
-    names.map((name) => startService(etcd, { name, address: `${name}:80`, log })),
+    names.map((name) =>
+      startService(etcd, { name, address: `${name}:80`, environment: "test", log }),
+    ),
   );
   t.after(async () => {
     await Promise.all(services.map((service) => service.stop()));
@@ -29,10 +31,10 @@ async function until(holds) {
 
 test("new settings apply at once, and a typo leaves the last good ones", async (t) => {
   const { etcd, services, logged } = await start(t, "one");
-  await etcd.put("settings", '{"intervalMs":50,"greeting":"hi"}');
+  await etcd.put("test/settings", '{"intervalMs":50,"greeting":"hi"}');
   await until(() => logged.some((line) => line.endsWith("hi from one")));
-  await etcd.put("settings", '{"greting":"ho"}');
-  await until(() => logged.some((line) => line.startsWith("one ignores settings")));
+  await etcd.put("test/settings", '{"greting":"ho"}');
+  await until(() => logged.some((line) => line.startsWith("one keeps its settings")));
   assert.equal(services[0].status().settings.greeting, "hi");
 });
 
@@ -48,7 +50,7 @@ test("when the scheduler stops, another instance takes over", async (t) => {
 
 test("each job has one result, through failed calls and a restart", async (t) => {
   const { server, etcd } = await start(t, "one", "two");
-  const results = await etcd.view("results/");
+  const results = await etcd.namespace("run/test/").view("results/");
   await results.until(() => results.size >= 2);
   server.fail({ nextTxn: "leader changed" });
   await server.restart();

@@ -20,11 +20,15 @@ function copyOfExample(): UserProject {
   return project;
 }
 
-async function addAppUser(root: Etcd): Promise<void> {
+/** Adds the example's user and its first setting. */
+async function prepare(root: Etcd): Promise<void> {
   await root.auth.addUser("app", "pass");
   await root.auth.addRole("app");
-  await root.auth.allow("app", "readwrite", { prefix: "demo/" });
+  await root.auth.allow("app", "read", { prefix: "demo/" });
+  for (const prefix of ["run/demo/", "_quorate/delivery/jobs/"])
+    await root.auth.allow("app", "readwrite", { prefix });
   await root.auth.grantRole("app", "app");
+  await root.put("demo/settings/intervalMs", "50");
 }
 
 /** Waits for the results of the jobs so far. Each must have been written once. */
@@ -40,6 +44,13 @@ const everyStatusHas = (addresses: readonly string[], text: string): Promise<voi
     const statuses = await Promise.all(addresses.map(async (url) => (await fetch(url)).text()));
     return statuses.every((status) => status.includes(text));
   });
+
+/** A running instance has a report and a record. */
+const reportKeysBecome = (root: Etcd, count: number): Promise<void> =>
+  untilTrue(
+    "the report",
+    async () => (await root.count({ prefix: "_quorate/delivery/jobs/one/" })) === count,
+  );
 
 test("the example's own tests pass", () => {
   using project = copyOfExample();
@@ -61,15 +72,15 @@ test("the example stores one result for each job, whatever happens", async (t) =
   await using open = connect({ endpoints: server.endpoint, timeoutMs });
   const rootLogin = await enableAuth(open);
   await using root = connect({ endpoints: server.endpoint, timeoutMs, ...rootLogin });
-  await addAppUser(root);
-  const demo = root.namespace("demo/");
+  await prepare(root);
+  const demo = root.namespace("run/demo/");
 
   let printed = "";
   const start = (...names: string[]): ChildProcess => {
     const login = { ETCD_ENDPOINTS: server.endpoint, ETCD_USER: "app", ETCD_PASSWORD: "pass" };
     const child = spawn("node", ["main.mjs", ...names], {
       cwd: project.folder,
-      env: { ...process.env, ...login },
+      env: { ...process.env, ...login, JOBS_REPORT: "jobs" },
     });
     for (const output of [child.stdout, child.stderr])
       output.on("data", (text) => (printed += String(text)));
@@ -107,7 +118,7 @@ test("the example stores one result for each job, whatever happens", async (t) =
   };
   for (const [greeting, fault] of Object.entries(faults)) {
     await fault();
-    await demo.put("settings", JSON.stringify({ greeting, intervalMs: 50 }), { idempotent: true });
+    await root.put("demo/settings/greeting", greeting, { idempotent: true });
     await everyStatusHas(addresses, greeting);
     const last = Number((await demo.get("count"))?.text ?? 0) + 2;
     await results.until((now) => now.has(`results/${last}`), { timeoutMs });
@@ -115,7 +126,9 @@ test("the example stores one result for each job, whatever happens", async (t) =
   await instances.until((now) => [...now.keys()].toSorted().join() === "one,two", { timeoutMs });
   await checkResults(demo, results);
 
+  await reportKeysBecome(root, 2);
   survivor.kill("SIGTERM");
   assert.deepEqual(await once(survivor, "exit"), [0, null], printed);
   assert.equal(await demo.count({ prefix: "instances/" }), 0);
+  await reportKeysBecome(root, 0);
 });
