@@ -1,6 +1,19 @@
 // settings: the rules for settings, and the formats of delivery reports and change requests, without any
 // I/O. The client, import, render, run and the console all ask this module, so that they cannot disagree
 // about what a program will get. It is part of the client's bundle, so it imports no library.
+export {
+  canariesPrefix,
+  canaryKeyOf,
+  type CanaryPointer,
+  type CanaryStatus,
+  canaryStatusOf,
+  encodePointer,
+  parsePointer,
+  type Patch,
+  patchedKeys,
+  whyNotGroup,
+} from "./canary.ts";
+export { isHiddenByPatch, reachOfPatch, readsPatch } from "./canary-reach.ts";
 export { combineLayers, type Removal } from "./combine.ts";
 export { checkedTreeOf, jsonText, type NestedOptions, tokensOf } from "./json.ts";
 export {
@@ -40,10 +53,12 @@ export {
 } from "./record.ts";
 export { orderedByReferences, referencesIn } from "./references.ts";
 export {
+  type CanaryReport,
   decodeReport,
   type DeliveryState,
   encodeReport,
   hashOfKey,
+  hasTakenCanary,
   isFailing,
   isReportKey,
   type Renderer,

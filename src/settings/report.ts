@@ -43,6 +43,19 @@ export const staleCodes = [
 ] as const;
 export type StaleCode = (typeof staleCodes)[number];
 
+/** What a machine in a canary group says about the group's canary. */
+export interface CanaryReport {
+  readonly group: string;
+  /** The modification revision of the request, or 0 if none is known. Its ID would name keys. */
+  readonly revision: number;
+  /** docs/reference/render.md lists the states. A report of a later version may have another. */
+  readonly state: string;
+}
+
+/** Returns true if the machine's program has the requested values, or may have them. */
+export const hasTakenCanary = ({ state }: CanaryReport): boolean =>
+  ["pending", "delivered", "skipped", "overridden"].includes(state);
+
 export interface DeliveryState {
   /** All changes up to this revision are in the file, and its reload has succeeded. 0 if none is known to be. */
   readonly revision: number;
@@ -53,6 +66,8 @@ export interface DeliveryState {
   /** One of `staleCodes`. A report of a later version may have another code. */
   readonly stale: string | null;
   readonly reloadFailed: boolean;
+  /** Only for a machine in a canary group. The other fields describe the stored keys, without the canary. */
+  readonly canary?: CanaryReport | undefined;
 }
 
 export interface Report extends Renderer, DeliveryState {
@@ -84,7 +99,9 @@ export function encodeReport(report: Report): string {
   return JSON.stringify({ version: formatVersion, ...report, allowHashes });
 }
 
-const isName = (name: string): boolean =>
+export const nameRule = `It may have up to ${nameLengthMax} ASCII letters, digits and "_.:@-", with single slashes between them`;
+
+export const isName = (name: string): boolean =>
   name.length <= nameLengthMax && /^[\w.:@-]+(?:\/[\w.:@-]+)*$/.test(name);
 
 /** Returns the reason if this renderer must not write reports. `option` is what the user has given the name to. */
@@ -94,10 +111,7 @@ export function whyCannotReport(
   option = "--report",
 ): string | undefined {
   if (!isName(renderer.name))
-    return (
-      `${option} needs a name for this machine, such as web1 or prod/web1. It may have up to ${nameLengthMax} ` +
-      'ASCII letters, digits and "_.:@-", with single slashes between them'
-    );
+    return `${option} needs a name for this machine, such as web1 or prod/web1. ${nameRule}`;
   // The reports of others count too, because two renderers could trigger each other.
   const overlapping = sources.find(
     ({ kind, key }) =>
@@ -127,6 +141,11 @@ const isSources = (value: unknown): boolean =>
   Array.isArray(value) && value.every((item) => isString(item) && item !== "");
 const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && Number(value) >= 0;
 
+function isCanaryReport(value: unknown): boolean {
+  const { group, revision, state } = Object(value) as Record<string, unknown>;
+  return isString(group) && isName(group) && isCount(revision) && isString(state);
+}
+
 const fieldRules: Readonly<Record<keyof Report, (value: unknown) => boolean>> = {
   name: (value) => isString(value) && isName(value),
   host: isString,
@@ -142,6 +161,7 @@ const fieldRules: Readonly<Record<keyof Report, (value: unknown) => boolean>> = 
   separator: (value) => value === undefined || (isString(value) && value !== ""),
   keepsCase: (value) => value === undefined || isBoolean(value),
   allowHashes: (value) => value === undefined || value === null || isSources(value),
+  canary: (value) => value === undefined || isCanaryReport(value),
   envPrefix: (value) => value === undefined || isString(value),
   keyCounts: (value) => value === undefined || (Array.isArray(value) && value.every(isCount)),
 };

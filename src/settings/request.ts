@@ -44,7 +44,7 @@ export interface Invalid {
   readonly problem: string;
 }
 
-function bytesField(name: string, bytes: Uint8Array): Record<string, string> {
+export function bytesField(name: string, bytes: Uint8Array): Record<string, string> {
   const text = textOf(bytes);
   if (text !== undefined) return { [name]: text };
   return { [`${name}Base64`]: Buffer.from(bytes).toString("base64") };
@@ -90,14 +90,14 @@ function readText(fields: Fields, name: string): string {
   throw new FormatError(`"${name}" is not a text of at most ${textLengthMax} characters`);
 }
 
-function readRevision(fields: Fields, name: string): number {
+export function readRevision(fields: Fields, name: string): number {
   const revision = fields[name];
   if (typeof revision === "number" && Number.isSafeInteger(revision) && revision >= 0)
     return revision;
   throw new FormatError(`"${name}" is not a revision`);
 }
 
-function readBytes(fields: Fields, name: string): Uint8Array {
+export function readBytes(fields: Fields, name: string, subject = "a change"): Uint8Array {
   const text = fields[name];
   const base64 = fields[`${name}Base64`];
   if (typeof text === "string" && base64 === undefined) return Buffer.from(text);
@@ -105,13 +105,15 @@ function readBytes(fields: Fields, name: string): Uint8Array {
     const bytes = Buffer.from(base64, "base64");
     if (bytes.toString("base64") === base64) return bytes;
   }
-  throw new FormatError(`a change needs either a text in "${name}" or base64 in "${name}Base64"`);
+  throw new FormatError(`${subject} needs either a text in "${name}" or base64 in "${name}Base64"`);
 }
+
+export const isUtcTime = (time: string): boolean =>
+  /^\d{4}-\d\d-\d\dT[\d:.]+Z$/.test(time) && !Number.isNaN(Date.parse(time));
 
 function readStatement(fields: Fields): Statement {
   const time = readText(fields, "time");
-  if (!/^\d{4}-\d\d-\d\dT[\d:.]+Z$/.test(time) || Number.isNaN(Date.parse(time)))
-    throw new FormatError('"time" is not a time in UTC');
+  if (!isUtcTime(time)) throw new FormatError('"time" is not a time in UTC');
   return { by: readText(fields, "by"), time, reason: readText(fields, "reason") };
 }
 
@@ -133,7 +135,10 @@ function readValue(change: Fields): Uint8Array | undefined {
   return undefined;
 }
 
-function parse<Parsed>(bytes: Uint8Array, read: (fields: Fields) => Parsed): Parsed | Invalid {
+export function parseRecord<Parsed>(
+  bytes: Uint8Array,
+  read: (fields: Fields) => Parsed,
+): Parsed | Invalid {
   try {
     const fields = fieldsOf(JSON.parse(textOf(bytes) ?? ""), "its value");
     if (fields["version"] === version) return read(fields);
@@ -146,7 +151,7 @@ function parse<Parsed>(bytes: Uint8Array, read: (fields: Fields) => Parsed): Par
 }
 
 export const parseRequest = (bytes: Uint8Array): ChangeRequest | Invalid =>
-  parse(bytes, (fields) => ({
+  parseRecord(bytes, (fields) => ({
     ...readStatement(fields),
     changes: readChanges(fields).map((change) => ({
       ...readKey(change),
@@ -161,7 +166,7 @@ const readDecidedRequest = (fields: Fields): DecidedRequest => ({
 });
 
 export const parseDecision = (bytes: Uint8Array): Decision | Invalid =>
-  parse(bytes, (fields): Decision => {
+  parseRecord(bytes, (fields): Decision => {
     const { outcome, request } = fields;
     if (outcome !== "applied" && outcome !== "rejected")
       throw new FormatError('"outcome" is neither "applied" nor "rejected"');

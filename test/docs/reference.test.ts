@@ -66,6 +66,7 @@ test("each variable that the source names is on a page", () => {
     "QUORATE_IGNORED_SETTING",
     "QUORATE_SETTINGS_CACHE",
     "QUORATE_SETTINGS_REPORT",
+    "QUORATE_CANARY",
     "QUORATE_IGNORED_OPTION",
     "QUORATE_IGNORED_FLAG",
     "QUORATE_OLD_FLAG",

@@ -5,7 +5,7 @@ import type { Leases } from "../admin/leases.ts";
 import type { Kv } from "../kv.ts";
 
 export { when } from "../conditions.ts";
-export { isLeaseNotFound, isPermissionDenied } from "../error.ts";
+export { isCompacted, isLeaseNotFound, isPermissionDenied } from "../error.ts";
 export { op } from "../operations.ts";
 export { CallError as EtcdError } from "../wire/index.ts";
 

@@ -1,9 +1,10 @@
 // Keeps a destination up to date with its sources, and reports how far it has come.
 import type { Source } from "../../settings/index.ts";
 import type { Kv } from "../kv.ts";
+import type { CanaryMember } from "./canary-member.ts";
 import { keepCurrent, type RenderHost } from "./keep-current.ts";
 import { DeliveryProgress } from "./progress.ts";
-import { watchSource } from "./read-layers.ts";
+import { targetOfSource, watchTarget } from "./read-layers.ts";
 import { Reporter, type ReportOptions } from "./reporter.ts";
 import type { RenderResult, ScheduleOptions } from "./schedule.ts";
 
@@ -21,20 +22,22 @@ export interface Destination {
   readonly log?: (message: string) => void;
 }
 
-interface FollowerOptions extends ScheduleOptions {
+interface FollowerOptions extends Omit<ScheduleOptions, "alwaysPolls"> {
   readonly etcd: Pick<Kv, "watch">;
   readonly sources: readonly Source[];
   /** The pause before a watch that has ended is replaced. */
   readonly watchRetryMs?: number;
   /** Undefined if no report is written. */
   readonly report: ReportOptions | undefined;
+  /** Only for a machine in a canary group. The destination must read through it. */
+  readonly canary?: CanaryMember | undefined;
   readonly host: Pick<RenderHost, "nowMs" | "pause" | "log">;
 }
 
 export class Follower {
   readonly #destination: Destination;
   readonly #options: FollowerOptions;
-  readonly #progress = new DeliveryProgress();
+  readonly #progress: DeliveryProgress;
   readonly #reporter: Reporter | undefined;
   #tasks: Promise<void>[] = [];
   #onChange = (): void => {};
@@ -43,6 +46,7 @@ export class Follower {
     const { report, host } = options;
     this.#destination = destination;
     this.#options = options;
+    this.#progress = new DeliveryProgress(options.canary?.group);
     const onLost = (): void => {
       this.#progress.doubtRevisions();
       this.requestRender();
@@ -66,6 +70,9 @@ export class Follower {
     const progress = this.#progress;
     this.#tasks = sources.map((source) => this.#watch(source, signal));
     if (this.#reporter !== undefined) this.#tasks.push(this.#reporter.run(signal));
+    const onChange = (): void => this.requestRender();
+    const { canary } = this.#options;
+    if (canary !== undefined) this.#tasks.push(canary.watch(onChange, host.pause, signal));
     const loopHost: RenderHost = {
       ...host,
       log: destination.log ?? host.log,
@@ -77,7 +84,14 @@ export class Follower {
         this.#reporter?.notify();
       },
     };
-    return keepCurrent(loopHost, { name: destination.name, settleMs, isInProgram, signal });
+    const alwaysPolls = isInProgram !== true || canary !== undefined;
+    return keepCurrent(loopHost, {
+      name: destination.name,
+      settleMs,
+      isInProgram,
+      alwaysPolls,
+      signal,
+    });
   }
 
   /** Waits for the watches to end, and writes the last report. */
@@ -93,7 +107,7 @@ export class Follower {
       this.requestRender();
     };
     while (!signal.aborted) {
-      await watchSource(etcd, source, onChange, signal);
+      await watchTarget(etcd, targetOfSource(source), onChange, signal);
       await host.pause(watchRetryMs, signal);
     }
   }

@@ -1,10 +1,5 @@
 // Holds a program's settings. Where `render` writes a file, this validates an object, and keeps the last valid one.
-import {
-  errorText,
-  escapeForTerminal,
-  formatDuration,
-  type OperationError,
-} from "../../base/index.ts";
+import { errorText, escapeForTerminal, formatDuration, OperationError } from "../../base/index.ts";
 import { Code } from "../../core/errors/index.ts";
 import type { KeysVersion, Source } from "../../settings/index.ts";
 import type { Kv } from "../kv.ts";
@@ -12,11 +7,12 @@ import { Retries } from "../retries.ts";
 import type { Session } from "../session.ts";
 import { abortable, CallError, isStaleToken, notify } from "../wire/index.ts";
 import { type CachedKeys, type SettingsCache, warnOfCache } from "./cache.ts";
+import type { CanaryMember, CanaryRead, CanaryReceiver } from "./canary-member.ts";
 import { SettingsDocument } from "./document.ts";
 import type { Destination } from "./follower.ts";
 import type { SettingsOptions } from "./options.ts";
 import type { DeliveryProgress } from "./progress.ts";
-import { readFailureOf, readLayers } from "./read-layers.ts";
+import { layersOf, readFailureOf, readKeys } from "./read-layers.ts";
 import type { RenderFailure, RenderResult } from "./schedule.ts";
 import type { SourceWatches } from "./source-watches.ts";
 import { spellingWarnings } from "./spellings.ts";
@@ -33,6 +29,7 @@ interface LoaderDeps<Value> extends Pick<SettingsOptions<Value>, "schema" | "onI
   readonly separator: string;
   readonly watches: SourceWatches;
   readonly cache: SettingsCache | undefined;
+  readonly canary: CanaryMember | undefined;
   /** Aborts when the settings are closed. */
   readonly signal: AbortSignal;
   /** Called after each read, whatever its result. */
@@ -44,6 +41,7 @@ export interface Loaded<Value> {
   readonly json: string;
   readonly revision: number;
   readonly isFromCache: boolean;
+  readonly isCanary?: boolean;
 }
 
 export interface Failure extends RenderFailure {
@@ -69,6 +67,8 @@ export class SettingsLoader<Value> implements Destination {
   #readingSinceMs = Infinity;
   /** Identifies the last refused change that the program was told about. */
   #announced: string | undefined;
+  /** The stored settings that were last validated for the cache during a canary. */
+  #storedJson: string | undefined;
 
   constructor(deps: LoaderDeps<Value>) {
     this.#deps = deps;
@@ -136,14 +136,16 @@ export class SettingsLoader<Value> implements Destination {
   }
 
   async #load(progress: DeliveryProgress): Promise<Failure | undefined> {
-    const { etcd, sources, signal } = this.#deps;
+    const { etcd, sources, canary, signal } = this.#deps;
     let version: KeysVersion | undefined;
     try {
-      const read = await readLayers(etcd, sources, signal);
+      const read = await (canary?.read(signal) ?? readKeys(etcd, sources, signal));
+      if (await this.#takeCanary(read, progress)) return undefined;
+      const layers = layersOf(sources, read.keys);
       version = read.version;
       this.hasRead = true;
       this.#retries.succeeded();
-      const { json } = await this.#accept(read);
+      const { json } = await this.#accept({ revision: read.revision, layers });
       progress.fileIsCurrent({ revision: read.revision, version, content: Buffer.from(json) });
       return undefined;
     } catch (error) {
@@ -153,15 +155,60 @@ export class SettingsLoader<Value> implements Destination {
     }
   }
 
-  async #accept({ revision, layers }: CachedKeys): Promise<Loaded<Value>> {
+  /** Returns true if the object is now that of a canary. */
+  async #takeCanary(read: CanaryRead, progress: DeliveryProgress): Promise<boolean> {
+    const { canary, separator, signal } = this.#deps;
+    const receiver: CanaryReceiver = {
+      contentOf: (layers) => Buffer.from(new SettingsDocument(layers, separator).json),
+      accept: async (layers) => {
+        try {
+          await this.#accept({ revision: read.revision, layers }, { isCanary: true });
+          return { outcome: "unchanged", needsReload: false };
+        } catch (error) {
+          if (signal.aborted || !(error instanceof CallError)) throw error;
+          return { outcome: "invalid-settings", reason: error.message };
+        }
+      },
+    };
+    if ((await canary?.deliver(read, receiver, progress)) === undefined) return false;
+    this.hasRead = true;
+    this.#retries.succeeded();
+    await this.#cacheStoredKeys(read);
+    return true;
+  }
+
+  /** The cache never holds a canary's values, because nobody could take them back during an outage. */
+  async #cacheStoredKeys({ revision, keys }: CanaryRead): Promise<void> {
+    const { sources, separator, cache } = this.#deps;
+    if (cache === undefined) return;
+    try {
+      const layers = layersOf(sources, keys);
+      const document = new SettingsDocument(layers, separator);
+      if (document.json === this.#storedJson) return;
+      this.#storedJson = document.json;
+      await this.#valueOf(document);
+      cache.save({ revision, layers });
+    } catch (error) {
+      // If the stored keys are invalid, the cache keeps the last valid ones.
+      if (!(error instanceof CallError || error instanceof OperationError)) throw error;
+    }
+  }
+
+  async #accept(
+    { revision, layers }: CachedKeys,
+    { isCanary } = { isCanary: false },
+  ): Promise<Loaded<Value>> {
     const { separator, cache } = this.#deps;
     const document = new SettingsDocument(layers, separator);
     const { json } = document;
     const last = this.loaded;
     const isSame = last?.json === json;
     const value = isSame ? last.value : await this.#valueOf(document);
-    if (!isSame || last.isFromCache) cache?.save({ revision, layers });
-    this.loaded = { value, json, revision, isFromCache: false };
+    if (!isCanary) {
+      this.#storedJson = undefined;
+      if (!isSame || last.isFromCache || last.isCanary === true) cache?.save({ revision, layers });
+    }
+    this.loaded = { value, json, revision, isFromCache: false, isCanary };
     return this.loaded;
   }
 

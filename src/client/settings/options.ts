@@ -8,6 +8,7 @@ import {
   rendererOf,
   type Source,
   whyCannotReport,
+  whyNotGroup,
 } from "../../settings/index.ts";
 import type { Scope } from "../keys.ts";
 import type { StandardSchema } from "../keyspace/standard-schema.ts";
@@ -32,6 +33,11 @@ export interface SettingsOptions<Value = unknown> {
    * the history. Default: true.
    */
   readonly record?: boolean | undefined;
+  /**
+   * The group whose canaries this program gets before the others, such as `prod/shop/first`. It needs
+   * `report`, and a client without a namespace.
+   */
+  readonly canary?: string | undefined;
   /**
    * A file that keeps the last valid keys. The start uses it if the cluster does not respond in time,
    * or holds an invalid value.
@@ -65,6 +71,7 @@ const rules = {
   separator: text,
   report: is.string,
   record: is.boolean,
+  canary: is.string,
   cache: text,
   onInvalid: is.function,
   ...waitRules,
@@ -84,6 +91,7 @@ export function sourcesOf(
   checkOptions("settings", options, rules);
   if (prefixes.length === 0) throw new TypeError("settings needs at least one prefix");
   for (const prefix of prefixes) checkPrefix(String(Buffer.from(scope.prefix)) + prefix);
+  checkCanary(scope, options);
   const { optional = [] } = options;
   const stray = optional.find((prefix) => !prefixes.includes(prefix));
   if (stray !== undefined)
@@ -91,6 +99,17 @@ export function sourcesOf(
       `the optional prefix "${escapeForTerminal(stray)}" is not among the prefixes`,
     );
   return prefixes.map((key) => ({ kind: "prefix", key, isOptional: optional.includes(key) }));
+}
+
+function checkCanary(scope: Scope, { canary, report }: SettingsOptions): void {
+  if (canary === undefined) return;
+  if (report === undefined) throw new TypeError("the option canary needs the option report");
+  if (scope.prefix.length > 0)
+    throw new TypeError(
+      "the option canary cannot be used with a namespace, because requests are stored outside it",
+    );
+  const why = whyNotGroup(canary, "the option canary");
+  if (why !== undefined) throw new TypeError(why);
 }
 
 function checkPrefix(prefix: string): void {

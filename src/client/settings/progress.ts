@@ -1,6 +1,7 @@
 // Works out what a renderer has delivered, from its reads and their results. It does no I/O.
 import { equalBytes } from "../../base/index.ts";
-import type { DeliveryState, KeysVersion } from "../../settings/index.ts";
+import type { CanaryReport, DeliveryState, KeysVersion } from "../../settings/index.ts";
+import { CanaryProgress } from "./canary-progress.ts";
 import type { RenderStatus } from "./keep-current.ts";
 
 /** One read of all sources, and the file's content that it gave. */
@@ -23,12 +24,19 @@ export class DeliveryProgress {
   #eventRevision = 0;
   /** False while `#file` may be wrong, after a restore or a write by somebody else. */
   #isFileConfirmed = false;
+  readonly #canary: CanaryProgress | undefined;
+
+  /** `group` is the machine's canary group. */
+  constructor(group?: string) {
+    this.#canary = group === undefined ? undefined : new CanaryProgress(group);
+  }
 
   /** Undefined until the first step is done, and from `doubtRevisions` until the next one. */
   get state(): DeliveryState | undefined {
     if (this.#status === undefined) return undefined;
     const { stale = null, reload } = this.#status;
-    return { ...this.#delivered, stale, reloadFailed: reload === "failed" };
+    const canary = this.#canary && { canary: this.#canary.state };
+    return { ...this.#delivered, stale, reloadFailed: reload === "failed", ...canary };
   }
 
   /**
@@ -39,8 +47,16 @@ export class DeliveryProgress {
     this.#eventRevision = Math.max(this.#eventRevision, revision);
   }
 
-  /** The file has this content now, whether or not it had to be written. */
-  fileIsCurrent(rendering: Rendering): void {
+  canaryIsNotTaken(found: CanaryReport): void {
+    this.#canary?.notTaken(found);
+  }
+
+  /**
+   * The file has this content now, whether or not it had to be written. With `canary`, it has this content
+   * except for what that canary changes.
+   */
+  fileIsCurrent(rendering: Rendering, canary?: CanaryReport): void {
+    this.#canary?.fileIsCurrent(canary);
     const { revision, version, content } = rendering;
     const last = this.#file;
     // Only a restore lowers the revision, and the old numbers mean nothing after it.
@@ -68,7 +84,10 @@ export class DeliveryProgress {
   stepIsDone(status: RenderStatus): void {
     this.#status = status;
     // The delivered content is reloaded a second time only if the file had lost it.
-    const isRepeated = this.#file?.contentRevision === this.#delivered.contentRevision;
+    const isRepeated =
+      this.#file?.contentRevision === this.#delivered.contentRevision &&
+      this.#canary?.isChanging !== true;
+    this.#canary?.update({ isReloaded: status.reload === "done" && this.#isFileConfirmed });
     if (status.reload === "failed" && isRepeated) this.#delivered = nothing;
     if (status.reload !== "done" || this.#file === undefined || !this.#isFileConfirmed) return;
     const { revision, contentRevision, version } = this.#file;
@@ -79,6 +98,7 @@ export class DeliveryProgress {
   doubtFile(): void {
     this.#delivered = nothing;
     this.#isFileConfirmed = false;
+    this.#canary?.update({ isReloaded: false });
   }
 
   /** Claims no revision until a render succeeds again, because the cluster may have been restored. */

@@ -10,20 +10,44 @@ import {
   layerOf,
   NoKeysError,
   type Source,
+  type StoredKey,
 } from "../../settings/index.ts";
 import { EtcdError, isPermissionDenied, op } from "./client.ts";
 import { explainDenied } from "./denied.ts";
 import type { RenderFailure } from "./schedule.ts";
 
-const targetOf = ({ kind, key }: Source): Target => (kind === "prefix" ? { prefix: key } : key);
+export const targetOfSource = ({ kind, key }: Source): Target =>
+  kind === "prefix" ? { prefix: key } : key;
 
-/** One transaction reads all sources, so no write or compaction can come between two of them. */
+/** The keys of each source at one revision, before any rule has been applied to them. */
+export interface StoredRead {
+  readonly revision: number;
+  readonly keys: readonly (readonly StoredKey[])[];
+  readonly version: KeysVersion;
+}
+
+/** @throws OperationError if a source has too many keys, or has none and is not optional. */
+export const layersOf = (sources: readonly Source[], keys: StoredRead["keys"]): Layer[] =>
+  sources.map((source, index) => layerOf(source, keys[index]!));
+
 export async function readLayers(
   etcd: Kv,
   sources: readonly Source[],
   signal?: AbortSignal,
 ): Promise<{ revision: number; layers: Layer[]; version: KeysVersion }> {
-  const reads = sources.map((source) => op.list(targetOf(source), { limit: layerKeysMax + 1 }));
+  const { revision, keys, version } = await readKeys(etcd, sources, signal);
+  return { revision, layers: layersOf(sources, keys), version };
+}
+
+/** One transaction reads all sources, so no write or compaction can come between two of them. */
+export async function readKeys(
+  etcd: Kv,
+  sources: readonly Source[],
+  signal?: AbortSignal,
+): Promise<StoredRead> {
+  const reads = sources.map((source) =>
+    op.list(targetOfSource(source), { limit: layerKeysMax + 1 }),
+  );
   const { revision, results } = await etcd
     .txn()
     .then(...reads)
@@ -32,19 +56,18 @@ export async function readLayers(
       if (isPermissionDenied(error)) await checkReadable(etcd, sources, signal);
       throw error;
     });
-  const layers = sources.map((source, index) => {
+  const keys = sources.map((source, index) => {
     const prefixBytes = Buffer.byteLength(source.key);
-    const keys = results[index]!.map(({ keyBytes, bytes }) => ({
+    return results[index]!.map(({ keyBytes, bytes }) => ({
       key: keyBytes,
       name: keyBytes.subarray(prefixBytes),
       value: bytes,
     }));
-    return layerOf(source, keys);
   });
   const pairs = results.flat();
   const modRevisionMax = pairs.reduce((max, { modRevision }) => Math.max(max, modRevision), 0);
   const keyCounts = results.map(({ length }) => length);
-  return { revision, layers, version: { keyCounts, modRevisionMax } };
+  return { revision, keys, version: { keyCounts, modRevisionMax } };
 }
 
 /**
@@ -58,7 +81,7 @@ async function checkReadable(
 ): Promise<void> {
   for (const source of sources)
     await etcd
-      .count(targetOf(source), { signal })
+      .count(targetOfSource(source), { signal })
       .catch(explainDenied(`read all of ${escapeForTerminal(source.key)}`));
 }
 
@@ -78,18 +101,18 @@ export function readFailureOf(error: unknown, endpoints: readonly string[]): Ren
 }
 
 /**
- * Calls `onChange` whenever the source may have changed, with the revision if it is known to have changed.
+ * Calls `onChange` whenever the target may have changed, with the revision if it is known to have changed.
  * Returns when the watch has failed or was aborted.
  * The failure is not reported, because only a read can tell whether the file is stale.
  */
-export async function watchSource(
+export async function watchTarget(
   etcd: Pick<Kv, "watch">,
-  source: Source,
+  target: Target,
   onChange: (revision?: number) => void,
   signal: AbortSignal,
 ): Promise<void> {
   try {
-    await using watch = etcd.watch(targetOf(source), { signal });
+    await using watch = etcd.watch(target, { signal });
     await watch.ready;
     // A write may have come between the last read and the start of this watch.
     onChange();

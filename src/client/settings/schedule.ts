@@ -29,11 +29,14 @@ export interface ScheduleOptions {
    * interruption, so that they need to poll only after a read has failed.
    */
   readonly isInProgram?: boolean | undefined;
+  /** Makes a program poll too. Only a read tells a member of a canary group that it has lost a permission. */
+  readonly alwaysPolls?: boolean | undefined;
 }
 
 export class Schedule {
   readonly #settleMs: number;
   readonly #isInProgram: boolean;
+  readonly #alwaysPolls: boolean;
   /** When the changes arrived that no render has begun to read. */
   #changes: { readonly firstMs: number; readonly lastMs: number } | undefined;
   #pollAtMs = -Infinity;
@@ -41,9 +44,10 @@ export class Schedule {
   #reloadRetryMs = reloadRetryMsMin;
   #hasRendered = false;
 
-  constructor({ settleMs, isInProgram = false }: ScheduleOptions) {
+  constructor({ settleMs, isInProgram = false, alwaysPolls = !isInProgram }: ScheduleOptions) {
     this.#settleMs = settleMs;
     this.#isInProgram = isInProgram;
+    this.#alwaysPolls = alwaysPolls;
   }
 
   /** True from a render that needs a reload until that reload has succeeded. */
@@ -69,7 +73,7 @@ export class Schedule {
   /** Returns the reason if the command must exit. */
   rendered(nowMs: number, result: RenderResult): string | undefined {
     const hasReadFailed = result.outcome === "unreachable" || result.outcome === "read-refused";
-    this.#pollAtMs = this.#isInProgram && !hasReadFailed ? Infinity : nowMs + pollMs;
+    this.#pollAtMs = this.#alwaysPolls || hasReadFailed ? nowMs + pollMs : Infinity;
     if ("reason" in result) {
       if (this.#isInProgram) return undefined;
       // At the start, anything but an outage is probably a mistake in the command line.

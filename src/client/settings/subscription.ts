@@ -1,6 +1,7 @@
 // Starts and stops the work behind a program's settings: the watches, the reads, the report and the cache.
 import { errorText } from "../../base/index.ts";
 import { Code } from "../../core/errors/index.ts";
+import type { Renderer, Source } from "../../settings/index.ts";
 import { Leases } from "../admin/leases.ts";
 import { Scope } from "../keys.ts";
 import { Kv } from "../kv.ts";
@@ -8,6 +9,7 @@ import { Retries } from "../retries.ts";
 import type { Session } from "../session.ts";
 import { abortable, CallError, type Cancel, sleep } from "../wire/index.ts";
 import { SettingsCache } from "./cache.ts";
+import { CanaryMember } from "./canary-member.ts";
 import { Follower } from "./follower.ts";
 import { SettingsLoader } from "./loader.ts";
 import { reportedProgramOf, type SettingsOptions, sourcesOf } from "./options.ts";
@@ -32,6 +34,20 @@ export interface SettingsSource {
 function reportClientOf(session: Session): ReportOptions["etcd"] {
   const scope = new Scope(new Uint8Array(0));
   return Object.assign(new Kv(session, scope), { leases: new Leases(session, scope) });
+}
+
+function canaryMemberOf(
+  group: string | undefined,
+  {
+    etcd,
+    sources,
+    renderer,
+  }: { etcd: Kv; sources: readonly Source[]; renderer: Renderer | undefined },
+): CanaryMember | undefined {
+  if (group === undefined || renderer === undefined) return undefined;
+  const warn = (text: string): void =>
+    process.emitWarning(`${renderer.file}: ${text}`, { code: "QUORATE_CANARY" });
+  return new CanaryMember({ etcd, group, sources, renderer, log: () => {}, warn });
 }
 
 export class Subscription<Value> {
@@ -75,9 +91,12 @@ export class Subscription<Value> {
       // The read is then refused too, and its failure reaches the program and the report.
       onRefused: () => this.#follower.requestRender(),
     });
+    const etcd = new Kv(session, scope);
+    const canary = canaryMemberOf(options.canary, { etcd, sources, renderer });
     this.loader = new SettingsLoader({
       session,
-      etcd: new Kv(session, scope),
+      etcd,
+      canary,
       sources,
       separator,
       schema,
@@ -93,6 +112,7 @@ export class Subscription<Value> {
       settleMs,
       watchRetryMs: (watchRetryMsMax * (1 + session.host.random())) / 2,
       isInProgram: true,
+      canary,
       report: renderer && { etcd: reportClientOf(session), renderer, keepsRecord: record },
       host: {
         nowMs: () => session.host.nowMs(),

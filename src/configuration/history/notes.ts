@@ -37,7 +37,8 @@ const leftOutReasons: Readonly<Record<LeftOutReason, string>> = {
   expired: "because the lease has expired or been revoked",
   claim: "as part of a lock or an election",
   excluded: "as requested",
-  record: "because change requests and decisions are changed only if you name their prefix",
+  record:
+    "because canaries, change requests and decisions are changed only if you name their prefix",
   exists: "to avoid overwriting existing values",
   moved: "as part of a move (the same transaction also put a key)",
   earlier: "as part of an earlier deletion",

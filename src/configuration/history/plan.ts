@@ -38,7 +38,7 @@ export type LeftOutReason =
   | "claim"
   /** The key matches `exclude`. */
   | "excluded"
-  /** It is a change request or a decision, and the target is not within `_quorate/`. */
+  /** It is a change request, a decision or a canary, and the target is not within `_quorate/`. */
   | "record"
   /** It exists, and only absent keys are written: by `planUndelete`, or with `ifAbsent`. */
   | "exists"

@@ -1,7 +1,7 @@
 // Which changes a list shows.
 import type { WatchEvent } from "../../client/index.ts";
-import { isOwnTarget, isRecordKey } from "../../configuration/history/index.ts";
-import { isReportKey, reportsPrefix } from "../../settings/index.ts";
+import { contains, isOwnTarget, isRecordKey, rangeOf } from "../../configuration/history/index.ts";
+import { canariesPrefix, isReportKey, reportsPrefix } from "../../settings/index.ts";
 import { escapeBytes, render } from "../../values/index.ts";
 import type { Selection } from "./context.ts";
 
@@ -30,6 +30,8 @@ export function valueMentions(value: Uint8Array | undefined, text: string): bool
   return includes(first ?? render(value, "Hex"), text);
 }
 
+const canariesRange = rangeOf({ prefix: canariesPrefix });
+
 const covers = (name: string, key: string): boolean =>
   name.endsWith("/") ? key.startsWith(name) : key === name;
 
@@ -41,8 +43,10 @@ export function passes(
   // Each change of a setting is followed by a report from every machine, which would push it off the page.
   const selected = "key" in selection ? selection.key : selection.prefix;
   if (isReportKey(event.keyBytes) && !selected.startsWith(reportsPrefix)) return false;
-  // A decision is shown as the reason of its change, and requests have their own page.
-  if (isRecordKey(event.keyBytes) && !isOwnTarget({ prefix: selected })) return false;
+  // A decision is shown as the reason of its change, and requests have their own page. A canary is
+  // listed, because it changes what machines get.
+  const isCanary = contains(canariesRange, event.keyBytes);
+  if (isRecordKey(event.keyBytes) && !isCanary && !isOwnTarget({ prefix: selected })) return false;
   if (hidden.some((name) => covers(name, escapeBytes(event.keyBytes)))) return false;
   if (onlyDeletions === true && after !== undefined) return false;
   if (hidesLeased === true && ((after ?? event.previous)?.lease ?? 0n) !== 0n) return false;

@@ -37,6 +37,7 @@ With --format raw the arguments are keys, and the file is the value of the last 
       "report",
       "a name for this machine; --watch then tells the console what it has delivered",
     ),
+    string("canary", "with --report, the group whose canaries this machine gets before the others"),
     bool("no-record", "with --report, store no record that outlasts the process"),
     ...sharedFlags,
   ],

@@ -10,7 +10,7 @@ import {
 } from "../../../configuration/render/index.ts";
 import { choiceOf } from "../arguments.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { lacksSeparator, type Source } from "../../../settings/index.ts";
+import { lacksSeparator, type Source, whyNotGroup } from "../../../settings/index.ts";
 
 export function wrongUsage(message: string): never {
   throw new ExitError(128, message);
@@ -66,6 +66,10 @@ export function renderOptionsOf(call: Call): RenderOptions {
   };
   if (output === "") refuseFlags(["watch", "check", "reload", "mode"], "--output");
   if (!flags.isChanged("report")) refuseFlags(["no-record"], "--report");
+  if (!flags.isChanged("report") || !flags.bool("watch"))
+    refuseFlags(["canary"], "--watch and --report");
+  const groupProblem = flags.isChanged("canary") && whyNotGroup(flags.string("canary"), "--canary");
+  if (groupProblem) wrongUsage(groupProblem);
   if (format !== "env")
     refuseFlags(["allow", "env-prefix", "keep-case", "refuse-expansion"], "the format env");
   if (!/^0?[0-7]{3}$/.test(flags.string("mode")))

@@ -2,9 +2,15 @@
 import { setMaxListeners } from "node:events";
 import type { Etcd } from "../../../client/index.ts";
 import {
+  CanaryMember,
+  type CanaryRead,
+  type CanaryReceiver,
+  type DeliveryProgress,
   type Destination,
   Follower,
+  layersOf,
   readFailureOf,
+  readKeys,
   readLayers,
   type RenderResult,
 } from "../../../client/settings/index.ts";
@@ -13,24 +19,25 @@ import { OperationError } from "../../../connection/index.ts";
 import { interruption, pause } from "../../etcdctl/cluster/index.ts";
 import { withEtcd } from "../cluster.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import type { KeysVersion, Renderer, Source } from "../../../settings/index.ts";
+import type { Layer, Renderer, Source } from "../../../settings/index.ts";
 import { renderOptionsOf, sourcesOf } from "./options.ts";
 import { CheckFailedError, OutputFile } from "./output-file.ts";
 import { reportedRendererOf } from "./report.ts";
+
+type Origin = "stored" | "canary";
 
 interface Job {
   readonly call: Call;
   readonly etcd: Etcd;
   readonly sources: readonly Source[];
   readonly options: RenderOptions;
-  /** The notes of the last render. They are not printed again. */
-  notes: ReadonlySet<string>;
+  /** The notes of the last render of the stored keys, and of a canary. They are not printed again. */
+  readonly notes: Record<Origin, readonly string[]>;
 }
 
 interface Rendered {
   readonly content: Uint8Array;
   readonly revision: number;
-  readonly version: KeysVersion;
 }
 
 export function render(call: Call): Promise<number | void> {
@@ -44,18 +51,23 @@ export function render(call: Call): Promise<number | void> {
       "warning: --check does not mention $QUORATE_FILE, so it may check the old file instead of the new one\n",
     );
   return withEtcd(call, async (etcd) => {
-    const job: Job = { call, etcd, sources, options, notes: new Set() };
+    const job: Job = { call, etcd, sources, options, notes: { stored: [], canary: [] } };
     if (flags.string("output") === "") return call.out((await readContent(job)).content);
     return flags.bool("watch") ? watch(job, reported) : writeOnce(job);
   });
 }
 
-async function readContent(job: Job, signal?: AbortSignal): Promise<Rendered> {
-  const { revision, layers, version } = await readLayers(job.etcd, job.sources, signal);
+function contentOf(job: Job, layers: readonly Layer[], origin: Origin): Uint8Array {
   const { content, notes } = renderLayers(layers, job.options);
-  for (const note of notes) if (!job.notes.has(note)) job.call.err(`${note}\n`);
-  job.notes = new Set(notes);
-  return { content, revision, version };
+  const printed = new Set([...job.notes.stored, ...job.notes.canary]);
+  for (const note of notes) if (!printed.has(note)) job.call.err(`${note}\n`);
+  job.notes[origin] = notes;
+  return content;
+}
+
+async function readContent(job: Job, signal?: AbortSignal): Promise<Rendered> {
+  const { revision, layers } = await readLayers(job.etcd, job.sources, signal);
+  return { content: contentOf(job, layers, "stored"), revision };
 }
 
 async function update(
@@ -89,6 +101,44 @@ function writeFailureOf(error: unknown): RenderResult {
   return { outcome, reason: error.message };
 }
 
+interface Watcher {
+  readonly job: Job;
+  readonly file: OutputFile;
+  readonly canary: CanaryMember | undefined;
+  readonly signal: AbortSignal;
+}
+
+async function renderWatched(watcher: Watcher, progress: DeliveryProgress): Promise<RenderResult> {
+  const { job, file, canary, signal } = watcher;
+  const { etcd, sources } = job;
+  const findings = new Set<"own" | "foreign" | "missing">();
+  const write = async (rendered: Rendered): Promise<RenderResult> => {
+    findings.add(await file.inspect(rendered.content));
+    return update(job, file, rendered).catch(writeFailureOf);
+  };
+  const deliver = async (read: CanaryRead): Promise<RenderResult> => {
+    const { revision, version, keys } = read;
+    const receiver: CanaryReceiver = {
+      contentOf: (layers) => renderLayers(layers, job.options).content,
+      accept: (layers) => write({ content: contentOf(job, layers, "canary"), revision }),
+    };
+    const taken = await canary?.deliver(read, receiver, progress);
+    if (taken !== undefined) return taken;
+    const content = contentOf(job, layersOf(sources, keys), "stored");
+    const result = await write({ content, revision });
+    if (!("reason" in result)) progress.fileIsCurrent({ revision, version, content });
+    return result;
+  };
+  const result = await (canary?.read(signal) ?? readKeys(etcd, sources, signal))
+    .then(deliver)
+    .catch((error: unknown) => readFailureOf(error, etcd.endpoints));
+  if (findings.size === 0) findings.add(await file.inspect(undefined));
+  // The next render confirms a repair. Otherwise a file that keeps changing would cause reports forever.
+  if (findings.has("foreign") || (findings.has("missing") && "reason" in result))
+    progress.doubtFile();
+  return result;
+}
+
 async function watch(job: Job, renderer: Renderer | undefined): Promise<void> {
   const { call, etcd, sources } = job;
   const stop = new AbortController();
@@ -98,22 +148,14 @@ async function watch(job: Job, renderer: Renderer | undefined): Promise<void> {
   interrupted.addEventListener("abort", () => stop.abort());
   const file = await OutputFile.open(call, signal);
   const log = (message: string): void => call.err(`${message}\n`);
+  const group = call.flags.string("canary");
+  const canary =
+    renderer === undefined || group === ""
+      ? undefined
+      : new CanaryMember({ etcd, group, sources, renderer, log, warn: log });
   const destination: Destination = {
     name: file.name,
-    async render(progress) {
-      const rendered = await readContent(job, signal).catch((error) =>
-        readFailureOf(error, etcd.endpoints),
-      );
-      const next = "outcome" in rendered ? undefined : rendered.content;
-      const found = await file.inspect(next);
-      const result =
-        "outcome" in rendered ? rendered : await update(job, file, rendered).catch(writeFailureOf);
-      const isStale = "outcome" in rendered || "reason" in result;
-      if (!isStale) progress.fileIsCurrent(rendered);
-      // The next render confirms a repair. Otherwise a file that keeps changing would cause reports forever.
-      if (found === "foreign" || (found === "missing" && isStale)) progress.doubtFile();
-      return result;
-    },
+    render: (progress) => renderWatched({ job, file, canary, signal }, progress),
     reload: (progress) => file.reload(() => progress.doubtFile()),
   };
   const follower = new Follower(destination, {
@@ -121,6 +163,7 @@ async function watch(job: Job, renderer: Renderer | undefined): Promise<void> {
     sources,
     settleMs: call.flags.durationMs("settle"),
     report: renderer && { etcd, renderer, keepsRecord: !call.flags.bool("no-record") },
+    canary,
     host: { nowMs: () => performance.now(), pause, log },
   });
   // Node resets the SIGHUP disposition that nohup sets, so without a handler a logout would stop

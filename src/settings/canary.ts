@@ -1,0 +1,107 @@
+// A canary gives an open request to a group of machines before it is approved. There is no second copy of
+// the settings: a pointer names the request and its revision, and each machine of the group patches the
+// keys that it has read. The approval writes the same patch over the same keys, so production gets what
+// the canary got. docs/reference/requests.md describes the pointer's format.
+import { compareBytes, encodeUtf8, equalBytes, latin1FromBytes } from "../base/index.ts";
+import { keyList } from "../io/text/index.ts";
+import { layerKeysMax, type Source, type StoredKey } from "./layers.ts";
+import { isName, nameRule } from "./report.ts";
+import { whyInvalid } from "./request-check.ts";
+import {
+  bytesField,
+  type ChangeRequest,
+  type Invalid,
+  isUtcTime,
+  parseRecord,
+  readBytes,
+  readRevision,
+  textLengthMax,
+} from "./request.ts";
+
+export const canariesPrefix = "_quorate/canaries/";
+
+export const canaryKeyOf = (group: string): Uint8Array => encodeUtf8(canariesPrefix + group);
+
+/** Returns the reason if this is not the name of a group. `option` is what the user has given it to. */
+export const whyNotGroup = (group: string, option: string): string | undefined =>
+  isName(group)
+    ? undefined
+    : `${option} needs the name of a group, such as prod/shop/first. ${nameRule}`;
+
+export interface CanaryPointer {
+  /** The request's ID. */
+  readonly id: Uint8Array;
+  /** The modification revision of the request that was reviewed. */
+  readonly revision: number;
+  /** Who started the canary and when, according to the writer of the key. */
+  readonly by?: string | undefined;
+  readonly time?: string | undefined;
+}
+
+export const encodePointer = ({ id, revision, by, time }: CanaryPointer): Uint8Array =>
+  encodeUtf8(JSON.stringify({ version: 1, ...bytesField("request", id), revision, by, time }));
+
+/** A wrong `by` or `time` is left out, because neither decides what a machine gets. */
+export const parsePointer = (bytes: Uint8Array): CanaryPointer | Invalid =>
+  parseRecord(bytes, (fields) => {
+    const { by, time } = fields;
+    return {
+      id: readBytes(fields, "request", "it"),
+      revision: readRevision(fields, "revision"),
+      by: typeof by === "string" && by.length <= textLengthMax ? by : undefined,
+      time: typeof time === "string" && isUtcTime(time) ? time : undefined,
+    };
+  });
+
+/** The request that a pointer names, and its keys, at one revision. */
+interface CanaryFacts {
+  readonly revision: number;
+  readonly request: ChangeRequest | Invalid;
+  /** The state of each key of the request, in order. It is not used if `whyInvalid` has a reason. */
+  readonly current: readonly (
+    | { readonly modRevision: number; readonly lease: bigint }
+    | undefined
+  )[];
+}
+
+export type Patch = ChangeRequest["changes"];
+
+export type CanaryStatus =
+  | { readonly kind: "active"; readonly patch: Patch }
+  | { readonly kind: "suspended" | "invalid"; readonly reason: string };
+
+/** Decides whether machines get the request. The machines and the console both ask this function. */
+export function canaryStatusOf(pointer: CanaryPointer, facts: CanaryFacts): CanaryStatus {
+  const { request, current } = facts;
+  if (facts.revision !== pointer.revision)
+    return { kind: "suspended", reason: "the request was edited after the start" };
+  const invalid = whyInvalid(pointer.id, request);
+  if ("problem" in request || invalid !== undefined)
+    return { kind: "invalid", reason: `the request is not valid: ${invalid}` };
+  const { changes } = request;
+  const changed = changes.filter(
+    ({ replaces }, at) => replaces !== (current[at]?.modRevision ?? 0),
+  );
+  if (changed.length > 0)
+    return { kind: "suspended", reason: `${keyList(changed)} changed after the request was made` };
+  const leased = changes.filter((_, at) => (current[at]?.lease ?? 0n) !== 0n);
+  if (leased.length > 0)
+    return { kind: "invalid", reason: `the request changes keys with a lease: ${keyList(leased)}` };
+  return { kind: "active", patch: changes };
+}
+
+/** Returns the keys that this source would have after the approval, in the order of a read. */
+export function patchedKeys(source: Source, keys: readonly StoredKey[], patch: Patch): StoredKey[] {
+  // A read ends just beyond the limit, so a deletion must not make its keys look complete.
+  if (keys.length > layerKeysMax) return [...keys];
+  const start = encodeUtf8(source.key);
+  const changes = patch.filter(({ key }) =>
+    equalBytes(source.kind === "prefix" ? key.subarray(0, start.length) : key, start),
+  );
+  const changed = new Set(changes.map(({ key }) => latin1FromBytes(key)));
+  const kept = keys.filter(({ key }) => !changed.has(latin1FromBytes(key)));
+  const written = changes.flatMap(({ key, value }) =>
+    value === undefined ? [] : [{ key, name: key.subarray(start.length), value }],
+  );
+  return [...kept, ...written].sort((a, b) => compareBytes(a.key, b.key));
+}
