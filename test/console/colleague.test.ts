@@ -1,5 +1,5 @@
 // Every action of the console, with a colleague who acts between any two of its steps.
-// requests.test.ts does the same for change requests.
+// requests.test.ts does the same for change requests, and canary.test.ts for canaries.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Etcd } from "../../src/client/index.ts";
@@ -209,7 +209,11 @@ async function recover({ root, write, signIn }: Office): Promise<void> {
 const namedActions: Record<
   Exclude<
     ActionName,
-    keyof typeof keyActions | "revokeLease" | "recover" | "dismiss" | `${string}Request`
+    | keyof typeof keyActions
+    | "revokeLease"
+    | "recover"
+    | "dismiss"
+    | `${string}${"Request" | "Canary"}`
   >,
   RegExp | null
 > = {

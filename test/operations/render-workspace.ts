@@ -19,9 +19,9 @@ export interface Job {
   readonly prints: (pattern: RegExp) => Promise<void>;
 }
 
-/** The one code block of the guide that contains this text. */
-export function recipe(text: string): string {
-  const page = readFileSync(join(projectRoot, "docs/render.md"), "utf8");
+/** The one code block of the page that contains this text. */
+export function recipe(text: string, path = "docs/render.md"): string {
+  const page = readFileSync(join(projectRoot, path), "utf8");
   const blocks = fencesOf(page).filter(({ body }) => body.includes(text));
   assert.equal(blocks.length, 1, text);
   return `${blocks[0]!.body}\n`;

@@ -1,8 +1,7 @@
 // Decides which machines have a change. It does no I/O.
-import { compareBytes, encodeUtf8 } from "../../base/index.ts";
-import { hashOfKey, type Report, type StaleCode, staleCodes } from "../../settings/index.ts";
-import { keysBelow } from "./keys-below.ts";
-import type { RecordEntry, ReportEntry, ReportSet } from "./report-set.ts";
+import { type Report, type StaleCode, staleCodes } from "../../settings/index.ts";
+import { exists, groupBy, machineIdOf, type Reader, readersOf } from "./readers.ts";
+import type { RecordEntry, ReportSet } from "./report-set.ts";
 
 /** The states of a renderer, ordered from the most urgent to the least. */
 const states = [
@@ -11,6 +10,7 @@ const states = [
   ...staleCodes,
   "stale",
   "waiting",
+  "canary",
   "skipped",
   "overridden",
   "no-effect",
@@ -55,101 +55,17 @@ interface Change {
   readonly isOverridden?: (report: Report) => boolean;
   /** Returns true if the `--allow` of this renderer skips one of the keys. */
   readonly isSkipped?: (report: Report) => boolean;
-}
-
-interface ValidEntry extends ReportEntry {
-  readonly report: Report;
-  readonly hasEnded: boolean;
-  readonly record?: RecordEntry | undefined;
-}
-
-function groupBy<Item>(items: readonly Item[], idOf: (item: Item) => string): Item[][] {
-  const groups = new Map<string, Item[]>();
-  for (const item of items) {
-    const id = idOf(item);
-    if (!groups.has(id)) groups.set(id, []);
-    groups.get(id)!.push(item);
-  }
-  return [...groups.values()];
-}
-
-/**
- * Leaves out the old entries of renderers that were restarted. All entries are for the same file.
- *
- * A new renderer accounts for one that has exited, if that one wrote nothing after the new one
- * started. It accounts for only one, so if two clones exit and one returns, the other still shows
- * as gone.
- */
-function withoutRestarted(entries: readonly ValidEntry[]): ValidEntry[] {
-  const starts = entries.map(({ createRevision }) => createRevision).toSorted((a, b) => a - b);
-  let unused = 0;
-  return entries
-    .toSorted((a, b) => a.modRevision - b.modRevision)
-    .filter(({ hasEnded, modRevision }) => {
-      if (!hasEnded) return true;
-      while (unused < starts.length && starts[unused]! <= modRevision) unused++;
-      return unused++ >= starts.length;
-    });
-}
-
-/**
- * All renderers of this file have exited without ever delivering it, as after a mistyped path. A
- * record cannot prove that, because it has only the last report.
- */
-const wasNeverDelivered = (entries: readonly ValidEntry[]): boolean =>
-  entries.every(
-    ({ hasEnded, report, record }) => hasEnded && report.revision === 0 && record === undefined,
-  );
-
-const machineIdOf = ({ report }: ValidEntry): string => JSON.stringify([report.name, report.host]);
-
-const fileIdOf = ({ report }: { report: Report }): string =>
-  JSON.stringify([report.name, report.host, report.file]);
-
-const exists = ({ modRevision, dismissedAt }: RecordEntry): boolean => modRevision > dismissedAt;
-
-/** Adds the renderers of which only a record is left, and leaves out those that were dismissed. */
-function withRecords(
-  entries: readonly ValidEntry[],
-  records: readonly RecordEntry[],
-): ValidEntry[] {
-  const byFile = new Map(records.map((record) => [fileIdOf(record), record]));
-  const orphans = new Set(records.filter(exists));
-  const result: ValidEntry[] = [];
-  for (const entry of entries) {
-    const record = byFile.get(fileIdOf(entry));
-    if (record === undefined) {
-      result.push(entry);
-      continue;
-    }
-    // A record is written together with its report, so it adds nothing to that report or a later one.
-    if (entry.modRevision >= record.modRevision) orphans.delete(record);
-    if (entry.hasEnded && entry.modRevision < record.dismissedAt) continue;
-    result.push({ ...entry, record: exists(record) ? record : undefined });
-  }
-  for (const record of orphans) {
-    const createRevision = record.modRevision;
-    result.push({ ...record, record, createRevision, hasEnded: true, hadNoEffect: false });
-  }
-  return result;
-}
-
-/** Returns a function that tells whether a renderer reads any of the keys. */
-function readerTest(keys: readonly Uint8Array[]): (report: Report) => boolean {
-  const sorted = keys.toSorted(compareBytes);
-  let hashes: ReadonlySet<string> | undefined;
-  const hasKeyBelow = (prefix: string): boolean =>
-    keysBelow(sorted, encodeUtf8(prefix)).next().done !== true;
-  const hasHash = (hash: string): boolean => (hashes ??= new Set(keys.map(hashOfKey))).has(hash);
-  return ({ prefixes, keyHashes }) => prefixes.some(hasKeyBelow) || keyHashes.some(hasHash);
+  /** Returns true if this renderer has a canary that replaces one of the keys. */
+  readonly isHiddenByCanary?: (report: Report) => boolean;
 }
 
 const isStaleCode = (code: string): code is StaleCode => staleCodes.some((each) => each === code);
 
-function stateOf({ report, hasEnded, hadNoEffect }: ValidEntry, change: Change): State {
+function stateOf({ report, hasEnded, hadNoEffect }: Reader, change: Change): State {
   if (report.stopped) return "stopped";
   if (hasEnded) return "gone";
   if (report.revision >= change.revision) {
+    if (change.isHiddenByCanary?.(report) === true) return "canary";
     if (change.isSkipped?.(report) === true) return "skipped";
     if (change.isOverridden?.(report) === true) return "overridden";
     return hadNoEffect ? "no-effect" : "delivered";
@@ -163,7 +79,7 @@ const compareStates = (a: { state: State }, b: { state: State }): number =>
 
 const nameOrder = new Intl.Collator("en", { numeric: true });
 
-function machineOf(entries: readonly ValidEntry[], change: Change): MachineDelivery {
+function machineOf(entries: readonly Reader[], change: Change): MachineDelivery {
   const renderers = entries
     .map((entry) => ({ state: stateOf(entry, change), report: entry.report, record: entry.record }))
     .toSorted(compareStates);
@@ -175,29 +91,7 @@ export function deliveryOf(
   change: Change,
   { live, ended, records }: Pick<ReportSet, "live" | "ended" | "records">,
 ): Delivery {
-  const valid = (entries: readonly ReportEntry[], { isDeleted }: { isDeleted: boolean }) =>
-    entries.flatMap(({ report, ...entry }): ValidEntry[] =>
-      report === undefined ? [] : [{ ...entry, report, hasEnded: isDeleted || report.stopped }],
-    );
-  const readsKeys = readerTest(change.keys);
-  // A renderer for other keys, as after a mistyped prefix, replaces the old one only once it has delivered.
-  const reports = [
-    ...valid(live, { isDeleted: false }),
-    ...valid(ended, { isDeleted: true }),
-  ].filter(({ report }) => report.revision > 0 || report.stopped || readsKeys(report));
-  const all = withRecords(
-    reports,
-    records.filter(({ isOverflow }) => !isOverflow),
-  );
-  const running = new Set(
-    all.filter(({ hasEnded, report }) => !hasEnded && readsKeys(report)).map(machineIdOf),
-  );
-  // A restart may change the prefixes, so restarts are matched before the prefixes are looked at.
-  const readers = groupBy(all, fileIdOf)
-    .filter((entries) => !(wasNeverDelivered(entries) && running.has(machineIdOf(entries[0]!))))
-    .flatMap(withoutRestarted)
-    .filter(({ report }) => readsKeys(report));
-  const machines = groupBy(readers, machineIdOf)
+  const machines = groupBy(readersOf(change.keys, { live, ended, records }).current, machineIdOf)
     .map((entries) => machineOf(entries, change))
     .toSorted((a, b) => compareStates(a, b) || nameOrder.compare(a.name, b.name));
   const invalidKeys = live.filter(({ report }) => report === undefined).map(({ key }) => key);

@@ -19,6 +19,8 @@ export interface ReportEntry {
   readonly report: Report | undefined;
   readonly createRevision: number;
   readonly modRevision: number;
+  /** The revision in which the report was deleted, if that is known. */
+  readonly deletedAt?: number;
   /** The renderer has read the change in question, and its file stayed the same. */
   readonly hadNoEffect: boolean;
 }
@@ -79,7 +81,8 @@ export class ReportSet {
       this.#records.set(id, { ...record, dismissedAt: event.modRevision });
     const entry = this.#live.get(id);
     this.#live.delete(id);
-    if (entry?.report !== undefined) this.#ended.set(id, entry);
+    if (entry?.report !== undefined)
+      this.#ended.set(id, { ...entry, deletedAt: event.modRevision });
   }
 
   put(version: Version): void {

@@ -10,21 +10,46 @@ import {
   requestsPrefix,
 } from "../history/index.ts";
 import { escapeBytes } from "../../values/index.ts";
-import { commonTarget, decisionKeyOf, requestKeyOf } from "../../settings/index.ts";
+import {
+  canaryKeyOf,
+  commonTarget,
+  decisionKeyOf,
+  reportsPrefix,
+  requestKeyOf,
+} from "../../settings/index.ts";
 
-/** Withdrawing and renewing are a `request`. */
-export type Step = "seeRequests" | "seeDecisions" | "request" | "decide" | "reason";
+/** Withdrawing and renewing are a `request`. The steps of a canary name its group, and `takePart` is a machine's. */
+export type Step =
+  | "seeRequests"
+  | "seeDecisions"
+  | "seeReports"
+  | "request"
+  | "decide"
+  | "reason"
+  | { readonly runCanary: string }
+  | { readonly takePart: string };
 
 interface Grant {
   readonly access: "read" | "readwrite";
   readonly prefix: Uint8Array;
+  /** The grant is on this one key. As a prefix, a group's name would also cover longer names. */
+  readonly isKey?: boolean;
 }
 
 const read = (prefix: Uint8Array): Grant => ({ access: "read", prefix });
 const readwrite = (prefix: Uint8Array): Grant => ({ access: "readwrite", prefix });
 
 function grantsFor(step: Step, target: Uint8Array): Grant[] {
+  if (typeof step === "object") {
+    if ("runCanary" in step) return [{ ...readwrite(canaryKeyOf(step.runCanary)), isKey: true }];
+    return [
+      { ...read(canaryKeyOf(step.takePart)), isKey: true },
+      ...grantsFor("seeRequests", target),
+    ];
+  }
   switch (step) {
+    case "seeReports":
+      return [read(Buffer.from(reportsPrefix))];
     case "seeRequests":
       return [read(target), read(requestKeyOf(target))];
     case "seeDecisions":
@@ -40,8 +65,8 @@ function grantsFor(step: Step, target: Uint8Array): Grant[] {
   }
 }
 
-function isGranted({ access, prefix }: Grant, { readable, writable }: Permissions): boolean {
-  const range = rangeOf({ prefix });
+function isGranted({ access, prefix, isKey }: Grant, { readable, writable }: Permissions): boolean {
+  const range = rangeOf(isKey === true ? prefix : { prefix });
   return covers(readable, range) && (access === "read" || covers(writable, range));
 }
 
@@ -54,8 +79,8 @@ export function targetShownBy(prefix: Uint8Array): Uint8Array | undefined {
 export const shownValuesText = (target: Uint8Array): string =>
   `shows the requested values of all keys${target.length === 0 ? "" : ` in ${escapeBytes(target)}`}, including secrets`;
 
-function grantText({ access, prefix }: Grant, permissions: Permissions): string {
-  const text = `${access} on the prefix ${escapeBytes(prefix) || '""'}`;
+function grantText({ access, prefix, isKey }: Grant, permissions: Permissions): string {
+  const text = `${access} on the ${isKey === true ? "key" : "prefix"} ${escapeBytes(prefix) || '""'}`;
   const shown = targetShownBy(prefix);
   if (shown === undefined || !mayHideKeys({ prefix: shown }, permissions)) return text;
   return `${text} (which ${shownValuesText(shown)})`;
@@ -71,6 +96,10 @@ export function missingGrants(
   const missing = grantsFor(step, target).filter((grant) => !isGranted(grant, permissions));
   return missing.map((grant) => grantText(grant, permissions)).join(" and ") || undefined;
 }
+
+/** Returns all that a machine needs for a canary, because its roles are not known. */
+export const grantsOfMachine = (group: string, target: Uint8Array): string =>
+  missingGrants({ takePart: group }, target, { readable: [], writable: [] })!;
 
 /**
  * Returns a target for each readable range, if the user may read all of that target. A readable prefix is

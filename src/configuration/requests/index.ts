@@ -14,7 +14,13 @@ export {
 } from "./decide.ts";
 export { type CheckedDecision, checkDecisions, decisionsOfChanges } from "./decisions.ts";
 export { parseRequest, type Statement } from "../../settings/index.ts";
-export { missingGrants, readableTargets, shownValuesText, targetShownBy } from "./grants.ts";
+export {
+  grantsOfMachine,
+  missingGrants,
+  readableTargets,
+  shownValuesText,
+  targetShownBy,
+} from "./grants.ts";
 export {
   commonTarget,
   decisionKeyOf,

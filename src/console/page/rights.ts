@@ -61,6 +61,8 @@ const keyActions: ReadonlySet<ActionName> = new Set([
   "rejectRequest",
   "renewRequest",
   "withdrawRequest",
+  "startCanary",
+  "stopCanary",
   "undo",
   "undelete",
   "revert",

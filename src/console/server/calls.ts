@@ -2,6 +2,8 @@
 import { preview, previewMore, run } from "./actions/index.ts";
 import type { Context } from "./context.ts";
 import { accounts, identity, signIn, signOut, whoMay } from "./reads/access.ts";
+import { canaries } from "./reads/canaries.ts";
+import { canary } from "./reads/canary.ts";
 import { changes, oldestVersion, watch } from "./reads/changes.ts";
 import { cluster, compareMembers, largest, traffic } from "./reads/cluster.ts";
 import { compare } from "./reads/compare.ts";
@@ -27,6 +29,8 @@ const calls = {
   ...draftCalls,
   accounts,
   authors,
+  canaries,
+  canary,
   changeAuthors,
   changeReasons,
   changeRequest,

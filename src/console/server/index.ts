@@ -12,6 +12,8 @@ export { startConsole } from "./console-server.ts";
 export type { ConsoleOptions, Scope, Selection } from "./context.ts";
 export type { Rights } from "./reads/access.ts";
 export type { ChangeSet } from "./reads/changes.ts";
+export type { CanarySummary } from "./reads/canaries.ts";
+export type { CanaryRow, CanaryView } from "./reads/canary.ts";
 export type { DeliveryRow, DeliverySummary } from "./reads/delivery.ts";
 export type { Edit } from "./reads/edit.ts";
 export type { Sample } from "./reads/metrics.ts";

@@ -63,6 +63,7 @@ const states: Record<DeliveryRow["state"], readonly [tone: string, label: string
   "write-failed": ["bad", "stale", "It cannot write its file."],
   stale: ["bad", "stale", keptFile],
   waiting: ["warn", "waiting", "It has not reported this change yet."],
+  canary: ["warn", "canary", "It has a canary that replaces all or part of this change."],
   skipped: ["warn", "skipped", "Its --allow keeps all or part of this change out of its file."],
   overridden: ["warn", "overridden", "A later prefix overrides all or part of this change."],
   "no-effect": [
@@ -83,7 +84,7 @@ function reasonOf({ state, hasChange, isFailing, staleCode }: DeliveryRow): stri
   return hasChange && isFailing ? `${text} It cannot deliver the current settings.` : text;
 }
 
-function Dismiss({ name, dismissal }: Pick<DeliveryRow, "name" | "dismissal">) {
+export function Dismiss({ name, dismissal }: Pick<DeliveryRow, "name" | "dismissal">) {
   if (dismissal === undefined) return null;
   const title = `Dismiss ${name}`;
   return (
@@ -218,6 +219,11 @@ function Caveats({ summary }: { summary: DeliverySummary }) {
       {summary.hidesOverrides && (
         <p class="muted">
           Some machines have a later prefix that could not be checked. It may override this change.
+        </p>
+      )}
+      {summary.hidesCanaries && (
+        <p class="muted">
+          Some machines have a canary whose request could not be read. It may replace this change.
         </p>
       )}
       {summary.hidesSkipped && (

@@ -5,6 +5,8 @@ import type { RequestSummary } from "../../server/index.ts";
 import type { Answer, Arguments } from "../api.ts";
 import { Action } from "../components/action-dialog.tsx";
 import { Heading, More, Pending } from "../components/basics.tsx";
+import { Canaries } from "../components/canary.tsx";
+import { CanaryList } from "../components/canary-list.tsx";
 import { DeliveryLink } from "../components/delivery.tsx";
 import { EditTitle, SideBySide } from "../components/edits.tsx";
 import { optionalReasonField, reasonField } from "../components/reason-field.tsx";
@@ -28,6 +30,7 @@ export function Requests() {
         <button onClick={refresh}>Refresh</button>
       </Heading>
       {id !== "" && <OneRequest key={id} id={id} />}
+      {id === "" && <CanaryList />}
       {id === "" &&
         (["open", "decided"] as const).map((list) => (
           <section class="stack" aria-label={lists[list].title}>
@@ -177,6 +180,14 @@ function OneRequest({ id }: { id: string }) {
             </button>
           )}
         </div>
+      )}
+      {open && (
+        <Canaries
+          id={id}
+          digest={open.digest}
+          showsSecrets={showsSecrets}
+          mayStart={!open.forbidden.approve}
+        />
       )}
       {open && open.edits.length > 0 && <Differences edits={open.edits} />}
     </div>

@@ -4,6 +4,7 @@ import { changedKeysError, keyList } from "../../../configuration/history/index.
 import type { Context } from "../context.ts";
 import { commandsFor } from "../recipes.ts";
 import { accessActions } from "./access.ts";
+import { canaryActions } from "./canaries.ts";
 import { clusterActions } from "./cluster.ts";
 import { dismiss } from "./dismiss.ts";
 import { environmentActions } from "./environments.ts";
@@ -24,6 +25,7 @@ const actions = {
   ...transferActions,
   ...environmentActions,
   ...requestActions,
+  ...canaryActions,
   ...leaseActions,
   ...accessActions,
   ...clusterActions,

@@ -26,7 +26,7 @@ export interface RequestArguments {
 }
 
 /** A dialog never moves on to a version of the request or its keys that its page did not show. */
-async function reviewed(context: Context, { id, digest }: RequestArguments) {
+export async function reviewed(context: Context, { id, digest }: RequestArguments) {
   const found = await readReview(context, unescaped(id), await permissionsOf(context));
   if (found === undefined)
     throw new Error(
@@ -46,22 +46,32 @@ const jsonWarningsOf = ({ changes }: Review): string[] =>
     return warnings.map((text) => `${escapeBytes(key)}: ${text}`);
   });
 
-async function approveRequest(context: Context, args: RequestArguments): Promise<Plan> {
-  const { review, forbidden } = await reviewed(context, args);
+/** The review that both an approval and a canary need. `checkShown` throws if secrets are still hidden. */
+export function releasePreview(review: Review, args: RequestArguments, verb: string) {
   const described = describeChanges(review.changes, undefined);
   const isHidden = args.showsSecrets !== true && described.hasSecrets?.() === true;
-  const mustShow =
-    "Show the secrets before you approve, so that you see every value that you write.";
+  const mustShow = `Show the secrets before you ${verb}, so that you see every value that you write.`;
   return {
     ...described,
     isShownWhole: true,
-    forbidden: forbidden.approve,
     isRefused: isHidden,
     warnings: [...(isHidden ? [mustShow] : []), ...jsonWarningsOf(review)],
     typeWarnings: typeWarningsOf(review.changes),
+    checkShown: (): void => {
+      if (isHidden) throw new Error(mustShow);
+    },
+  };
+}
+
+async function approveRequest(context: Context, args: RequestArguments): Promise<Plan> {
+  const { review, forbidden } = await reviewed(context, args);
+  const { checkShown, ...preview } = releasePreview(review, args, "approve");
+  return {
+    ...preview,
+    forbidden: forbidden.approve,
     prompt: "The values and your decision are written in one transaction, under your login.",
     async *run() {
-      if (isHidden) throw new Error(mustShow);
+      checkShown();
       const approval = planApproval(review, await statementOf(context, args.reason));
       yield { revision: await commit(context.etcd, approval) };
     },

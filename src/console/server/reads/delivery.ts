@@ -2,6 +2,7 @@
 import { createHash } from "node:crypto";
 import { encodeUtf8 } from "../../../base/index.ts";
 import { isCompacted } from "../../../client/index.ts";
+import { CanaryPatches } from "../../../configuration/canaries/index.ts";
 import {
   deliveryOf,
   type MachineDelivery,
@@ -40,8 +41,8 @@ const recentMs = 24 * 60 * 60 * 1000;
  * those of the reports.
  */
 const historyRevisionsMax = 100_000;
-const rowsMax = 200;
-const namedKeysMax = 5;
+export const rowsMax = 200;
+export const namedKeysMax = 5;
 
 interface Request {
   readonly selection: Selection;
@@ -121,7 +122,10 @@ function recentRevision({ etcd, clock }: Context): Promise<number> {
 const shown = (text: string): string => escapeBytes(encodeUtf8(text));
 
 /** The arguments of the action `dismiss`. */
-const dismissalOf = ({ key, modRevision }: RecordEntry) => ({ key: escapeBytes(key), modRevision });
+export const dismissalOf = ({ key, modRevision }: RecordEntry) => ({
+  key: escapeBytes(key),
+  modRevision,
+});
 
 /** What keeps the keys of a change out of a renderer's file. */
 interface Obstacles {
@@ -173,23 +177,28 @@ function rowsOf(machines: readonly MachineDelivery[], change: Change, obstacles:
   };
 }
 
-async function summaryOf(change: Change, reports: ReportSet, overrides: Overrides) {
+async function summaryOf(
+  { etcd, signal }: Context,
+  change: Change,
+  reports: ReportSet,
+  overrides: Overrides,
+) {
   // Reports continue to arrive during the read, and those belong to the next response.
   const { live, ended, records } = reports;
   // This is read after the reports, so it covers every revision that they mention.
   const keys = await change.remaining.read();
   const { revision, remaining } = change;
   const running = live.flatMap(({ report }) => report ?? []);
-  await overrides.read(
-    running.filter((report) => report.revision >= revision),
-    keys,
-  );
+  const having = running.filter((report) => report.revision >= revision);
+  await overrides.read(having, keys);
+  const canaries = await CanaryPatches.read(etcd, having, { keys, signal });
   const skipped = new SkippedKeys(keys);
   const { machines, invalidKeys, overflows } = deliveryOf(
     {
       revision,
       keys,
       isOverridden: (report) => overrides.has(report),
+      isHiddenByCanary: (report) => canaries.hidesChange(report),
       isSkipped: (report) => (skipped.of(report) ?? []).length > 0,
     },
     { live, ended, records },
@@ -228,6 +237,7 @@ async function summaryOf(change: Change, reports: ReportSet, overrides: Override
     },
     isTruncated: reports.isTruncated,
     hidesOverrides: overrides.isIncomplete,
+    hidesCanaries: counted.some(({ report }) => canaries.isUnknown(report)),
     hidesSkipped: counted.some(({ report }) => skipped.of(report) === undefined),
   };
 }
@@ -238,17 +248,30 @@ function isDelivered(summary: Awaited<ReturnType<typeof summaryOf>>): boolean {
   // Machines are stopped every day, so those are only shown next to the count.
   const hasExceptions = exceptions.count > counts.stoppedRenderers;
   const hasRemarks = hasExceptions || [invalid, overflows, replaced].some(({ count }) => count > 0);
-  const isIncomplete = hidesOverrides || summary.hidesSkipped || isTruncated;
+  const isIncomplete =
+    hidesOverrides || summary.hidesSkipped || summary.hidesCanaries || isTruncated;
   return counts.machines > 0 && !hasRemarks && !isIncomplete;
+}
+
+/** Reads the reports at `until`, with the exits of the last day and those since `revision`. */
+export async function readRecentReports(
+  context: Context,
+  ranges: RangeSet,
+  { revision, until }: { revision: number; until: number },
+) {
+  const { etcd, signal } = context;
+  const wanted = Math.min(revision, await recentRevision(context));
+  const since = Math.max(1, wanted, until - historyRevisionsMax);
+  const reports = new ReportSet(revision);
+  const first = await readReports(etcd, ranges, reports, { since, until, signal });
+  return { reports, wanted, first };
 }
 
 async function* follow(context: Context, change: Change, ranges: RangeSet) {
   const { etcd, signal } = context;
   const until = await currentRevision(context, ranges[0]!);
-  const wanted = Math.min(change.revision, await recentRevision(context));
-  const since = Math.max(1, wanted, until - historyRevisionsMax);
-  const reports = new ReportSet(change.revision);
-  const first = await readReports(etcd, ranges, reports, { since, until, signal });
+  const { revision } = change;
+  const { reports, wanted, first } = await readRecentReports(context, ranges, { revision, until });
   const readable = (await permissionsOf(context))?.readable;
   const overrides = new Overrides(etcd, { readable, signal });
   const facts = {
@@ -270,7 +293,7 @@ async function* follow(context: Context, change: Change, ranges: RangeSet) {
     async take() {
       if (!hasChanged) return undefined;
       hasChanged = false;
-      const summary = await summaryOf(change, reports, overrides);
+      const summary = await summaryOf(context, change, reports, overrides);
       // Where some renderers have no record, another like them may have died before the history begins.
       const mayMissDeaths = summary.counts.unrecordedRenderers > 0 && first > 1;
       const isGreen = isDelivered(summary) && !facts.hidesReports && !mayMissDeaths;

@@ -1,0 +1,170 @@
+// Decides from the reports how a canary is doing on each machine. It does no I/O.
+import { hasTakenCanary, type Report, staleCodes } from "../../settings/index.ts";
+import {
+  fileIdOf,
+  groupBy,
+  machineIdOf,
+  type Reader,
+  type Readers,
+  type RecordEntry,
+} from "../delivery/index.ts";
+
+/** The states of a renderer, ordered from the most urgent to the least. */
+const states = [
+  "gone",
+  "stopped",
+  "restarted",
+  "reload-failed",
+  ...staleCodes,
+  "stale",
+  "denied",
+  "invalid",
+  "lingering",
+  "waiting",
+  "skipped",
+  "overridden",
+  "delivered",
+  "reverted",
+] as const;
+
+type State = (typeof states)[number];
+
+export interface CanaryRenderer {
+  readonly state: State;
+  readonly report: Report;
+  /** It runs, and its program has the requested values, apart from those that are skipped or overridden. */
+  readonly hasCanary: boolean;
+  /** Set if the renderer died before the start, so that it may be dismissed. */
+  readonly record: RecordEntry | undefined;
+}
+
+export interface CanaryMachine {
+  /** The worst state comes first. */
+  readonly renderers: readonly CanaryRenderer[];
+}
+
+interface Run {
+  readonly group: string;
+  /** The request's revision. */
+  readonly revision: number;
+  /** The pointer's revision. */
+  readonly startedAt: number;
+  readonly isActive: boolean;
+}
+
+const arrivals: readonly State[] = ["skipped", "overridden", "delivered"];
+
+function runningStateOf({ canary, stale, reloadFailed }: Report, run: Run): State {
+  if (!run.isActive) return hasTakenCanary(canary!) ? "lingering" : "reverted";
+  if (stale !== null) return staleCodes.find((code) => code === stale) ?? "stale";
+  const { revision, state } = canary!;
+  // A machine that cannot read the pointer does not know the request's revision.
+  if ((state === "denied" || state === "invalid") && [0, run.revision].includes(revision))
+    return state;
+  if (reloadFailed) return "reload-failed";
+  if (revision !== run.revision || ["none", "suspended", "pending"].includes(state))
+    return "waiting";
+  return [...staleCodes, ...arrivals].find((known) => known === state) ?? "stale";
+}
+
+/**
+ * Returns the group's processes that have exited since the start. A process that died just before it keeps
+ * its report until the lease expires, and is told apart by a successor that was already running.
+ */
+function exitsDuring(run: Run, { all, current }: Readers): Reader[] {
+  const successors = new Map(
+    groupBy(current, fileIdOf).map((readers) => [fileIdOf(readers[0]!), readers]),
+  );
+  const wasReplacedBefore = (exit: Reader): boolean =>
+    (successors.get(fileIdOf(exit)) ?? []).some(
+      ({ createRevision }) => createRevision > exit.modRevision && createRevision < run.startedAt,
+    );
+  return all.filter((reader) => {
+    const { report, modRevision, deletedAt = 0 } = reader;
+    const exitedAt = report.stopped ? modRevision : deletedAt;
+    return (
+      report.canary?.group === run.group && exitedAt > run.startedAt && !wasReplacedBefore(reader)
+    );
+  });
+}
+
+const compareStates = (a: CanaryRenderer, b: CanaryRenderer): number =>
+  states.indexOf(a.state) - states.indexOf(b.state);
+
+const nameOrder = new Intl.Collator("en", { numeric: true });
+
+/**
+ * Returns the group's machines that read the request's keys, with the worst state first.
+ *
+ * Unlike the delivery of a change, this counts every exit since the start, even if it was orderly or the
+ * process has returned. The canary may have caused it, and a service that is restarted after each crash would
+ * otherwise look healthy.
+ */
+export function machinesOf(run: Run, readers: Readers): CanaryMachine[] {
+  const exits = exitsDuring(run, readers);
+  const exitedFiles = new Set(exits.map(fileIdOf));
+  const members = readers.current.filter(
+    ({ report, modRevision }) =>
+      report.canary?.group === run.group && !(report.stopped && modRevision < run.startedAt),
+  );
+  const listedFiles = new Set(members.map(fileIdOf));
+  // These were dismissed, or have returned outside the group.
+  const unlisted = groupBy(exits, fileIdOf)
+    .map((each) => each.at(-1)!)
+    .filter((exit) => !listedFiles.has(fileIdOf(exit)));
+  const rendererOf = (reader: Reader): CanaryRenderer => {
+    const { report, hasEnded } = reader;
+    const hasExited = exitedFiles.has(fileIdOf(reader));
+    if (hasEnded) {
+      const record = hasExited ? undefined : reader.record;
+      return { state: report.stopped ? "stopped" : "gone", report, hasCanary: false, record };
+    }
+    const state = runningStateOf(report, run);
+    const hasCanary = arrivals.includes(state);
+    const isRestarted = hasCanary && hasExited && reader.createRevision > run.startedAt;
+    return { state: isRestarted ? "restarted" : state, report, hasCanary, record: undefined };
+  };
+  return groupBy([...members, ...unlisted].map(rendererOf), machineIdOf)
+    .map((renderers) => ({ renderers: renderers.toSorted(compareStates) }))
+    .toSorted(
+      ({ renderers: [a] }, { renderers: [b] }) =>
+        compareStates(a!, b!) || nameOrder.compare(a!.report.name, b!.report.name),
+    );
+}
+
+const runningReportsOf = ({ current }: Readers): Reader[] =>
+  current.filter(({ hasEnded }) => !hasEnded);
+
+/** Returns the groups that have a running reader of the keys, by name. */
+export function groupsOf(readers: Readers): { group: string; machines: number; denied: number }[] {
+  const members = runningReportsOf(readers).filter(({ report }) => report.canary !== undefined);
+  const countOf = (chosen: readonly Reader[]): number => new Set(chosen.map(machineIdOf)).size;
+  return groupBy(members, ({ report }) => report.canary!.group)
+    .map((each) => ({
+      group: each[0]!.report.canary!.group,
+      machines: countOf(each),
+      denied: countOf(each.filter(({ report }) => report.canary!.state === "denied")),
+    }))
+    .toSorted((a, b) => nameOrder.compare(a.group, b.group));
+}
+
+/**
+ * Sorts the running readers outside the groups that have a canary of this request. `revisions` are the
+ * request's known revisions, which a machine still reports if it could not go back after a stop.
+ */
+export function othersOf(
+  { groups, revisions }: { groups: readonly string[]; revisions: readonly number[] },
+  readers: Readers,
+): { unchanged: number; lingering: CanaryRenderer[] } {
+  const others = runningReportsOf(readers).filter(
+    ({ report: { canary } }) => canary === undefined || !groups.includes(canary.group),
+  );
+  const hasRequest = ({ report: { canary } }: Reader): boolean =>
+    canary !== undefined && hasTakenCanary(canary) && revisions.includes(canary.revision);
+  return {
+    unchanged: groupBy(others, machineIdOf).filter((each) => !each.some(hasRequest)).length,
+    lingering: others
+      .filter(hasRequest)
+      .map(({ report }) => ({ state: "lingering", report, hasCanary: true, record: undefined })),
+  };
+}

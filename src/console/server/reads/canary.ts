@@ -1,0 +1,242 @@
+// The canaries of one request: where it can be started, and how the machines are doing with it.
+import { encodeUtf8, equalBytes } from "../../../base/index.ts";
+import {
+  type Canary,
+  canaryOf,
+  type CanaryRenderer,
+  groupsOf,
+  machinesOf,
+  othersOf,
+  readPointers,
+  type StoredPointer,
+} from "../../../configuration/canaries/index.ts";
+import {
+  Overrides,
+  type Readers,
+  readersOf,
+  type ReportSet,
+  SkippedKeys,
+} from "../../../configuration/delivery/index.ts";
+import {
+  covers,
+  type Permissions,
+  rangeOf,
+  unionOf,
+} from "../../../configuration/history/index.ts";
+import {
+  grantsOfMachine,
+  missingGrants,
+  type Review,
+} from "../../../configuration/requests/index.ts";
+import {
+  canaryStatusOf,
+  isReportKey,
+  readsPatch,
+  reportsPrefix,
+  requestKeyOf,
+  staleCodes,
+  targetOf,
+} from "../../../settings/index.ts";
+import { escapeBytes, unescaped } from "../../../values/index.ts";
+import { type Context, currentRevision } from "../context.ts";
+import { liveAnswers } from "../live.ts";
+import { mayRead, permissionsOf, readableRanges } from "../permissions.ts";
+import { pointerRanges, pointersMax, summaryOf } from "./canaries.ts";
+import { dismissalOf, namedKeysMax, readRecentReports, rowsMax } from "./delivery.ts";
+import { readReview } from "./requests.ts";
+
+/** What one response is made from. */
+interface Facts {
+  readonly review: Review;
+  readonly readers: Readers;
+  readonly pointers: readonly StoredPointer[];
+  readonly permissions: Permissions | undefined;
+  /** The first revision whose reports are known. */
+  readonly historyStart: number;
+  /** Some machines may be missing, because of the user's roles or a limit. */
+  readonly hidesMachines: boolean;
+}
+
+const shown = (text: string): string => escapeBytes(encodeUtf8(text));
+
+const placeOf = ({ state, report, record }: CanaryRenderer) => ({
+  state,
+  name: report.name,
+  host: shown(report.host),
+  file: shown(report.file),
+  /** It can explain why a renderer has exited, or why it still has the requested values. */
+  staleCode: staleCodes.find((code) => code === report.stale),
+  dismissal: state === "gone" && record !== undefined ? dismissalOf(record) : undefined,
+});
+
+export type CanaryRow = ReturnType<typeof placeOf> & {
+  /** The keys that are skipped, or those that override the request, as far as they could be found. */
+  readonly keys: readonly string[];
+};
+
+/** The machines say whether a key is skipped or overridden. This only finds the names, which they may not report. */
+async function rowsOf(
+  { etcd, signal }: Context,
+  renderers: readonly CanaryRenderer[],
+  { review, permissions }: Facts,
+): Promise<{ count: number; rows: CanaryRow[] }> {
+  const listed = renderers.slice(0, rowsMax);
+  const requested = review.changes.map(({ key }) => key);
+  const overridden = listed.filter(({ state }) => state === "overridden");
+  const overrides = new Overrides(etcd, { readable: permissions?.readable, signal });
+  await overrides.read(
+    overridden.map(({ report }) => report).filter(({ revision }) => revision > 0),
+    requested,
+  );
+  const skipped = new SkippedKeys(requested);
+  const rows = listed.map((renderer) => {
+    const { state, report } = renderer;
+    const keys = state === "skipped" ? (skipped.of(report) ?? []) : overrides.keysOf(report);
+    return { ...placeOf(renderer), keys: keys.slice(0, namedKeysMax).map(escapeBytes) };
+  });
+  return { count: renderers.length, rows };
+}
+
+async function runOf(context: Context, running: Canary, facts: Facts) {
+  const { group, startedAt, pointer, status } = running;
+  const { review, readers, permissions, historyStart, hidesMachines } = facts;
+  const target = targetOf(review.id);
+  const isActive = status.kind === "active";
+  const machines = machinesOf({ group, revision: pointer.revision, startedAt, isActive }, readers);
+  const renderers = machines.flatMap((machine) => machine.renderers);
+  const unread = (isActive ? status.patch : []).filter(
+    (change) => !renderers.some(({ report }) => readsPatch(report, [change])),
+  );
+  const mayMissExits = historyStart > startedAt;
+  const isDelivered = renderers.length > 0 && renderers.every(({ state }) => state === "delivered");
+  const toStop = missingGrants({ runCanary: group }, target, permissions);
+  return {
+    ...summaryOf(running),
+    machines: machines.length,
+    having: machines.filter((each) => each.renderers.every(({ hasCanary }) => hasCanary)).length,
+    ...(await rowsOf(context, renderers, facts)),
+    isGreen: isDelivered && !mayMissExits && !hidesMachines,
+    mayMissExits,
+    /** The requested keys that no machine of the group reads. */
+    unreadKeys: unread.map(({ key }) => escapeBytes(key)),
+    machineGrants: grantsOfMachine(group, target),
+    forbidden: toStop && `To stop this canary, you need ${toStop}.`,
+  };
+}
+
+async function offersOf({ etcd, signal }: Context, facts: Facts, running: readonly Canary[]) {
+  const { review, readers, pointers, permissions } = facts;
+  const target = targetOf(review.id);
+  const isActiveOn = (group: string): boolean =>
+    running.some((each) => each.group === group && each.status.kind === "active");
+  const groups = groupsOf(readers).filter(({ group }) => !isActiveOn(group));
+  const offerOf = async (each: (typeof groups)[number]) => {
+    const stored = pointers.find(({ group }) => group === each.group);
+    const occupant = stored && (await canaryOf(etcd, stored, { permissions, signal }));
+    const missing = missingGrants({ runCanary: each.group }, target, permissions);
+    const isOwn = running.some(({ group }) => group === each.group);
+    return {
+      ...each,
+      replaces: stored?.startedAt ?? 0,
+      isOccupied: occupant !== undefined && occupant !== "leftover" && !isOwn,
+      machineGrants: grantsOfMachine(each.group, target),
+      forbidden: missing && `To start or see a canary on this group, you need ${missing}.`,
+    };
+  };
+  return { count: groups.length, rows: await Promise.all(groups.slice(0, rowsMax).map(offerOf)) };
+}
+
+async function viewOf(context: Context, facts: Facts) {
+  const { review, readers, pointers, hidesMachines } = facts;
+  const running = pointers.flatMap(({ pointer, ...stored }): Canary[] =>
+    "problem" in pointer || !equalBytes(pointer.id, review.id)
+      ? []
+      : [{ ...stored, pointer, status: canaryStatusOf(pointer, review) }],
+  );
+  const { unchanged, lingering } = othersOf(
+    { groups: running.map(({ group }) => group), revisions: [review.revision] },
+    readers,
+  );
+  return {
+    runs: await Promise.all(running.map((each) => runOf(context, each, facts))),
+    offers: await offersOf(context, facts, running),
+    unchanged,
+    lingering: await rowsOf(context, lingering, facts),
+    hidesMachines,
+  };
+}
+
+export type CanaryView = Awaited<ReturnType<typeof viewOf>>;
+
+interface Followed extends Pick<Facts, "permissions" | "historyStart"> {
+  readonly id: Uint8Array;
+  readonly reports: ReportSet;
+  readonly hidesReports: boolean;
+}
+
+/** Returns undefined if the request is no longer open. */
+async function readFacts(context: Context, followed: Followed): Promise<Facts | undefined> {
+  const { etcd, signal } = context;
+  const { id, reports, permissions, hidesReports, historyStart } = followed;
+  const review = (await readReview(context, id, permissions))?.review;
+  if (review === undefined) return undefined;
+  const pointers: StoredPointer[] = [];
+  for await (const stored of readPointers(etcd, pointerRanges(permissions), { signal }))
+    if (pointers.push(stored) > pointersMax) break;
+  const readers = readersOf(
+    review.changes.map(({ key }) => key),
+    reports,
+  );
+  const isTruncated = reports.isTruncated || pointers.length > pointersMax;
+  const hidesMachines = hidesReports || isTruncated;
+  return { review, readers, pointers, permissions, historyStart, hidesMachines };
+}
+
+/**
+ * Follows the canaries of an open request. Each response contains the complete state. A response with
+ * `whyUnknown` or `isClosed` is the last.
+ */
+export async function* canary(
+  context: Context,
+  asked: { id: string },
+): AsyncGenerator<CanaryView | { whyUnknown: string } | { isClosed: true }> {
+  const id = unescaped(asked.id);
+  const permissions = await permissionsOf(context);
+  const review = (await readReview(context, id, permissions))?.review;
+  if (review === undefined) return yield { isClosed: true };
+  const allReports = rangeOf({ prefix: reportsPrefix });
+  const ranges = await readableRanges(context, { prefix: reportsPrefix });
+  if (!(await mayRead(context.etcd, ranges[0]!))) {
+    const missing = missingGrants("seeReports", targetOf(id), { readable: [], writable: [] });
+    return yield { whyUnknown: `To see or start a canary, you need ${missing}.` };
+  }
+  const until = await currentRevision(context, ranges[0]!);
+  // An earlier version of the request can only have a suspended canary.
+  const { reports, first } = await readRecentReports(context, ranges, {
+    revision: review.revision,
+    until,
+  });
+  const hidesReports = !covers(ranges, allReports);
+  const followed = { id, reports, permissions, hidesReports, historyStart: first };
+  const ofRequest = [rangeOf(requestKeyOf(id)), rangeOf({ prefix: targetOf(id) })];
+  let hasChanged = true;
+  const answers = liveAnswers<CanaryView | { isClosed: true }>(context, {
+    ranges: unionOf([...ranges, ...pointerRanges(permissions), ...ofRequest]),
+    options: { revision: until + 1 },
+    needsCluster: true,
+    collect(event) {
+      if (isReportKey(event.keyBytes)) reports.apply(event);
+      hasChanged = true;
+    },
+    async take() {
+      if (!hasChanged) return undefined;
+      hasChanged = false;
+      const facts = await readFacts(context, followed);
+      return facts === undefined ? { isClosed: true } : viewOf(context, facts);
+    },
+  });
+  for await (const answer of answers) {
+    yield answer;
+    if ("isClosed" in answer) return;
+  }
+}

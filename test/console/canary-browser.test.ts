@@ -1,0 +1,73 @@
+// A releaser tries an edit of production on a canary group, in Chromium.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Page } from "playwright-core";
+import { assertAccessible, launchBrowser, openPage, screenshot } from "../browser.ts";
+import { backingKind } from "../e2e/server-process.ts";
+import { startCanaryFleet } from "./canary-fleet.ts";
+import { button, confirm, dialog, field, link, press, sees } from "./test-console.ts";
+
+async function inspect(page: Page): Promise<void> {
+  await assertAccessible(page);
+  assert.ok(await page.evaluate("document.documentElement.scrollWidth <= innerWidth"));
+}
+
+test("an edit becomes a request, a canary and then a release", async () => {
+  await using fleet = await startCanaryFleet(backingKind);
+  const { url, etcd, space } = fleet;
+  await fleet.put("prod/pool", "10");
+  space.write("limit", "");
+  await using web1 = await etcd.settings("prod/", { report: "web1", canary: "prod/first" });
+  fleet.render(
+    "web2",
+    `prod/ --canary prod/first --check '! test -e limit || ! grep 500 "$QUORATE_FILE"'`,
+  );
+  await using web3 = await etcd.settings("prod/", { report: "web3" });
+  await fleet.shows(2, "3 of 3");
+  await using browser = await launchBrowser();
+  const { page, problems } = await openPage(browser, `${url}#keys?prefix=prod/`);
+  await press(button(page, "Change prod/pool"));
+  await field(page, "Value of prod/pool").fill("500");
+  await press(button(page, "Review and save"));
+  await dialog(page).getByLabel("Ask for approval first").check();
+  await confirm(page, "Request", { Reason: "The sale on Monday needs more connections" });
+
+  const start = async (): Promise<void> => {
+    await press(button(page, "Start canary on prod/first"));
+    await sees(dialog(page).locator(".added"), "500");
+    await confirm(page, "Start");
+  };
+  await start();
+  await sees(page, "1 of 2 machines have the canary.");
+  await sees(page.getByRole("listitem").filter({ hasText: "web2" }), "Its check command rejects");
+  await sees(page, "1 other machine is unchanged.");
+  assert.deepEqual([web1.value["pool"], web3.value["pool"]], [500, 10]);
+  await inspect(page);
+  await screenshot(page, "team-canary");
+
+  await press(button(page, "Stop the canary on prod/first"));
+  await confirm(page, "Stop");
+  await space.run("rm limit");
+  await start();
+  await sees(page.locator(".dot.good"), "2 of 2 machines have the canary.");
+  await page.setViewportSize({ width: 360, height: 740 });
+  await inspect(page);
+
+  await fleet.put("prod/pool", "15");
+  await sees(page, "The canary is suspended, because prod/pool changed");
+  await press(link(page, "All requests"));
+  const running = page.getByRole("region", { name: "Running canaries" });
+  await sees(running, "canary suspended");
+  await sees(running, /Started (just now|\d+ minutes? ago)/);
+  await inspect(page);
+  await press(running.getByRole("link"));
+  await press(button(page, "Request again"));
+  await confirm(page, "Request");
+  await start();
+  await sees(page.locator(".dot.good"), "2 of 2 machines have the canary.");
+  await press(button(page, "Approve"));
+  await confirm(page, "Approve");
+  await sees(page.locator(".dot.good"), "3 of 3 machines have this change.");
+  assert.equal(web3.value["pool"], 500);
+  assert.deepEqual(problems, []);
+});
