@@ -19,7 +19,7 @@ import type {
 import { contains, isOneKey, type KeyRange, rangeOf } from "./ranges.ts";
 import { isOwnTarget, isRecordKey } from "./record-keys.ts";
 
-const defaultLimit = { keys: 1_000_000, bytes: 1024 ** 3 };
+export const defaultLimit = { keys: 1_000_000, bytes: 1024 ** 3 };
 
 export const noOtherKeys: OtherKeys = { keys: [], count: 0, isComplete: true };
 

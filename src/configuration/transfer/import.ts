@@ -1,6 +1,6 @@
 import { emptyBytes, equalBytes, latin1FromBytes } from "../../base/index.ts";
 import { OperationError } from "../../connection/index.ts";
-import { keyCount, keyList, type WantedKey } from "../history/index.ts";
+import { defaultLimit, keyCount, keyList, type WantedKey } from "../history/index.ts";
 import { findHeader, readCsv } from "./csv.ts";
 import { assignment, readEnv } from "./env.ts";
 import { ImportFile } from "./import-file.ts";
@@ -10,7 +10,8 @@ import { readNested } from "./nested.ts";
 import { asWrittenAdvice, type ChoiceOptions, chooseSettings } from "./profiles.ts";
 import { readProperties } from "./properties.ts";
 import { adviceForOtherFormat } from "./other-formats.ts";
-import { hasFlatValues, tomlTree } from "./toml.ts";
+import { checkExpandedSize, checkFileSize } from "./size-limits.ts";
+import { hasFlatValues, isNestedTooDeeply, tomlTree } from "./toml.ts";
 import type { Note } from "./notes.ts";
 import type { OmittedKey } from "./omitted-keys.ts";
 import { noteRenderLosses, noteSeparator } from "./render-warnings.ts";
@@ -43,6 +44,8 @@ export interface ImportOptions {
   readonly profiles?: readonly string[] | undefined;
   /** Files are not combined. Without `profiles`, documents are not either, and a condition is an ordinary key. */
   readonly asWritten?: boolean | undefined;
+  /** The limit for the keys and values that a nested file expands to. Default: that of a plan. */
+  readonly bytesMax?: number | undefined;
 }
 
 export interface Imported {
@@ -58,9 +61,6 @@ export interface Imported {
   readonly profiles: readonly string[];
 }
 
-/** The size limit for a file, which is just below V8's longest string. */
-const fileBytesMax = 500 * 1024 * 1024;
-
 /**
  * Reads the keys of a file.
  *
@@ -71,10 +71,7 @@ const fileBytesMax = 500 * 1024 * 1024;
  * const report = await applyPlan(etcd, await planState(etcd, keys));
  */
 export function parseImport(bytes: Uint8Array, options: ImportOptions): Imported {
-  if (bytes.length > fileBytesMax)
-    throw new OperationError(
-      "cannot import a file larger than 500 MiB. Split it into smaller files",
-    );
+  checkFileSize(bytes.length);
   if (options.format !== undefined) return parseFile(bytes, options);
   const guessed = tryParse(bytes, options);
   const result = /\.toml$/i.test(options.name) ? preferToml(bytes, options, guessed) : guessed;
@@ -108,11 +105,14 @@ function preferToml(
   const toml = tryParse(bytes, { ...options, format: "toml" });
   if (guessed instanceof OperationError) return toml;
   const guessedWith = (note: Note): Imported => ({ ...guessed, notes: [note, ...guessed.notes] });
-  if (toml instanceof OperationError)
+  const values = guessed.keys.map(({ value }) => Buffer.from(value!).toString());
+  if (toml instanceof OperationError) {
+    if (values.some(isNestedTooDeeply)) return toml;
     return guessedWith({
       kind: "syntax",
       text: `${toml.message}. It is read as ${guessed.format}`,
     });
+  }
   const differing = guessed.keys.find(({ key, value }, index) => {
     const other = toml.keys[index];
     return other === undefined || !equalBytes(key, other.key) || !equalBytes(value!, other.value!);
@@ -122,7 +122,6 @@ function preferToml(
     ...options,
     mayBeLatin1: false,
   });
-  const values = guessed.keys.map(({ value }) => Buffer.from(value!).toString());
   if (!hasFlatValues(text, values)) return toml;
   const flat = guessedWith({
     kind: "reading",
@@ -181,7 +180,14 @@ function lockNotes({ keys }: ImportFile): Note[] {
 
 function read(
   file: ImportFile,
-  { name, format, separator = "/", profiles = [], asWritten = false }: ImportOptions,
+  {
+    name,
+    format,
+    separator = "/",
+    profiles = [],
+    asWritten = false,
+    bytesMax = defaultLimit.bytes,
+  }: ImportOptions,
 ): ImportFormat {
   const choice = { separator, profiles, asWritten };
   // From the first character that is not in a comment.
@@ -201,8 +207,10 @@ function read(
     return format;
   }
   if (format === "toml") {
+    const trees = [tomlTree(file)];
+    checkExpandedSize(file, trees, bytesMax);
     // TOML has only one document, so there is nothing to choose if its condition is an ordinary key.
-    readNested(file, [tomlTree(file)], {
+    readNested(file, trees, {
       ...choice,
       profiles: asWritten ? [] : profiles,
       isGuessed: false,
@@ -226,6 +234,7 @@ function read(
       "this is not JSON, because a name has no double quotes. It is read as YAML",
     );
   const trees = isJson ? jsonTrees(file) : yamlTrees(file);
+  checkExpandedSize(file, trees, bytesMax);
   const found = kind ?? recordFormatOf(trees, isJson) ?? "nested";
   if (found === "nested") readNested(file, trees, { ...choice, isGuessed: format === undefined });
   else readRecords(file, trees, found, { isGuessed: format === undefined, isJson });

@@ -12,4 +12,5 @@ export {
 } from "./import.ts";
 export { isWarning, type Note, noteText, warningsLast } from "./notes.ts";
 export type { OmittedKey } from "./omitted-keys.ts";
+export { checkFileSize } from "./size-limits.ts";
 export { overwriteNotes, storedKeyNotes } from "./stored-keys.ts";

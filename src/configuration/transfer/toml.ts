@@ -83,3 +83,18 @@ export function hasFlatValues(text: string, values: readonly string[]): boolean 
     return values[index] === (isString ? value.value : text.slice(...value.range));
   });
 }
+
+/**
+ * Says whether a value, as it is written, exceeds the limit for nesting. The parser's error cannot tell,
+ * because a long string overflows its stack too, and such a file can be read as a .env file.
+ */
+export function isNestedTooDeeply(value: string): boolean {
+  if (!/^[[{]/.test(value)) return false;
+  let depth = 0;
+  for (const [token] of value.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"?|'[^']*'?|[[\]{}]/g)) {
+    if (token === "[" || token === "{") depth++;
+    if (token === "]" || token === "}") depth--;
+    if (depth > depthMax) return true;
+  }
+  return false;
+}

@@ -180,6 +180,7 @@ async function importFile(context: Context, args: Import): Promise<Plan> {
       prefix: start,
       encoding,
       profiles: chosen,
+      bytesMax: plannedBytesMax,
     }),
   );
   const combined = combineFiles([imported], { prefix, profiles: chosen });

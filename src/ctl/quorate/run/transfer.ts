@@ -1,6 +1,5 @@
 // import and export.
-import { readFile, stat } from "node:fs/promises";
-import { buffer } from "node:stream/consumers";
+import { stat } from "node:fs/promises";
 import { counted, errorText, escapeForTerminal, latin1FromBytes } from "../../../base/index.ts";
 import {
   isLeaseReason,
@@ -30,6 +29,7 @@ import { suggestedCommand } from "../../printing/index.ts";
 import { choiceOf } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
 import { readDirectory } from "../import-directory.ts";
+import { readPath, readStream } from "../import-input.ts";
 import { exportPages } from "../export-pages.ts";
 import { bytesJson } from "../json.ts";
 import { checkWritable, planOptionsOf, runPlan } from "../run-plan.ts";
@@ -139,7 +139,7 @@ async function readImport(call: Call, path: string): Promise<Imported> {
   // If this fails, reading the file reports why.
   const stats = path === "-" ? undefined : await stat(path).catch(() => undefined);
   if (stats?.isDirectory() === true) return readImportDirectory(call, path, options);
-  const reading = path === "-" ? buffer(call.input?.() ?? process.stdin) : readFile(path);
+  const reading = path === "-" ? readStream(call.input?.() ?? process.stdin) : readPath(path);
   const bytes = await reading.catch((error: unknown) => {
     throw new ExitError(1, escapeForTerminal(`${name}: ${errorText(error)}`));
   });
