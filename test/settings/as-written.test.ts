@@ -104,9 +104,10 @@ test("the default names every key that it does not write, also in a dry run", as
   assert.deepEqual(await storedIn("all/"), { a: "3", "db/host": "a", "n[0]": "2" });
 });
 
-test("the default warns of a stored key that the last file sets, but does not advise deleting it", async () => {
+test("the default warns of a stored key that a file still sets, but does not advise deleting it", async () => {
   const cases: [Texts, string, ...string[]][] = [
     [spellings("a"), "db.host"],
+    [{ ...spellings("a"), "z.env": "OTHER=1" }, "db.host"],
     [{ "a.properties": "s[0].host=h\n#---\ns[0].password=p" }, "s[0].host"],
     [helmValues, "spring/profiles", "--profile=prod"],
   ];

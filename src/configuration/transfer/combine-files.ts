@@ -34,8 +34,11 @@ export interface CombinedFiles {
   readonly settings: readonly FileEntry[];
   /** Each key of a file that is not in `keys`. */
   readonly omitted: readonly OmittedKey[];
-  /** The omitted keys that the last settings file sets under the chosen profiles. */
-  readonly omittedFromLast: readonly OmittedKey[];
+  /**
+   * The omitted keys that a program may still read: another spelling in any file, and those that the last
+   * settings file sets under the chosen profiles.
+   */
+  readonly stillSet: readonly OmittedKey[];
   readonly notes: readonly Note[];
 }
 
@@ -60,13 +63,14 @@ export function combineFiles(files: readonly Imported[], options: CombineOptions
     .map((file, index) => [...file.omitted, ...(dropped[index] ?? [])]);
   const omitted = unwritten(byFile.flat(), keys);
   const ofLast = (byFile.at(-1) ?? []).filter(({ reason }) => reason !== "profile");
+  const spellings = byFile.flat().filter(({ reason }) => reason === "spelling");
   // An empty file has no format.
   const namedFiles = files.filter((file) => hasSettings(file) || file.keys.length === 0);
   return {
     keys,
     settings,
     omitted,
-    omittedFromLast: unwritten(ofLast, keys),
+    stillSet: unwritten([...spellings, ...ofLast], keys),
     notes: [
       ...omissionNotes(omitted, options),
       ...fileNameNotes(namedFiles, profiles),

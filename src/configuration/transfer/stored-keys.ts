@@ -103,7 +103,7 @@ function sharedFolder(settings: readonly FileEntry[], separator: string): Uint8A
 
 function compare(
   stored: readonly KeyEntry[],
-  { keys, settings: imported, omittedFromLast }: CombinedFiles,
+  { keys, settings: imported, stillSet }: CombinedFiles,
   options: StoredOptions,
 ): Note[] {
   const keepsStored = options.ifAbsent === true;
@@ -111,10 +111,10 @@ function compare(
   const { settings, warnings } = combineLayers<KeyEntry>([losing, winning]);
   const kept = new Set(settings.map(({ entry }) => latin1FromBytes(entry.key)));
   const surplus = losing.filter(({ key }) => !kept.has(latin1FromBytes(key)));
-  // A program may read a key that the last file sets, so no note may advise deleting it.
-  const needed = keyNames([...keys, ...omittedFromLast]);
+  // A program may read a key that a file still sets, so no note may advise deleting it.
+  const needed = keyNames([...keys, ...stillSet]);
   const mayDelete = ({ key }: KeyEntry): boolean => !needed.has(latin1FromBytes(key));
-  const omitted = keyNames(omittedFromLast);
+  const omitted = keyNames(stillSet);
   const stale = stored.filter(({ key }) => omitted.has(latin1FromBytes(key)));
   const tree = treeOf(imported, () => {});
   return [
@@ -132,7 +132,7 @@ function compare(
     ),
     ...listNote(
       "stored",
-      "the last file sets these stored keys, but they are not updated, " +
+      "a file sets these stored keys, but they are not updated, " +
         "and quorate render would mix them with the new ones or refuse them",
       stale.filter((entry) => !isCondition(entry)),
     ),
