@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { maskedText } from "./masking.ts";
+import { mask, maskedText } from "./masking.ts";
 import { editOf } from "./reads/edit.ts";
 
 const key = Buffer.from("prod/app");
@@ -91,4 +91,12 @@ test("no line of a secret is shown, however the file continues it", () => {
     ];
     assert.doesNotMatch(texts.join(), /hush/, file);
   }
+});
+
+test("a file's switches stay readable next to its secret", () => {
+  const file = Buffer.from("smtp:\n  auth: true\n  password: hush\n  max-tokens: 5\n");
+  assert.equal(
+    maskedText(Buffer.from("prod/file"), file),
+    `smtp:\n  auth: true\n  password: ${mask}\n  max-tokens: 5`,
+  );
 });

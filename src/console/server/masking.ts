@@ -7,6 +7,7 @@ import {
   isSecretName,
   isWebhookName,
   secrecyOf,
+  withoutExemptSettings,
 } from "./secrets.ts";
 
 export const mask = "••••••••";
@@ -38,8 +39,9 @@ function maskLines(lines: readonly string[]): string[] {
     if (indent < 0 || line === String.raw`\r`) return line;
     const masked = line.slice(0, indent) + mask;
     const [start, name = ""] = fieldStart.exec(line) ?? [];
-    const isSecret =
-      containsSecret(line) || name === "value" || isSecretName(name) || isWebhookName(name);
+    const hasSecretName = name === "value" || isSecretName(name) || isWebhookName(name);
+    const isExempt = /^[\s,]*$/.test(withoutExemptSettings(line));
+    const isSecret = containsSecret(line) || (hasSecretName && !isExempt);
     // YAML need not indent the items of a list.
     const isInside = indent > secretIndent || (indent === secretIndent && line[indent] === "-");
     const header = line

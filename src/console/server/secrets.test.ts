@@ -74,3 +74,37 @@ test("a number is shown only if its name says that it is a limit", () => {
   assert.ok(isHidden("jwt/secret", "604800"));
   assert.ok(isHidden("secrets/ttl", "hunter2"));
 });
+
+test("true, false and a number of tokens are shown, as a key and in a file", () => {
+  const shown = {
+    "allow-credentials": "true",
+    auth: "false",
+    "max-tokens": "2048",
+    maxTokens: "-1",
+  };
+  const hidden = {
+    password: "true1",
+    "db-password": "true story",
+    "api-tokens": "12ab",
+    token: "2048",
+    "tokens[0]": "2048",
+  };
+  for (const settings of [shown, hidden])
+    for (const [name, value] of Object.entries(settings)) {
+      const isSecret = settings === hidden;
+      assert.equal(isHidden(`prod/${name}`, value), isSecret, name);
+      for (const file of [
+        `a:\n  ${name}: ${value}\n`,
+        `${name}=${value}\r\nb=1`,
+        `{"${name}":${value}}`,
+      ])
+        assert.equal(isHidden("prod/file", file), isSecret, file);
+    }
+  for (const file of [
+    "auth=true\npassword=hush",
+    '{"auth":true,"pw":"hush"}',
+    "password=true,hush",
+  ])
+    assert.ok(isHidden("prod/file", file), file);
+  assert.ok(isHidden("prod/jwt/header", "Authorization"));
+});

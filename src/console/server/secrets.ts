@@ -92,12 +92,25 @@ const secretForms = [
 export const hasSecretSection = (text: string): boolean =>
   [...text.matchAll(sectionName)].some(([, name]) => name!.split(".").some(isSecretFolder));
 
+/** No name makes a secret of `true` or `false`, and `max-tokens=2048` is a count. */
+const isExempt = (name: string, value: string): boolean =>
+  /^(?:true|false)$/.test(value) || (/tokens$/i.test(name) && /^-?\d+(?:\.\d+)?$/.test(value));
+
+/** A setting whose value certainly ends here: a whole line, or a field of JSON. */
+const completeSetting =
+  /^[ \t]*(?:export )?([\w.-]+)[ \t]*[:=][ \t]*([\w.-]+)[ \t]*$|"([\w.-]+)": ?([\w.-]+)(?=[,}]|$)/gm;
+
+export const withoutExemptSettings = (text: string): string =>
+  text.replaceAll(completeSetting, (setting, ...groups: (string | undefined)[]) =>
+    isExempt(groups[0] ?? groups[2]!, groups[1] ?? groups[3]!) ? "" : setting,
+  );
+
 /** A whole file or a URL can contain a secret, although the name of its key is harmless. */
 export function containsSecret(text: string): boolean {
   if (secretForms.some((form) => form.test(text))) return true;
   if (hasSecretSection(text)) return true;
   const names = new Set<string>();
-  const withoutEntryKeys = text.replaceAll(entryKey, "name");
+  const withoutEntryKeys = withoutExemptSettings(text).replaceAll(entryKey, "name");
   for (const pattern of [assignedName, mapKeyName, argumentName, elementName, pairedName])
     for (const [, name] of withoutEntryKeys.matchAll(pattern)) names.add(name!);
   const hasUrl = /https?:\/\//.test(text);
@@ -126,7 +139,7 @@ export function secrecyOf(keyBytes: Uint8Array, value: Uint8Array): "whole" | "p
   const key = latin1FromBytes(keyBytes);
   const text = latin1FromBytes(value);
   // An empty map must stay as it is in a rendered file, where a later prefix may fill it.
-  if (text === "" || text === "{}" || isLimit(key, text)) return "none";
+  if (text === "" || text === "{}" || isLimit(key, text) || isExempt(key, text)) return "none";
   if (key.startsWith(requestsPrefix) && requestsSecret(value)) return "whole";
   if (isSecretKey(key) || (isWebhookName(key) && /^https?:\/\//.test(text))) return "whole";
   return containsSecret(text) ? "part" : "none";
