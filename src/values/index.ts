@@ -6,5 +6,6 @@ export { bytesOfDraft, type Draft, draftOf, unescaped } from "./drafts.ts";
 export { escapeBytes, keyList, namedKeysMax, textOf } from "../io/text/index.ts";
 export { type Format, formatted, indentJson, isJson, render } from "./formats.ts";
 export { isEncryptedByKubernetes, kubernetesMetadata } from "./kubernetes.ts";
+export { entryReadAsText, isEntryReadAsText } from "./yaml-spaces.ts";
 export { shortValue } from "./short-value.ts";
 export { summarizeValue, describeValue, furtherDifferences } from "./summary.ts";

@@ -114,7 +114,11 @@ async function edits({ developer, releaser, url, state }: Scene): Promise<void> 
 
 async function noticesEdits({ releaser, url, write, state }: Scene): Promise<void> {
   const store = (value: string): Promise<number> => {
-    const changes = ["prod/size", "prod/password"].map((key) => ({ key, replaces: 0, value }));
+    const changes = ["prod/size", "prod/size ", "prod/password"].map((key) => ({
+      key,
+      replaces: 0,
+      value,
+    }));
     const request = { version: 1, by: "developer", time: "2027-01-01T00:00:00Z", reason, changes };
     return write({ "_quorate/requests/prod/edited": JSON.stringify(request) });
   };
@@ -136,6 +140,7 @@ async function noticesEdits({ releaser, url, write, state }: Scene): Promise<voi
   await store("first");
   await releaser.goto(`${url}#requests?id=prod/edited`);
   await button(releaser, "Approve").waitFor();
+  assert.equal(await releaser.locator(".edit-title .key .space").count(), 1);
   for (const [value, reload] of Object.entries(reloads)) {
     await store(value);
     await reload();

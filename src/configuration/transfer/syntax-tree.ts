@@ -13,7 +13,7 @@ import {
   parseAllDocuments,
 } from "yaml";
 import { escapeForTerminal } from "../../base/index.ts";
-import { textOf } from "../../values/index.ts";
+import { entryReadAsText, isEntryReadAsText, textOf } from "../../values/index.ts";
 import { type ImportFile, lineFeedsIn, quoted } from "./import-file.ts";
 
 export interface Scalar {
@@ -121,6 +121,14 @@ const yamlOptions = {
   uniqueKeys: false,
 };
 
+function refuseYaml(file: ImportFile, line: number, message: string): never {
+  const nearby = file.text.split("\n", line + 1).slice(line - 1);
+  const why = /^ *\t|:\u00a0/m.test(nearby.join("\n"))
+    ? "it has a tab or a no-break space where YAML needs a plain space"
+    : message;
+  return file.refuse(line, `this is not valid YAML: ${escapeForTerminal(why)}`);
+}
+
 /** One tree for each document that is not empty. */
 export function yamlTrees(file: ImportFile): Tree[] {
   const lineCounter = new LineCounter();
@@ -128,19 +136,7 @@ export function yamlTrees(file: ImportFile): Tree[] {
   let aliasedNodes = 0;
   return parseAllDocuments(file.text, { ...yamlOptions, lineCounter }).flatMap((document) => {
     const [mistake] = [...document.errors, ...document.warnings];
-    if (mistake !== undefined) {
-      const line = lineAt(mistake.pos[0]);
-      const isOdd = /^ *\t|:\u00a0/m.test(
-        file.text
-          .split("\n", line + 1)
-          .slice(line - 1)
-          .join("\n"),
-      );
-      const why = isOdd
-        ? "it has a tab or a no-break space where YAML needs a plain space"
-        : mistake.message;
-      file.refuse(line, `this is not valid YAML: ${escapeForTerminal(why)}`);
-    }
+    if (mistake !== undefined) refuseYaml(file, lineAt(mistake.pos[0]), mistake.message);
     const anchoredNodes = resolveAliases(document);
     const treeOf = (node: unknown, parentLine: number, depth: number, isAliased: boolean): Tree => {
       const offset = (node as { range?: number[] } | null)?.range?.[0];
@@ -180,6 +176,8 @@ export function yamlTrees(file: ImportFile): Tree[] {
           );
         return { kind: "scalar", line, text, style: "string" };
       }
+      if (node.type === "PLAIN" && isEntryReadAsText(file.text, offset ?? 0))
+        file.note(line, "syntax", entryReadAsText);
       const isPlain =
         literalTags.some(({ tag }) => tag === node.tag) ||
         (node.type === "PLAIN" && node.tag !== "tag:yaml.org,2002:str");

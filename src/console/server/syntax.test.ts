@@ -45,3 +45,8 @@ test("a repeated key is found among many, and only within one map", () => {
   });
   assert.equal(checkSyntax("a.yaml", "a: {a: 1}\nb: {a: 1}\n---\na: 1\n").problem, undefined);
 });
+
+test("a no-break space that turns an entry into text is pointed out", () => {
+  assert.equal(checkSyntax("a", "server:\n  port:\u00a080\n").problem?.offset, 10);
+  assert.equal(checkSyntax("a", "title: Note:\u00a0read this\n").note, "Valid YAML");
+});

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { type Document, isCollection, isScalar, parseAllDocuments, visit } from "yaml";
 import { errorText } from "../../base/index.ts";
-import { indentJson } from "../../values/index.ts";
+import { entryReadAsText, indentJson, isEntryReadAsText } from "../../values/index.ts";
 
 export type Syntax = "Text" | "JSON" | "YAML";
 export type Layout = "JSON" | "compact JSON" | "YAML";
@@ -67,6 +67,19 @@ function repeatedKeysOf(document: Document): number[] {
   return offsets;
 }
 
+/** This is valid YAML, but hardly ever what its author meant. */
+function spaceProblem(text: string, documents: readonly Document[]): SyntaxProblem | undefined {
+  let offset: number | undefined;
+  for (const document of documents)
+    visit(document, {
+      Scalar: (role, { type, range }) => {
+        if (role !== "key" && type === "PLAIN" && isEntryReadAsText(text, range![0]))
+          offset ??= range![0];
+      },
+    });
+  return offset === undefined ? undefined : { message: entryReadAsText, offset };
+}
+
 function syntaxOf(name: string, text: string): Syntax {
   if (/\.ya?ml$/i.test(name)) return "YAML";
   // A bracket alone may start the section of an INI file.
@@ -88,7 +101,11 @@ export function checkSyntax(
   if (syntax === "Text" || text === "") return { syntax, note: "" };
   if (syntax === "YAML" && text.length > checkedYamlCharactersMax)
     return { syntax, note: "Not checked: the value is too long." };
-  const problem = syntax === "JSON" ? jsonProblem(text) : yamlProblem(yamlDocuments(text));
+  const documents = syntax === "YAML" ? yamlDocuments(text) : [];
+  const problem =
+    syntax === "JSON"
+      ? jsonProblem(text)
+      : (yamlProblem(documents) ?? spaceProblem(text, documents));
   return { syntax, problem, note: problem === undefined ? `Valid ${syntax}` : "" };
 }
 

@@ -4,6 +4,7 @@ import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Commands } from "../../../values/index.ts";
 import { type Loaded, refresh } from "../loading.ts";
 import { linkTo } from "../route.ts";
+import { VisibleEnds } from "./spaces.tsx";
 import { announceError } from "./toast.tsx";
 
 interface Parent {
@@ -50,9 +51,16 @@ export const Heading = ({ title, hint, children }: Parent & { title: string; hin
   </div>
 );
 
+/** A key with a space at its end must not look like the key without it. */
+export const KeyName = ({ name }: { name: string }) => (
+  <span class="key">
+    <VisibleEnds text={name} showsStart />
+  </span>
+);
+
 export const KeyLink = ({ name }: { name: string }) => (
   <a class="key" href={linkTo("keys", { key: name })}>
-    {name}
+    <VisibleEnds text={name} showsStart />
   </a>
 );
 

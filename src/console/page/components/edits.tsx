@@ -2,38 +2,15 @@
 import type { ComponentChildren } from "preact";
 import type { Edit } from "../../server/index.ts";
 import type { DiffLine } from "../../../values/index.ts";
-import { counted, KeyLink } from "./basics.tsx";
+import { counted, KeyLink, KeyName } from "./basics.tsx";
 import { Revealable, sidesOf } from "./secrets.tsx";
+import { Spaces, VisibleEnds } from "./spaces.tsx";
 
 const tones = { created: "good", changed: "accent", deleted: "bad" };
 const plannedWords = { created: "create", changed: "change", deleted: "delete" };
 
-/** Draws a symbol on each space and tab. The text itself stays the same, so it can be copied. */
-const Spaces = ({ text }: { text: string }) => (
-  <>
-    {text.split(/( +|\t|[^\S\n])/).map((part, at) => {
-      if (at % 2 === 0) return part;
-      if (part.startsWith(" ")) return <span class="space">{part}</span>;
-      return <span class={part === "\t" ? "tab" : "unusual-space"}>{part}</span>;
-    })}
-  </>
-);
-
 /** A longer part would need too many elements, and differs in more than its white space. */
 const markedCharactersMax = 2000;
-
-/** Shows the white space at the end of a text, and with `showsStart` also at its beginning. */
-export function VisibleEnds({ text, showsStart }: { text: string; showsStart: boolean }) {
-  const end = text.trimEnd().length;
-  const start = showsStart ? Math.min(end, text.length - text.trimStart().length) : 0;
-  return (
-    <>
-      <Spaces text={text.slice(0, start)} />
-      {text.slice(start, end)}
-      <Spaces text={text.slice(end)} />
-    </>
-  );
-}
 
 function Line({ line, isAlone }: { line: DiffLine | undefined; isAlone: boolean }) {
   if (line === undefined) return <div class="line filler" />;
@@ -72,7 +49,7 @@ export const EditTitle = ({
 }) => (
   <div class="edit-title">
     <span class={`badge ${tones[kind]}`}>{isPlanned ? plannedWords[kind] : kind}</span>
-    {isPlanned ? <span class="key">{key}</span> : <KeyLink name={key} />}
+    {isPlanned ? <KeyName name={key} /> : <KeyLink name={key} />}
     {note && <small class="note">{note}</small>}
   </div>
 );

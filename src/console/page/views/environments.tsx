@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 import type { Answer } from "../api.ts";
 import { refresh, useCall, useSettled } from "../loading.ts";
 import { Action } from "../components/action-dialog.tsx";
-import { counted, Heading, More, Pending } from "../components/basics.tsx";
+import { counted, Heading, KeyName, More, Pending } from "../components/basics.tsx";
 import { type ShowLastChange, useLastChanges } from "../components/last-change.tsx";
 import { Released } from "../components/released.tsx";
 import { SideBySide } from "../components/edits.tsx";
@@ -248,7 +248,7 @@ function Difference(props: ListProps & { edit: Item; showLastChange: ShowLastCha
           {mayWriteOrRequest(page.target + key) && (
             <input type="checkbox" data-stop checked={isChosen} onChange={toggle} />
           )}
-          <span class="key">{key || "(the prefix itself)"}</span>
+          <KeyName name={key || "(the prefix itself)"} />
         </label>
         <span class={`badge ${tone}`}>{text}</span>
         {edit.isTargetNewer && <span class="badge warn">newer in {page.target}</span>}

@@ -8,7 +8,7 @@ import { Action } from "../components/action-dialog.tsx";
 import type { Respell } from "../components/action-preview.tsx";
 import { RecordedAuthor, useAuthors } from "../components/authors.tsx";
 import { counted, Icon, Pending } from "../components/basics.tsx";
-import { VisibleEnds } from "../components/edits.tsx";
+import { VisibleEnds } from "../components/spaces.tsx";
 import { ChangeTime } from "../components/time.tsx";
 import { announceError } from "../components/toast.tsx";
 import { WaitingMark } from "../components/waiting.tsx";
