@@ -1,6 +1,6 @@
 // Decides what may be requested and approved, and what is written then. It reads and writes nothing.
 // Each `plan` function returns one transaction, or throws a RefusedWrite with the reason for its refusal.
-import { concatBytes } from "../../base/index.ts";
+import { concatBytes, counted } from "../../base/index.ts";
 import {
   type Change,
   keyList,
@@ -125,11 +125,32 @@ export function planRequest(
   return { writes: [{ key, replaces, value }], guards: wanted, padding };
 }
 
-/** Requests the same values in place of the current ones. The ID stays, so that its link keeps working. */
-export function planRenewal(review: Review, statement: Statement): Transaction {
+const requesterNote = / \(first requested by .*?\)/s;
+
+/** The end of a renewal's reason, which names the first requester. It is empty if that is the renewer, or nobody. */
+export function firstRequesterNote({ request, author }: Review, renewer: string): string {
+  if ("problem" in request) return "";
+  const name = author ?? request.by;
+  const earlier = requesterNote.exec(request.reason)?.[0];
+  return earlier ?? (name === "" || name === renewer ? "" : ` (first requested by ${name})`);
+}
+
+/** Requests `changes` in place of the current values. The ID stays, so that its link keeps working. */
+export function planRenewal(
+  review: Review,
+  changes: readonly Change[],
+  statement: Statement,
+): Transaction {
   if (!review.isOutdated) refuseIf(review.refusal);
-  const changes = review.changes.filter(({ current, wanted }) => current ?? wanted);
-  return planRequest(review.id, changes, statement, review.revision);
+  checkStatement(statement);
+  const note = firstRequesterNote(review, statement.by);
+  const reason = statement.reason.includes(note) ? statement.reason : statement.reason + note;
+  if (reason.length > textLengthMax)
+    refuseIf(
+      `the reason must leave room for the first requester's name. Shorten it by ${counted(reason.length - textLengthMax, "character")}`,
+    );
+  const remaining = changes.filter(({ current, wanted }) => current ?? wanted);
+  return planRequest(review.id, remaining, { ...statement, reason }, review.revision);
 }
 
 /** Makes the changes at once, and records the reason in the same revision. */

@@ -31,7 +31,7 @@ interface State {
   readonly pairs: readonly (Pair | undefined)[];
 }
 
-const isSameValue = (a: Uint8Array | undefined, b: Uint8Array | undefined): boolean =>
+export const isSameValue = (a: Uint8Array | undefined, b: Uint8Array | undefined): boolean =>
   a && b ? equalBytes(a, b) : a === b;
 
 /** Returns true if the revision closed the request that the decision quotes, and any approval wrote its values. */

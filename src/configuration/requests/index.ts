@@ -2,6 +2,7 @@
 // A request is untrusted input. `readRequest` collects the facts, the pure functions of decide.ts turn them
 // into one guarded transaction or a refusal, and history's `commit` sends it under the user's own login.
 export {
+  firstRequesterNote,
   planApproval,
   planReasonedChange,
   planRejection,
@@ -12,7 +13,12 @@ export {
   reviewOf,
   whyUnrecordable,
 } from "./decide.ts";
-export { type CheckedDecision, checkDecisions, decisionsOfChanges } from "./decisions.ts";
+export {
+  type CheckedDecision,
+  checkDecisions,
+  decisionsOfChanges,
+  isSameValue,
+} from "./decisions.ts";
 export { parseRequest, type Statement } from "../../settings/index.ts";
 export {
   grantsOfMachine,

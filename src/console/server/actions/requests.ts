@@ -1,21 +1,22 @@
 // Approving, rejecting, withdrawing and renewing a change request.
-import { commit } from "../../../configuration/history/index.ts";
+import { type Change, commit, keyList } from "../../../configuration/history/index.ts";
 import {
+  firstRequesterNote,
   planApproval,
   planRejection,
   planRenewal,
   planWithdrawal,
-  type Review,
   targetOf,
 } from "../../../configuration/requests/index.ts";
 import { escapeBytes, unescaped } from "../../../values/index.ts";
 import type { Context } from "../context.ts";
-import { permissionsOf } from "../permissions.ts";
+import { permissionsOf, userOf } from "../permissions.ts";
 import { readReview } from "../reads/requests.ts";
 import { describeChanges, typeWarningsOf } from "./key-changes.ts";
 import { jsonWarnings } from "./keys.ts";
 import type { Plan } from "./plan.ts";
 import { requestPrompt, statementOf } from "./reason.ts";
+import { renewalOf } from "./renewal.ts";
 
 export interface RequestArguments {
   readonly id: string;
@@ -39,7 +40,7 @@ export async function reviewed(context: Context, { id, digest }: RequestArgument
   );
 }
 
-const jsonWarningsOf = ({ changes }: Review): string[] =>
+const jsonWarningsOf = (changes: readonly Change[]): string[] =>
   changes.flatMap(({ key, current, wanted }) => {
     if (current === undefined || wanted === undefined) return [];
     const warnings = jsonWarnings(current.value, wanted.value, { subject: "the requested one" });
@@ -55,7 +56,7 @@ export function releasePreview(review: Review, args: RequestArguments, verb: str
     ...described,
     isShownWhole: true,
     isRefused: isHidden,
-    warnings: [...(isHidden ? [mustShow] : []), ...jsonWarningsOf(review)],
+    warnings: [...(isHidden ? [mustShow] : []), ...jsonWarningsOf(review.changes)],
     typeWarnings: typeWarningsOf(review.changes),
     checkShown: (): void => {
       if (isHidden) throw new Error(mustShow);
@@ -101,17 +102,25 @@ async function withdrawRequest(context: Context, args: RequestArguments): Promis
 
 async function renewRequest(context: Context, args: RequestArguments): Promise<Plan> {
   const { review, forbidden } = await reviewed(context, args);
+  const { changes, merged, unmerged } = await renewalOf(context, review);
+  const isNamed = firstRequesterNote(review, await userOf(context)) !== "";
+  const warnings = [
+    `You become the requester${isNamed ? ", and the reason will name the first one" : ""}.`,
+  ];
+  if (merged.length > 0)
+    warnings.push(`The request is merged with the newer changes to ${keyList(merged)}.`);
+  if (unmerged.length > 0)
+    warnings.push(
+      `The newer changes to ${keyList(unmerged)} cannot be merged. Check that the values do not take back a change that should stay.`,
+    );
   return {
-    ...describeChanges(review.changes, undefined),
+    ...describeChanges(changes, undefined),
     isRequest: true,
     forbidden: forbidden.withdraw,
     prompt: requestPrompt(targetOf(review.id)),
-    warnings: [
-      "You become the requester. Check that the values do not take back a newer change that should stay.",
-      ...jsonWarningsOf(review),
-    ],
+    warnings: [...warnings, ...jsonWarningsOf(changes)],
     async *run() {
-      const renewal = planRenewal(review, await statementOf(context, args.reason));
+      const renewal = planRenewal(review, changes, await statementOf(context, args.reason));
       yield { revision: await commit(context.etcd, renewal) };
     },
   };

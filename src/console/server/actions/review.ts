@@ -13,6 +13,6 @@ export function fingerprintOf(parts: Iterable<Uint8Array | string>): string {
 export function checkFingerprint(plan: Plan, reviewed: string | undefined): void {
   if (reviewed !== undefined && reviewed !== plan.fingerprint)
     throw new Error(
-      "Nothing was written, because your permissions or a lease changed after the preview. Review the change again.",
+      "Nothing was written, because your permissions or a lease changed after the preview, or the history was compacted. Review the change again.",
     );
 }
