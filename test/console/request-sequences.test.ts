@@ -80,9 +80,34 @@ async function keepsValues(team: Team) {
   }
 }
 
+async function marksUndone({ write, request, approve, list, open, releaser, revision }: Team) {
+  await write({ "prod/a": "old" });
+  const marks = async () => (await list("decided")).map(({ isUndone }) => isUndone).toReversed();
+  const undo = async (at: number) =>
+    (await releaser.review("undo", { selection: { prefix: "prod/" }, revision: at })).confirm();
+  const changes = [
+    ["prod/a", "1"],
+    ["prod/a", null],
+    ["prod/new", "1"],
+  ] as const;
+  for (const [key, text] of changes) {
+    const id = await request(key, text);
+    await approve(id);
+    const approvedAt = await revision();
+    assert.equal((await open(id)).summary.isUndone, false);
+    await write({ other: "" });
+    await undo(approvedAt);
+    assert.equal((await open(id)).summary.isUndone, true);
+  }
+  await approve(await request("prod/a", "2"));
+  await write({ "prod/a": "3", "prod/new": "3" });
+  assert.deepEqual(await marks(), [true, true, true, false], "a later change is not an undo");
+}
+
 const cases = {
   "a renewal keeps a colleague's lines, and names the first requester": merges,
   "after a conflict or a compaction, a renewal has the same values and a warning": keepsValues,
+  "an undone approval is marked, also after later changes": marksUndone,
 };
 
 for (const kind of bothKinds)

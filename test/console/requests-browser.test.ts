@@ -55,6 +55,8 @@ async function promotes({ developer, releaser, url, state, isQuorate }: Scene): 
   await press(button(releaser, "Undo"));
   await confirm(releaser, "Undo");
   assert.equal((await state())["prod/db/pool"], "10");
+  await press(link(releaser, "Requests"));
+  await sees(releaser.locator(".badge"), /^undone$/);
 }
 
 async function renews({ developer, releaser, url, write, state }: Scene): Promise<void> {

@@ -35,4 +35,5 @@ export {
   targetOf,
 } from "../../settings/index.ts";
 export { type ListPosition, newestRecords, readRequest, writersOf } from "./read.ts";
+export { isUndone } from "./undone.ts";
 export { decisionLines, requestLine, type ReasonLine } from "./wording.ts";

@@ -75,7 +75,7 @@ function ListPage({ list, cursor }: Arguments<"requests">) {
   );
 }
 
-const tones = { open: "accent", applied: "good", rejected: "bad", invalid: "bad" };
+const tones = { open: "accent", applied: "good", undone: "warn", rejected: "bad", invalid: "bad" };
 
 function SummaryCard({
   summary,
@@ -84,7 +84,8 @@ function SummaryCard({
   summary: RequestSummary;
   children?: ComponentChildren;
 }) {
-  const { id, state, keys, lines, problem } = summary;
+  const { id, keys, lines, problem } = summary;
+  const state = summary.isUndone === true ? "undone" : summary.state;
   const copyLink = (): Promise<void> =>
     navigator.clipboard
       .writeText(new URL(linkTo("requests", { id }), location.href).href)
@@ -139,7 +140,7 @@ const ChangedNotice = ({ onReview }: { onReview: () => void }) => (
 
 function OneRequest({ id }: { id: string }) {
   const [showsSecrets, setShowsSecrets] = useState(false);
-  const [isUndone, setUndone] = useState(false);
+  const [hasUndone, setUndone] = useState(false);
   const loaded = useCall("changeRequest", { id, showsSecrets });
   const { hasChanged, reviewAgain, setRenewedAt } = useReviewed(id, loaded.data?.open);
   if (hasChanged) return <ChangedNotice onReview={reviewAgain} />;
@@ -147,6 +148,7 @@ function OneRequest({ id }: { id: string }) {
   if (loaded.data === null)
     return <p class="card empty">This request was withdrawn, or its record no longer exists.</p>;
   const { summary, open, revision, uncheckedRevision } = loaded.data;
+  const isUndone = hasUndone || summary.isUndone === true;
   return (
     <div class="stack" aria-busy={loaded.isLoading}>
       <SummaryCard summary={summary} />
@@ -167,7 +169,7 @@ function OneRequest({ id }: { id: string }) {
           <DeliveryLink selection={{ prefix: summary.target }} revision={uncheckedRevision} />
         </p>
       )}
-      {isUndone && <p class="notice accent">You have undone this change. Its decision is kept.</p>}
+      {isUndone && <p class="notice accent">This change was undone. Its decision is kept.</p>}
       {open?.forbidden.approve && summary.problem === undefined && (
         <p class={open.isRefused ? "notice bad" : "muted"}>{open.forbidden.approve}</p>
       )}

@@ -15,6 +15,7 @@ import {
   decisionKeyOf,
   decisionLines,
   decisionsOfChanges,
+  isUndone,
   type ListPosition,
   missingGrants,
   newestRecords,
@@ -40,6 +41,8 @@ export interface RequestSummary {
   readonly id: string;
   readonly target: string;
   readonly state: "open" | "applied" | "rejected" | "invalid";
+  /** Undefined if that is not known. */
+  readonly isUndone?: boolean | undefined;
   readonly keys: string;
   readonly lines: readonly ReasonLine[];
   readonly problem?: string | undefined;
@@ -69,7 +72,10 @@ function requestSummary({
   };
 }
 
-function decisionSummary(checked: CheckedDecision): RequestSummary {
+async function decisionSummary(
+  { etcd, signal }: Context,
+  checked: CheckedDecision,
+): Promise<RequestSummary> {
   const { id, decision, evidence } = checked;
   if ("problem" in decision) return invalid(id, decision.problem);
   const problem =
@@ -79,6 +85,7 @@ function decisionSummary(checked: CheckedDecision): RequestSummary {
   return {
     ...namesOf(id),
     state: decision.outcome,
+    isUndone: await isUndone(etcd, checked, { signal }),
     keys: keyList(decision.changes),
     lines: decisionLines(checked),
     problem,
@@ -116,6 +123,14 @@ async function openSummaries(
   );
 }
 
+async function decisionSummaries(
+  context: Context,
+  pairs: readonly Pair[],
+): Promise<RequestSummary[]> {
+  const checked = await checkDecisions(context.etcd, pairs, { signal: context.signal });
+  return Promise.all(checked.map((each) => decisionSummary(context, each)));
+}
+
 /** One page of the open requests or of the decisions, for the targets that the user may read. */
 export async function requests(
   context: Context,
@@ -137,7 +152,7 @@ export async function requests(
     items:
       list === "open"
         ? await openSummaries(context, pairs)
-        : (await checkDecisions(etcd, pairs, { signal })).map(decisionSummary),
+        : await decisionSummaries(context, pairs),
     next: next && { key: escapeBytes(next.key), revision: next.revision },
     isGranted: ranges.length > 0,
     advice: permissions && ranges.length === 0 ? listAdvice(list, permissions) : undefined,
@@ -192,15 +207,16 @@ export async function readReview(
 }
 
 async function decidedRequest(
-  { etcd, signal }: Context,
+  context: Context,
   id: Uint8Array,
   permissions: Permissions | undefined,
 ) {
+  const { etcd, signal } = context;
   checkGranted("seeDecisions", targetOf(id), permissions);
   const pair = await etcd.get(decisionKeyOf(id), { signal });
   if (pair === undefined) return null;
   const checked = (await checkDecisions(etcd, [pair], { signal }))[0]!;
-  const summary = decisionSummary(checked);
+  const summary = await decisionSummary(context, checked);
   // Undo must not be offered for a revision that only imported or edited the record.
   const isUndoable = summary.state === "applied" && checked.evidence === "confirmed";
   const isUnchecked = summary.state === "applied" && checked.evidence === "unknown";
