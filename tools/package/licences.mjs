@@ -25,6 +25,8 @@ export const licenceTexts = (libraries) =>
 
 function licenceOf({ name, version, license, folder }) {
   const file = readdirSync(folder).find((each) => /^licen[cs]e(\.(md|txt))?$/i.test(each));
-  const text = file === undefined ? "" : readFileSync(join(folder, file), "utf8").trim();
+  // If a package ships without its licence, the build fails until the text is added to licences/.
+  const kept = new URL(`licences/${name.replace("@", "").replace("/", "-")}.txt`, import.meta.url);
+  const text = readFileSync(file === undefined ? kept : join(folder, file), "utf8").trim();
   return `${name} ${version} (${license})\n\n${text}\n`;
 }
