@@ -47,6 +47,7 @@ test("an invalid definition is refused with its cause", () => {
   assert.equal(problemOf(Buffer.from("")), "it is empty");
   assert.equal(problemOf(Buffer.from("[]")), "it is not a JSON object");
   assert.equal(problemOf(Buffer.from("password=x")), "it is not valid JSON");
+  assert.equal(problemOf(Buffer.from('{\n"version": 1,\n}')), "it is not valid JSON in line 3");
   assert.equal(problemOf(Buffer.from("{}", "utf16le")), "it is not UTF-8 text");
 });
 

@@ -24,11 +24,23 @@ export function jsonOf(text: string): unknown {
 /** Editors on Windows begin a UTF-8 file with a byte order mark. */
 export const withoutByteOrderMark = (text: string): string => text.replace(/^\uFEFF/, "");
 
+/** The parser gives a position for some mistakes. A line's number helps only if there are several. */
+function placeOf({ message }: SyntaxError, json: string): string {
+  const position = /in JSON at position (\d+)/.exec(message)?.[1];
+  if (position === undefined || !json.trim().includes("\n")) return "";
+  return ` in line ${json.slice(0, Number(position)).split("\n").length}`;
+}
+
 export function parseObject(bytes: Uint8Array): { readonly fields: Fields } | Invalid {
   const text = textOf(bytes);
   if (text === undefined || text.includes("\0")) return { problem: "it is not UTF-8 text" };
   if (text.trim() === "") return { problem: "it is empty" };
-  const fields = jsonOf(withoutByteOrderMark(text));
-  if (fields === undefined) return { problem: "it is not valid JSON" };
-  return isObject(fields) ? { fields } : { problem: "it is not a JSON object" };
+  const json = withoutByteOrderMark(text);
+  try {
+    const fields: unknown = JSON.parse(json);
+    return isObject(fields) ? { fields } : { problem: "it is not a JSON object" };
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error;
+    return { problem: `it is not valid JSON${placeOf(error, json)}` };
+  }
 }

@@ -106,3 +106,11 @@ test("a pattern that takes exponential time is interrupted, and the other settin
     "prod/slow in prod not-checked: the check ran out of time",
   ]);
 });
+
+test("of many unknown names, all fail but only the first get a suggestion", async () => {
+  await declareShop();
+  const keys = Array.from({ length: 40 }, (_, at) => [`prod/level${at}`, "info"] as const);
+  const lines = await linesOf(Object.fromEntries(keys));
+  assert.equal(lines.filter((line) => line.includes("failed: is not a known")).length, 40);
+  assert.equal(lines.filter((line) => line.endsWith("Did you mean level?")).length, 30);
+});

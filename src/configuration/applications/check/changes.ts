@@ -19,6 +19,9 @@ import { subjectsOf, writtenSettings } from "./subjects.ts";
 import { checkTimeLimit, runWithinTime } from "./time-limit.ts";
 import { notChecked, type Verdict } from "./verdict.ts";
 
+/** A file that is imported into the wrong prefix must not use up the time on suggestions. */
+const suggestionsMax = 30;
+
 export type CheckedKey = Verdict & {
   /** A key that is put, or the key whose value applies once an override is deleted. */
   readonly key: Uint8Array;
@@ -43,7 +46,7 @@ interface Task {
   readonly key: Uint8Array;
   readonly application: string;
   readonly environments: string[];
-  readonly run: () => Verdict;
+  readonly run: (failureCount: number) => Verdict;
 }
 
 /** Collects the work, so that a key is checked once for all environments that give it the same meaning. */
@@ -67,7 +70,12 @@ class Tasks {
 
   async run(): Promise<CheckedKey[]> {
     const tasks = [...this.#tasks.values()];
-    const runs = tasks.map(({ run }) => run);
+    let failureCount = 0;
+    const runs = tasks.map(({ run }) => (): Verdict => {
+      const verdict = run(failureCount);
+      if (verdict.outcome === "failed") failureCount++;
+      return verdict;
+    });
     const verdicts = await runWithinTime(runs, checkTimeLimit);
     const rankOf = ({ outcome }: Verdict): number => outcomes.indexOf(outcome);
     return tasks
@@ -126,7 +134,10 @@ export async function checkChanges(
     }
     const transition = await readTransition(reader, changed);
     for (const subject of subjectsOf(changed, transition, known)) {
-      const run = (): Verdict => checkSetting(stored.schema, definition, subject);
+      const run = (failureCount: number): Verdict => {
+        const skipsSuggestion = failureCount >= suggestionsMax;
+        return checkSetting(stored.schema, definition, { ...subject, skipsSuggestion });
+      };
       tasks.add(changed, { key: subject.key, meaning: [subject.path, subject.excuse], run });
     }
     missing.push(...newlyMissing(stored.schema, changed, transition));

@@ -22,8 +22,11 @@ export interface CheckedSetting {
   readonly isFile: boolean;
   /** Why a name that the schema forbids may still be right, if there is a reason. */
   readonly excuse: string | undefined;
+  /** Leaves out the search for a similar name, which takes far longer than the check. */
+  readonly skipsSuggestion?: boolean;
 }
 
+const unknownName = "is not a known setting";
 const noRule = notChecked("the schema has no rule for it");
 
 function hasPlaceholder(text: string): boolean {
@@ -58,8 +61,8 @@ function unknownNameText(
   { separator }: Definition,
 ): string {
   const nearest = nearestPath(place.rules, rest);
-  if (nearest === undefined) return "is not a known setting";
-  return `is not a known setting. Did you mean ${shown([...place.path, ...nearest].join(separator))}?`;
+  if (nearest === undefined) return unknownName;
+  return `${unknownName}. Did you mean ${shown([...place.path, ...nearest].join(separator))}?`;
 }
 
 function verdictOf(schema: Schema, definition: Definition, setting: CheckedSetting): Verdict {
@@ -74,6 +77,7 @@ function verdictOf(schema: Schema, definition: Definition, setting: CheckedSetti
       return noRule;
     case "unknown":
       if (excuse !== undefined) return notChecked(`the schema does not know it, and ${excuse}`);
+      if (setting.skipsSuggestion === true) return failed(unknownName);
       return failed(unknownNameText(location, definition));
     case "below-value": {
       const { path, rules } = location.place;

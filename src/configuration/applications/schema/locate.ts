@@ -41,7 +41,7 @@ const childOf = (parent: Place, name: string, rules: Rules): Place => ({
   parent,
 });
 
-export const rootOf = (schema: Schema): Place => ({
+const rootOf = (schema: Schema): Place => ({
   path: [],
   rules: rootRulesOf(schema),
   parent: undefined,

@@ -4,11 +4,19 @@ import type { EffectiveSetting, EffectiveSettings } from "../effective.ts";
 import { fileRuleOf, nameOfPath } from "../naming.ts";
 import { isFlat, locate } from "./locate.ts";
 import type { Schema } from "./parse.ts";
-import { hasType, keywordIn, memberOf, requiredNames, rootRulesOf, type Rules } from "./rules.ts";
+import {
+  hasType,
+  keywordIn,
+  listIn,
+  memberOf,
+  requiredNames,
+  rootRulesOf,
+  type Rules,
+} from "./rules.ts";
 
 const missingMax = 1000;
 const depthMax = 20;
-const absentNamesMax = 20_000;
+const requiredNamesMax = 200_000;
 
 export interface MissingSetting {
   readonly name: string;
@@ -20,7 +28,7 @@ export interface MissingSetting {
 type Members = Map<string, Members | "value">;
 
 /** Defaults often have an empty map for a later prefix to fill. */
-export const isEmptyMap = (value: Uint8Array): boolean =>
+const isEmptyMap = (value: Uint8Array): boolean =>
   value.length === 2 && Buffer.from(value).toString() === "{}";
 
 function membersOf(
@@ -42,18 +50,26 @@ function membersOf(
   return root;
 }
 
-/** Returns the paths of what is missing. A missing object is named by its own required settings. */
-function missingPaths(root: Rules, existing: Members, definition: Definition): string[][] {
+/**
+ * Returns the paths of what is missing, or undefined if the search had to stop before it found any. A missing
+ * object is named by its own required settings.
+ */
+function missingPaths(
+  root: Rules,
+  existing: Members,
+  definition: Definition,
+): string[][] | undefined {
   const paths: string[][] = [];
-  let absentNamesLeft = absentNamesMax;
+  let namesLeft = requiredNamesMax;
   const visit = (rules: Rules, members: Members, path: readonly string[]): void => {
-    if (path.length === depthMax) return;
+    for (const part of rules.parts) namesLeft -= listIn(part, "required").length;
+    if (path.length === depthMax || namesLeft < 0) return;
     for (const [name, inner] of members) {
       const step = inner === "value" ? "undecided" : memberOf(rules, name);
       if (inner !== "value" && typeof step !== "string") visit(step, inner, [...path, name]);
     }
     for (const name of requiredNames(rules).filter((each) => !members.has(each))) {
-      if (--absentNamesLeft < 0) return;
+      if (namesLeft < 0 || paths.length >= missingMax) return;
       const step = memberOf(rules, name);
       if (typeof step !== "string" && keywordIn(step, "default") !== undefined) continue;
       const isGroup = typeof step !== "string" && hasType(step, "object");
@@ -64,7 +80,7 @@ function missingPaths(root: Rules, existing: Members, definition: Definition): s
     }
   };
   visit(root, existing, []);
-  return paths;
+  return namesLeft < 0 && paths.length === 0 ? undefined : paths;
 }
 
 /**
@@ -84,11 +100,10 @@ export function missingSettings(
   };
   const existing = membersOf(settings.values(), pathInSchema);
   return missingPaths(rootRulesOf(schema), existing, definition)
-    .map((path) => ({
+    ?.map((path) => ({
       name: nameOfPath(definition, path),
       keyName: path.join(definition.separator),
       path,
     }))
-    .filter(({ name }) => !(isFlat(definition) && settings.has(name)))
-    .slice(0, missingMax);
+    .filter(({ name }) => !(isFlat(definition) && settings.has(name)));
 }

@@ -40,7 +40,7 @@ function effectivePartOf({ draft }: Schema, subschema: Fields): Fields {
   return Object.fromEntries(kept.map((name) => [name, subschema[name]]));
 }
 
-export function rulesOf(schema: Schema, subschemas: readonly Subschema[]): Rules {
+function expand(schema: Schema, subschemas: readonly Subschema[]): Rules {
   const parts: Fields[] = [];
   const pending = new Set<unknown>(subschemas);
   let isNullable = false;
@@ -58,6 +58,17 @@ export function rulesOf(schema: Schema, subschemas: readonly Subschema[]): Rules
     isNullable ||= nullable !== undefined;
   }
   return { schema, subschemas, parts, isNullable, isIncomplete };
+}
+
+/** Many settings pass through the same subschemas, which may be large. */
+const expansions = new WeakMap<Fields, Rules>();
+
+export function rulesOf(schema: Schema, subschemas: readonly Subschema[]): Rules {
+  const [only] = subschemas;
+  if (subschemas.length > 1 || !isObject(only)) return expand(schema, subschemas);
+  const rules = expansions.get(only) ?? expand(schema, subschemas);
+  expansions.set(only, rules);
+  return rules;
 }
 
 export const rootRulesOf = (schema: Schema): Rules => rulesOf(schema, [schema.root]);
