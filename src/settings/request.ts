@@ -13,6 +13,8 @@ export interface Statement {
   readonly by: string;
   readonly time: string;
   readonly reason: string;
+  /** The writer confirmed a value that did not fit its application's schema. */
+  readonly overridesSchema?: true;
 }
 
 interface ReplacedKey {
@@ -55,12 +57,20 @@ const keyFields = ({ key, replaces }: ReplacedKey): object => ({
   replaces,
 });
 
-export function encodeRequest({ by, time, reason, changes }: ChangeRequest): Uint8Array {
+export function encodeRequest({
+  by,
+  time,
+  reason,
+  overridesSchema,
+  changes,
+}: ChangeRequest): Uint8Array {
   const listed = changes.map((change) => ({
     ...keyFields(change),
     ...(change.value === undefined ? { delete: true } : bytesField("value", change.value)),
   }));
-  return Buffer.from(JSON.stringify({ version, by, time, reason, changes: listed }));
+  return Buffer.from(
+    JSON.stringify({ version, by, time, reason, overridesSchema, changes: listed }),
+  );
 }
 
 export function encodeDecision({
@@ -68,10 +78,20 @@ export function encodeDecision({
   by,
   time,
   reason,
+  overridesSchema,
   request,
   changes,
 }: Decision): Uint8Array {
-  const fields = { version, outcome, by, time, reason, request, changes: changes.map(keyFields) };
+  const fields = {
+    version,
+    outcome,
+    by,
+    time,
+    reason,
+    overridesSchema,
+    request,
+    changes: changes.map(keyFields),
+  };
   return Buffer.from(JSON.stringify(fields));
 }
 
@@ -114,7 +134,12 @@ export const isUtcTime = (time: string): boolean =>
 function readStatement(fields: Fields): Statement {
   const time = readText(fields, "time");
   if (!isUtcTime(time)) throw new FormatError('"time" is not a time in UTC');
-  return { by: readText(fields, "by"), time, reason: readText(fields, "reason") };
+  return {
+    by: readText(fields, "by"),
+    time,
+    reason: readText(fields, "reason"),
+    ...(fields["overridesSchema"] === true && { overridesSchema: true }),
+  };
 }
 
 function readChanges({ changes }: Fields): Fields[] {

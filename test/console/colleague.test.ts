@@ -1,5 +1,5 @@
 // Every action of the console, with a colleague who acts between any two of its steps.
-// requests.test.ts does the same for change requests, and canary.test.ts for canaries.
+// requests.test.ts, canary.test.ts and applications.test.ts do the same for their own actions.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Etcd } from "../../src/client/index.ts";
@@ -213,6 +213,8 @@ const namedActions: Record<
     | "revokeLease"
     | "recover"
     | "dismiss"
+    | "declareApplication"
+    | "markDifference"
     | `${string}${"Request" | "Canary"}`
   >,
   RegExp | null

@@ -12,7 +12,7 @@ for (const kind of bothKinds)
     const { visitor } = await office.signIn("ann");
     async function poll(): Promise<string> {
       const lines = await Promise.all(
-        ["cluster", "identity", "tree", "folder"].map((name) =>
+        ["cluster", "identity", "tree", "folder", "waitingRequests"].map((name) =>
           visitor.first(name, { prefix: "", separator: "/" }, { isPoll: true }),
         ),
       );

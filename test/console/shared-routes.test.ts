@@ -20,6 +20,7 @@ import { allOf } from "./test-console.ts";
 const secret = "hush";
 const closedKey = "prod/db";
 const closedRequest = { id: "prod/1", digest: "", reason: "mine" };
+const closedApplication = { name: "shop" };
 
 interface Store {
   readonly revision: number;
@@ -70,6 +71,15 @@ function actionArguments({ revision, lease, member }: Store): Record<ActionName,
     withdrawRequest: [closedRequest],
     startCanary: [{ ...closedRequest, group: "first", replaces: 0 }],
     stopCanary: [{ group: "first", replaces: 0 }],
+    declareApplication: [
+      {
+        ...closedApplication,
+        environments: [{ name: "prod", prefixes: ["prod/"] }],
+        format: "json",
+        modRevision: 0,
+      },
+    ],
+    markDifference: [{ ...closedApplication, setting: "db", differs: true }],
     undo: history,
     undelete: history,
     revert: withSelections({ to: revision - 1 }),
@@ -106,6 +116,11 @@ function callArguments(store: Store): Record<keyof Calls, object[]> {
   );
   return {
     accounts: [{}],
+    application: [closedApplication],
+    applicationCheck: [closedApplication],
+    applicationMachines: [closedApplication],
+    applications: [{ text: "", start: 0 }],
+    applicationSummaries: [{ names: [closedApplication.name] }],
     authors: [{ revisions: [revision] }],
     canaries: [{}],
     canary: [closedRequest],
@@ -124,11 +139,13 @@ function callArguments(store: Store): Record<keyof Calls, object[]> {
     folder: ["", "prod/"].map((prefix) => ({ prefix, revealed: [closedKey] })),
     identity: [{}],
     largest: [{}],
+    lastChanges: [{ keys: [closedKey] }],
     layOut: [{ text: "{}", layout: "JSON" }],
     leases: ["", "prod/"].map((text) => ({ text, page: 0 })),
     metrics: [{}],
     moment: [{ text: "1s ago" }],
     oldestVersion: [{ key: closedKey, compactedAt: revision + 1 }],
+    prefixSuggestions: [{ typed: ["prod/"] }],
     preview: actions,
     previewMore: actions.map((each) => ({ ...each, start: 0, isWhole: true })),
     renderedFile: [["prod/"], ["dev/", "prod/"]].map((prefixes) => ({
@@ -181,7 +198,7 @@ async function shownBy(
 
 /** For root, these show the secret. That proves that their arguments reach it. */
 const revealing =
-  "accounts changeRequest changes compare delivery environments exportKeys folder leases oldestVersion preview previewMore renderedFile requests reveal rowDraft search services tree value valueAsFile watch whoMay".split(
+  "accounts application applications prefixSuggestions changeRequest changes compare delivery environments exportKeys folder leases oldestVersion preview previewMore renderedFile requests reveal rowDraft search services tree value valueAsFile watch whoMay".split(
     " ",
   );
 
@@ -208,6 +225,11 @@ async function fill(root: Etcd) {
     changes: [],
   };
   await root.put(`_quorate/requests/${closedRequest.id}`, JSON.stringify(request));
+  const environments = [{ name: secret, prefixes: ["prod/"] }];
+  await root.put(
+    "_quorate/applications/shop/definition",
+    JSON.stringify({ version: 1, environments }),
+  );
   await root.put("dev/last", "open");
   const member = (await root.cluster.members())[0]!.id.toString(16);
   const table = callArguments({ revision, lease: lease.id.toString(16), member });

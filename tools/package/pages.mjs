@@ -17,7 +17,7 @@ const pages = [
     styles: [
       theme,
       "node_modules/uplot/dist/uPlot.min.css",
-      ...["frame", "components", "delivery", "keys", "table"].map(
+      ...["frame", "components", "delivery", "keys", "table", "applications"].map(
         (name) => `src/console/page/styles/${name}.css`,
       ),
     ],

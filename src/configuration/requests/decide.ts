@@ -159,7 +159,7 @@ export function planReasonedChange(
   changes: readonly Change[],
   statement: Statement,
 ): Transaction {
-  checkStatement(statement);
+  checkStatement(statement, { needsReason: statement.overridesSchema !== true });
   refuseIf(whyUnrecordable(changes));
   const writes = changes.map(writeOf);
   return {

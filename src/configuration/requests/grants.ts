@@ -1,6 +1,7 @@
 // The grants that each step needs. All advice on grants comes from here, so that none of it can show a user
 // more than they may read without saying so. It only explains a refusal in advance, and etcd enforces the roles.
 import { concatBytes, equalBytes, unreachable } from "../../base/index.ts";
+import { applicationsPrefix } from "../applications/index.ts";
 import {
   covers,
   isOwnTarget,
@@ -23,6 +24,7 @@ export type Step =
   | "seeRequests"
   | "seeDecisions"
   | "seeReports"
+  | "seeApplications"
   | "request"
   | "decide"
   | "reason"
@@ -50,6 +52,8 @@ function grantsFor(step: Step, target: Uint8Array): Grant[] {
   switch (step) {
     case "seeReports":
       return [read(Buffer.from(reportsPrefix))];
+    case "seeApplications":
+      return [read(Buffer.from(applicationsPrefix))];
     case "seeRequests":
       return [read(target), read(requestKeyOf(target))];
     case "seeDecisions":

@@ -20,7 +20,7 @@ const nameText = (name: string): string =>
 
 function lineOf(
   verb: ReasonLine["verb"],
-  { by, reason, time }: Statement,
+  { by, reason, time, overridesSchema }: Statement,
   author: string | undefined,
 ): ReasonLine {
   const name = author ?? by;
@@ -29,7 +29,7 @@ function lineOf(
     verb,
     name: nameText(name),
     isVerified: author !== undefined,
-    remarks,
+    remarks: overridesSchema ? [...remarks, "overrode the schema"] : remarks,
     // A reason is prose that nothing unescapes, so its backslashes stay as they were typed.
     reason: reason.split("\\").map(escapeForTerminal).join("\\"),
     time,

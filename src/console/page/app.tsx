@@ -7,8 +7,9 @@ import { counted, Icon, Pending } from "./components/basics.tsx";
 import { Toast } from "./components/toast.tsx";
 import { useWaitingCount } from "./components/waiting.tsx";
 import { isRoot, readsEverything, rights } from "./rights.ts";
-import { viewName } from "./route.ts";
+import { isStart, startView, viewName } from "./route.ts";
 import { Access } from "./views/access.tsx";
+import { Applications, DeclareOffer } from "./views/applications/list.tsx";
 import { Changes, Deleted } from "./views/changes.tsx";
 import { Charts } from "./views/charts.tsx";
 import { Cluster } from "./views/cluster.tsx";
@@ -23,8 +24,11 @@ import { Traffic } from "./views/traffic.tsx";
 import { Preferences } from "./sidebar-foot.tsx";
 import { SignIn } from "./sign-in.tsx";
 
+const changesView = { name: "changes", title: "Changes", View: Changes, shortcut: "1" } as const;
+
 const views = [
-  { name: "changes", title: "Changes", View: Changes, shortcut: "1" },
+  { name: "applications", title: "Applications", View: Applications, shortcut: "a" },
+  changesView,
   { name: "keys", title: "Keys", View: Keys, shortcut: "2" },
   { name: "deleted", title: "Deleted keys", View: Deleted, shortcut: "3" },
   { name: "compare", title: "Compare", View: Compare, shortcut: "4" },
@@ -85,9 +89,12 @@ function Frame() {
   const shared = identity.data?.shared;
   // After a reload, only the server knows whose cookie this is.
   useEffect(() => void (shared && (login.value ??= { user, token: "" })), [shared !== undefined]);
+  // It is chosen once, so that the page does not change when somebody declares the first application.
+  if (identity.data !== undefined)
+    startView.value ??= identity.data.hasApplications ? "applications" : "changes";
   const offered = views.filter((view) => isOfferedView(view.name, shared));
   const { name, title, View } =
-    [...offered, deliveryView].find((view) => view.name === viewName.value) ?? views[0];
+    [...offered, deliveryView].find((view) => view.name === viewName.value) ?? changesView;
   useEffect(() => void (document.title = `${title} · Quorate console`), [title]);
   return (
     <div class="frame">
@@ -108,6 +115,9 @@ function Frame() {
               The database is full and is rejecting writes. <a href="#cluster">Recover space</a>
             </p>
           )}
+        {isStart.value && startView.value === "changes" && !identity.data?.hasApplications && (
+          <DeclareOffer />
+        )}
         {identity.data === undefined ? (
           <Pending {...identity} />
         ) : (

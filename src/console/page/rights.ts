@@ -70,4 +70,6 @@ const keyActions: ReadonlySet<ActionName> = new Set([
   "renewLease",
   "revokeLease",
   "dismiss",
+  "declareApplication",
+  "markDifference",
 ]);

@@ -7,7 +7,12 @@ const hash = signal(location.hash);
 addEventListener("hashchange", () => (hash.value = location.hash));
 
 const settings = computed(() => new URLSearchParams(hash.value.replace(/^[^?]*/, "")));
-export const viewName = computed(() => /^#(\w+)/.exec(hash.value)?.[1] ?? "changes");
+const namedView = computed(() => /^#(\w+)/.exec(hash.value)?.[1]);
+
+/** The view of an address that names none. */
+export const startView = signal<string | undefined>();
+export const isStart = computed(() => namedView.value === undefined);
+export const viewName = computed(() => namedView.value ?? startView.value ?? "changes");
 
 export const setting = (name: string, fallback = ""): string =>
   settings.value.get(name) ?? fallback;

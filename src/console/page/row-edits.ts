@@ -1,10 +1,14 @@
 // The values that were typed into a table and are not saved yet. They are kept when another page or
 // view is opened.
 import { computed, signal } from "@preact/signals";
-import type { RowEdit } from "../server/index.ts";
+import type { RowEdit, SettingHelp } from "../server/index.ts";
+
+export interface OpenRow extends RowEdit {
+  readonly help?: SettingHelp | undefined;
+}
 
 /** The rows that are open for editing. */
-export const openRows = signal<readonly RowEdit[]>([]);
+export const openRows = signal<readonly OpenRow[]>([]);
 
 export const isEdited = ({ text, encoding, opened }: RowEdit): boolean =>
   text !== opened?.text || encoding !== opened.encoding;
@@ -15,7 +19,7 @@ export function closeRow(key: string): void {
   openRows.value = openRows.value.filter((row) => row.key !== key);
 }
 
-export function setRow(edit: RowEdit): void {
+export function setRow(edit: OpenRow): void {
   const others = openRows.value.filter((row) => row.key !== edit.key);
   openRows.value = [...others, edit].sort((a, b) => (a.key < b.key ? -1 : 1));
 }

@@ -34,7 +34,7 @@ async function signOut(): Promise<void> {
 
 const shortcuts = {
   "1 … 9": "Go to a view",
-  "v r s": "Go to Environments, Requests or Services",
+  "a v r s": "Go to Applications, Environments, Requests or Services",
   "/": "Search",
   "j k ↓ ↑": "Move through a list",
   "→ ←": "Open or close a folder",

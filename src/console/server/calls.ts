@@ -1,5 +1,8 @@
 // Every call that the page can make. The page takes its types from this table.
 import { preview, previewMore, run } from "./actions/index.ts";
+import { applicationMachines, applications, applicationSummaries } from "./applications/list.ts";
+import { prefixSuggestions } from "./applications/prefixes.ts";
+import { application, applicationCheck, lastChanges } from "./applications/table.ts";
 import type { Context } from "./context.ts";
 import { accounts, identity, signIn, signOut, whoMay } from "./reads/access.ts";
 import { canaries } from "./reads/canaries.ts";
@@ -28,6 +31,11 @@ import { isBug } from "../../base/index.ts";
 const calls = {
   ...draftCalls,
   accounts,
+  application,
+  applicationCheck,
+  applicationMachines,
+  applications,
+  applicationSummaries,
   authors,
   canaries,
   canary,
@@ -44,10 +52,12 @@ const calls = {
   folder,
   identity,
   largest,
+  lastChanges,
   leases,
   metrics,
   moment,
   oldestVersion,
+  prefixSuggestions,
   preview,
   previewMore,
   renderedFile,

@@ -7,6 +7,8 @@ import type { Selection } from "./context.ts";
 
 export interface ChangeFilter {
   readonly selection: Selection;
+  /** Narrows the list to these prefixes, such as those of an application. */
+  readonly within?: readonly string[];
   /** Must occur in the key, or in its value before or after. */
   readonly text?: string;
   readonly onlyDeletions?: boolean;

@@ -1,8 +1,16 @@
 // console/server: serves the console's page, on loopback or to a team, and handles its calls as a
 // client of any etcd. It has no permissions of its own: etcd checks each call as the signed-in
 // user. Requests from pages of other origins are rejected.
+export type {
+  Definition,
+  Environment,
+  SettingHelp,
+} from "../../configuration/applications/index.ts";
 export { type ActionArguments, type ActionName, actionNames } from "./actions/index.ts";
 export type { RowEdit } from "./actions/save-rows.ts";
+export type { Effects } from "./applications/effects.ts";
+export type { MachineSummary } from "./applications/machines.ts";
+export type { ShownApplication, ShownTable } from "./applications/table.ts";
 export type { Author } from "./audit-search.ts";
 export type { ShownChange } from "./authors.ts";
 export { callNames, type Calls } from "./calls.ts";

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { mask, maskedText } from "./masking.ts";
 import { editOf } from "./reads/edit.ts";
+import { noWriteOnlyRule } from "./secrets.ts";
 
 const key = Buffer.from("prod/app");
 
@@ -9,7 +10,7 @@ function shown(values: readonly string[], name = key): string[] {
   const { lines } = editOf(
     name,
     values.map((value) => Buffer.from(value)),
-    { size: "full" },
+    { size: "full", isWriteOnly: noWriteOnlyRule },
   );
   return lines.map(({ kind, parts }) => `${kind} ${parts.join("")}`);
 }

@@ -6,6 +6,7 @@ import {
   hasSecretSection,
   isSecretName,
   isWebhookName,
+  noWriteOnlyRule,
   secrecyOf,
   withoutExemptSettings,
 } from "./secrets.ts";
@@ -65,9 +66,12 @@ type Versions = readonly (Uint8Array | undefined)[];
 export function secrecyOfAll(
   keys: readonly Uint8Array[],
   versions: Versions,
+  isWriteOnly = noWriteOnlyRule,
 ): ReturnType<typeof secrecyOf> {
   const values = versions.filter((value) => value !== undefined);
-  const found = new Set(keys.flatMap((key) => values.map((value) => secrecyOf(key, value))));
+  const found = new Set(
+    keys.flatMap((key) => values.map((value) => secrecyOf(key, value, isWriteOnly))),
+  );
   if (found.has("whole")) return "whole";
   if (!found.has("part")) return "none";
   return values.every((value) => textOf(value) !== undefined) ? "part" : "whole";
@@ -90,7 +94,11 @@ export function maskedDifference(
 }
 
 /** Returns the text for a value that looks like a secret. */
-export function maskedText(key: Uint8Array, value: Uint8Array): string {
-  if (secrecyOfAll([key], [value]) === "whole") return mask;
+export function maskedText(
+  key: Uint8Array,
+  value: Uint8Array,
+  isWriteOnly = noWriteOnlyRule,
+): string {
+  if (secrecyOfAll([key], [value], isWriteOnly) === "whole") return mask;
   return maskLines(formatted(value).text.trimEnd().split("\n")).join("\n");
 }

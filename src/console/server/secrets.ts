@@ -1,8 +1,11 @@
 // Guesses which values are secrets, so that no page shows them to everyone near the screen.
 // This is not access control: whoever may read a key can ask for its value.
 import { latin1FromBytes } from "../../base/index.ts";
+import type { WriteOnlyRule } from "../../configuration/applications/index.ts";
 import { isRecordKey, requestsPrefix } from "../../configuration/history/index.ts";
 import { parseRequest } from "../../configuration/requests/index.ts";
+
+export type { WriteOnlyRule };
 
 /** These count anywhere in a name, as in `PGPASSWORD` or `clientsecret`. */
 const secretPart =
@@ -125,25 +128,39 @@ const limitValue = /^(?:\d{1,12}(?:ms|[smhd])?|true|false)$/;
 const isLimit = (key: string, text: string): boolean =>
   limitValue.test(text) && limitWord.test(wordsOf(key).at(-1) ?? "");
 
+/** For a user who sees no schema. A rule only ever hides more than the guesses of this file do. */
+export const noWriteOnlyRule: WriteOnlyRule = () => false;
+
 /** A change request contains other keys with their values. One that cannot be read may contain anything. */
-function requestsSecret(bytes: Uint8Array): boolean {
+function requestsSecret(bytes: Uint8Array, isWriteOnly: WriteOnlyRule): boolean {
   const request = parseRequest(bytes);
   return (
     "problem" in request ||
-    request.changes.some(({ key, value }) => isRecordKey(key) || (value && looksSecret(key, value)))
+    request.changes.some(
+      ({ key, value }) => isRecordKey(key) || (value && looksSecret(key, value, isWriteOnly)),
+    )
   );
 }
 
 /** Says whether the value is a secret as a whole, contains one in some part, or has none. */
-export function secrecyOf(keyBytes: Uint8Array, value: Uint8Array): "whole" | "part" | "none" {
+export function secrecyOf(
+  keyBytes: Uint8Array,
+  value: Uint8Array,
+  isWriteOnly = noWriteOnlyRule,
+): "whole" | "part" | "none" {
   const key = latin1FromBytes(keyBytes);
   const text = latin1FromBytes(value);
   // An empty map must stay as it is in a rendered file, where a later prefix may fill it.
-  if (text === "" || text === "{}" || isLimit(key, text) || isExempt(key, text)) return "none";
-  if (key.startsWith(requestsPrefix) && requestsSecret(value)) return "whole";
+  if (text === "" || text === "{}") return "none";
+  if (isWriteOnly(keyBytes, value)) return "whole";
+  if (isLimit(key, text) || isExempt(key, text)) return "none";
+  if (key.startsWith(requestsPrefix) && requestsSecret(value, isWriteOnly)) return "whole";
   if (isSecretKey(key) || (isWebhookName(key) && /^https?:\/\//.test(text))) return "whole";
   return containsSecret(text) ? "part" : "none";
 }
 
-export const looksSecret = (key: Uint8Array, value: Uint8Array): boolean =>
-  secrecyOf(key, value) !== "none";
+export const looksSecret = (
+  key: Uint8Array,
+  value: Uint8Array,
+  isWriteOnly = noWriteOnlyRule,
+): boolean => secrecyOf(key, value, isWriteOnly) !== "none";

@@ -10,6 +10,7 @@ import { type Loaded, refresh, useCall, useSettled } from "../loading.ts";
 import { isOffered, mayWrite } from "../rights.ts";
 import { linkTo } from "../route.ts";
 import { counted, Dialog, Pending } from "./basics.tsx";
+import { Reached } from "./effects.tsx";
 import { type Field, Fields, type Values } from "./fields.tsx";
 import { announce, announceError } from "./toast.tsx";
 import { PlanView, type Respell } from "./action-preview.tsx";
@@ -186,7 +187,7 @@ function useDraft(isEdited: boolean): void {
 
 /**
  * Someone who confirms right after typing has not seen the preview of that text. So the action waits for the
- * preview, and runs then unless the preview has a warning about a type.
+ * preview, and runs then unless the preview has a warning about a type or about a refusal of `render`.
  */
 function useTypeCheck(preview: Loaded<Answer<"preview">>, isCurrent: boolean, run: () => void) {
   const [isWaiting, setWaiting] = useState(false);
@@ -194,8 +195,8 @@ function useTypeCheck(preview: Loaded<Answer<"preview">>, isCurrent: boolean, ru
     if (!isWaiting || !isCurrent) return;
     setWaiting(false);
     const plan = preview.data;
-    if (plan === undefined || isBlocked(plan)) return;
-    if (losesType(plan)) reveal(document.querySelector("dialog .type-warning"));
+    if (plan === undefined) return;
+    if (isBlocked(plan) || isRisky(plan)) reveal(document.querySelector("dialog .needs-review"));
     else run();
   }, [isWaiting, isCurrent]);
   return { isWaiting, setWaiting };
@@ -203,6 +204,11 @@ function useTypeCheck(preview: Loaded<Answer<"preview">>, isCurrent: boolean, ru
 
 const losesType = (plan: Answer<"preview"> | undefined): boolean =>
   plan?.typeWarnings?.some(({ isMinor }) => !isMinor) === true;
+
+const stopsRender = (plan: Answer<"preview"> | undefined): boolean =>
+  plan?.effects?.environments.some(({ isRefusalNew }) => isRefusalNew) === true;
+
+const isRisky = (plan: Answer<"preview">): boolean => losesType(plan) || stopsRender(plan);
 
 const isBlocked = (plan: Answer<"preview"> | undefined): boolean =>
   plan?.isRefused === true || (plan?.conflict ?? whyForbidden(plan)) !== undefined;
@@ -235,7 +241,10 @@ function labelOf(
 ): string {
   const label = values["isRequest"] === true ? "Request" : verb;
   // On a small screen, the button may be in view while the warning is not.
-  return respell && losesType(plan) ? `${label} anyway` : label;
+  const isOverride = plan?.effects?.check?.overrideToken !== undefined;
+  return (respell && losesType(plan)) || stopsRender(plan) || isOverride
+    ? `${label} anyway`
+    : label;
 }
 
 function OpenDialog(props: ActionRequest) {
@@ -264,6 +273,7 @@ function OpenDialog(props: ActionRequest) {
   };
   return (
     <Dialog title={title} onCancel={cancel} onSubmit={submit}>
+      <Reached effects={plan?.effects} />
       <Fields
         fields={withReasonField(fields, plan?.offers, values)}
         values={values}

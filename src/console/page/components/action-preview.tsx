@@ -5,7 +5,9 @@ import type { Answer, Arguments } from "../api.ts";
 import { useCall } from "../loading.ts";
 import { CopyCommand, counted, More, Pending } from "./basics.tsx";
 import { DiffLines, EditTitle } from "./edits.tsx";
+import { EffectiveChanges, hasSecretEffects, Refusals, SchemaCheck } from "./effects.tsx";
 import type { Values } from "./fields.tsx";
+import { ChoiceMenu, HelpText } from "./setting-help.tsx";
 
 type Request = Arguments<"preview">;
 
@@ -136,7 +138,11 @@ function TypeWarnings({ plan, values, isCurrent, onChange, respell }: PlanProps)
   return (
     <>
       {typeWarnings.map(({ key, text, spelling, isMinor }) => (
-        <p key={key} class={isMinor ? "muted row" : "notice warn row type-warning"} role="status">
+        <p
+          key={key}
+          class={isMinor ? "muted row" : "notice warn row type-warning needs-review"}
+          role="status"
+        >
           <span class="grow">
             {text}
             {spelling !== undefined && spelling.length <= spellingCharactersMax && (
@@ -166,21 +172,68 @@ function TypeWarnings({ plan, values, isCurrent, onChange, respell }: PlanProps)
   );
 }
 
-export function PlanView(props: PlanProps) {
-  const { plan, request, values, onChange } = props;
-  const { prompt, warnings = [], options = [], count, edits, leftOut, steps, commands } = plan;
-  const { deletedCount = 0, minorWarnings = [] } = plan;
-  const effect = plan.isRequest === true ? "An approval will" : "This will";
-  const deletions = deletedCount > 0 ? `, including ${counted(deletedCount, "deletion")}` : "";
+/** The help for the key in the editor. */
+function Help({ plan: { help }, values, onChange, respell }: PlanProps) {
+  if (help === undefined) return null;
+  const choose = (spelling: string): void =>
+    onChange(respell!(values, { key: values["key"] as string, spelling }));
+  return (
+    <div class="row">
+      {help.choices && respell && (
+        <ChoiceMenu
+          label="Allowed values"
+          choices={help.choices}
+          text={values["text"] as string}
+          onChoice={choose}
+        />
+      )}
+      <HelpText help={help} />
+    </div>
+  );
+}
+
+function Override({ plan, values, onChange }: PlanProps) {
+  const token = plan.effects?.check?.overrideToken;
+  if (token === undefined)
+    return <p>You can still go ahead, because this brings back earlier values.</p>;
+  const isOverridden = values["override"] === token;
+  return (
+    <div>
+      <label class="option">
+        <input
+          type="checkbox"
+          checked={isOverridden}
+          onChange={() => onChange({ override: isOverridden ? undefined : token })}
+        />
+        Override the check
+      </label>
+      {plan.recordsOverride
+        ? "The override is recorded with the change."
+        : "No decision will record this override."}
+    </div>
+  );
+}
+
+function Effects({ plan: { effects, edits }, values, onChange }: PlanProps) {
+  const isShown = values["showsSecrets"] === true;
+  return (
+    <EffectiveChanges effects={effects}>
+      {hasSecretEffects(effects) && edits?.some(({ isSecret }) => isSecret) !== true && (
+        <button
+          type="button"
+          class="quiet whole"
+          onClick={() => onChange({ showsSecrets: !isShown })}
+        >
+          {isShown ? "Hide secrets" : "Show secrets"}
+        </button>
+      )}
+    </EffectiveChanges>
+  );
+}
+
+function Options({ plan: { options = [] }, values, onChange }: PlanProps) {
   return (
     <>
-      {deletedCount > 0 && (
-        <p class="notice bad">
-          {effect} delete {counted(deletedCount, "key")}.
-        </p>
-      )}
-      {prompt && <p class="muted">{prompt}</p>}
-      <ConflictView {...props} />
       {options.map(({ name, label, warning }) => (
         <div key={name} class={warning === undefined ? "notice accent" : "notice warn"}>
           {warning && <p>{warning}</p>}
@@ -194,6 +247,31 @@ export function PlanView(props: PlanProps) {
           </label>
         </div>
       ))}
+    </>
+  );
+}
+
+export function PlanView(props: PlanProps) {
+  const { plan, request, values, onChange } = props;
+  const { prompt, warnings = [], count, edits, leftOut, steps, commands } = plan;
+  const { deletedCount = 0, minorWarnings = [] } = plan;
+  const effect = plan.isRequest === true ? "An approval will" : "This will";
+  const deletions = deletedCount > 0 ? `, including ${counted(deletedCount, "deletion")}` : "";
+  return (
+    <>
+      <Help {...props} />
+      <SchemaCheck effects={plan.effects}>
+        <Override {...props} />
+      </SchemaCheck>
+      <Refusals effects={plan.effects} />
+      {deletedCount > 0 && (
+        <p class="notice bad">
+          {effect} delete {counted(deletedCount, "key")}.
+        </p>
+      )}
+      {prompt && <p class="muted">{prompt}</p>}
+      <ConflictView {...props} />
+      <Options {...props} />
       {warnings.map((warning) => (
         <p class={minorWarnings.includes(warning) ? "muted" : "notice warn"}>{warning}</p>
       ))}
@@ -224,6 +302,7 @@ export function PlanView(props: PlanProps) {
           />
         </div>
       )}
+      <Effects {...props} />
       {steps && (
         <ol class="steps">
           {steps.map((step) => (

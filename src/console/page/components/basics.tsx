@@ -15,6 +15,7 @@ export const counted = (count: number, noun: string): string =>
   `${count.toLocaleString("en")} ${noun}${count === 1 ? "" : "s"}`;
 
 const icons = {
+  applications: "M3 3h6v6H3zM11 3h6v6h-6zM3 11h6v6H3zM11 11h6v6h-6z",
   changes: "M2 10h4l2-6 4 12 2-6h4",
   keys: "M9 11a3.5 3.5 0 1 0 .01.01L17 3M14 6l3 3",
   deleted: "M3 6h14M8 6V3h4v3M5 6l1 11h8l1-11",

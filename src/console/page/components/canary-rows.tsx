@@ -78,7 +78,10 @@ export function CanaryRows({ rows, count }: { rows: readonly CanaryRow[]; count:
     <>
       <ul class="machines">
         {rows.map((row) => (
-          <Row row={row} sharesName={rows.some((other) => other !== row && other.name === row.name)} />
+          <Row
+            row={row}
+            sharesName={rows.some((other) => other !== row && other.name === row.name)}
+          />
         ))}
       </ul>
       {count > rows.length && (

@@ -54,7 +54,8 @@ function useCanaries(id: string): Answer<"canary"> | undefined {
 
 /** Why a canary that every machine has is not green. */
 function limitOf({ rows }: Run): string {
-  if (rows.some(({ state }) => state === "restarted")) return "a process has exited since the start";
+  if (rows.some(({ state }) => state === "restarted"))
+    return "a process has exited since the start";
   if (rows.some(({ state }) => state !== "delivered")) return "not all of its keys arrive";
   return "not everything could be checked";
 }

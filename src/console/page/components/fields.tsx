@@ -1,4 +1,5 @@
 // The inputs of an action's dialog.
+import type { FunctionComponent } from "preact";
 import { useState } from "preact/hooks";
 import { errorText } from "../../../base/index.ts";
 import type { Draft } from "../../../values/index.ts";
@@ -7,12 +8,19 @@ import { encodedFile } from "../files.ts";
 
 export type Values = Readonly<Record<string, unknown>>;
 
+export interface InputProps {
+  readonly values: Values;
+  readonly onChange: (changed: object) => void;
+}
+
 export interface Field {
   /** The argument that it sets. */
   readonly name: string;
   readonly label: string;
   /** A kind of input, or the options to choose from. */
   readonly input?: "password" | "number" | "editor" | "file" | readonly string[];
+  /** Replaces the input and its label. */
+  readonly Input?: FunctionComponent<InputProps>;
   readonly placeholder?: string;
   readonly isOptional?: boolean;
 }
@@ -25,36 +33,31 @@ export const respellInEditor = (values: Values, { spelling }: { spelling: string
 });
 
 /** The editor sets the arguments `text` and `encoding`; every other field sets its own. */
-export function Fields(props: {
-  fields: readonly Field[];
-  values: Values;
-  onChange: (changed: object) => void;
-}) {
-  const { fields, values, onChange } = props;
-  return (
-    <div class="fields">
-      {fields.map((field, at) =>
-        field.input === "editor" ? (
-          <ValueEditor
-            // A merge and another spelling both replace the text from outside the editor.
-            key={JSON.stringify([values["modRevision"], values["respellings"]])}
-            draft={{ text: values["text"], encoding: values["encoding"] } as Draft}
-            name={values["key"] as string}
-            takesFocus={at === 0}
-            onChange={onChange}
-          />
-        ) : field.input === "file" ? (
-          <FileInput field={field} onFile={(file) => onChange({ [field.name]: file })} />
-        ) : (
-          <FieldInput
-            field={field}
-            value={values[field.name] as string}
-            onInput={(value) => onChange({ [field.name]: value })}
-          />
-        ),
-      )}
-    </div>
-  );
+export function Fields({ fields, values, onChange }: InputProps & { fields: readonly Field[] }) {
+  const inputOf = (field: Field, at: number) => {
+    if (field.Input !== undefined) return <field.Input values={values} onChange={onChange} />;
+    if (field.input === "file")
+      return <FileInput field={field} onFile={(file) => onChange({ [field.name]: file })} />;
+    if (field.input === "editor")
+      return (
+        <ValueEditor
+          // A merge and another spelling both replace the text from outside the editor.
+          key={JSON.stringify([values["modRevision"], values["respellings"]])}
+          draft={{ text: values["text"], encoding: values["encoding"] } as Draft}
+          name={values["key"] as string}
+          takesFocus={at === 0}
+          onChange={onChange}
+        />
+      );
+    return (
+      <FieldInput
+        field={field}
+        value={values[field.name] as string}
+        onInput={(value) => onChange({ [field.name]: value })}
+      />
+    );
+  };
+  return <div class="fields">{fields.map(inputOf)}</div>;
 }
 
 function FileInput({

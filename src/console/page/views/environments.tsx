@@ -1,4 +1,5 @@
 // Two prefixes side by side, and the promotion of chosen keys.
+import type { FunctionComponent } from "preact";
 import { useState } from "preact/hooks";
 import type { Answer } from "../api.ts";
 import { refresh, useCall, useSettled } from "../loading.ts";
@@ -64,8 +65,13 @@ function summaryOf({ counts: { same, different, leased } }: Page): string {
  */
 function useChoice({ at, items }: Page): [readonly Item[], (chosen: readonly Item[]) => void] {
   const [choice, setChoice] = useState({ at, chosen: [] as readonly Item[] });
-  const isShown = ({ key, versions }: Item): boolean =>
-    items.some((item) => item.key === key && item.versions === versions);
+  const isShown = ({ key, versions, differsOnPurpose }: Item): boolean =>
+    items.some(
+      (item) =>
+        item.key === key &&
+        item.versions === versions &&
+        item.differsOnPurpose === differsOnPurpose,
+    );
   return [
     choice.at === at ? choice.chosen : choice.chosen.filter(isShown),
     (chosen) => setChoice({ at, chosen }),
@@ -137,15 +143,17 @@ function BulkRemarks(props: Omit<ListProps, "start"> & { copied: readonly Item[]
   );
 }
 
-function Comparison({ page }: { page: Page }) {
+/** `ItemAction` adds a button to each difference. */
+export function Comparison({ page, ItemAction }: Pick<ListProps, "page" | "ItemAction">) {
   const { source, target, items, at } = page;
   const [chosen, choose] = useChoice(page);
   const names = chosen.map(({ key }) => key);
   const [revision, setRevision] = useState<number>();
   const mayPromote = names.every((name) => mayWrite({ key: target + name }));
-  // A key that only the target has is deleted only if somebody ticks that very key.
+  // A deletion, or a setting that differs on purpose, is promoted only if somebody ticks that very key.
   const copied = items.filter(
-    ({ kind, key }) => kind !== "deleted" && mayWriteOrRequest(target + key),
+    ({ kind, key, differsOnPurpose }) =>
+      kind !== "deleted" && !differsOnPurpose && mayWriteOrRequest(target + key),
   );
   // Secrets usually differ on purpose, so selecting everything leaves them out.
   const [hasSelectedAll, setSelectedAll] = useState(false);
@@ -196,7 +204,13 @@ function Comparison({ page }: { page: Page }) {
           <h2>Now in {target}</h2>
         </div>
       )}
-      <Differences page={page} start={0} chosen={chosen} onChoice={choose} />
+      <Differences
+        page={page}
+        start={0}
+        chosen={chosen}
+        onChoice={choose}
+        ItemAction={ItemAction}
+      />
     </>
   );
 }
@@ -204,6 +218,7 @@ function Comparison({ page }: { page: Page }) {
 interface ListProps {
   readonly page: Page;
   readonly start: number;
+  readonly ItemAction?: FunctionComponent<{ item: Item }> | undefined;
   readonly chosen: readonly Item[];
   readonly onChoice: (chosen: readonly Item[]) => void;
 }
@@ -232,11 +247,13 @@ function LastChanges(props: { page: Page; edit: Item; showLastChange: ShowLastCh
 function Difference(props: ListProps & { edit: Item; showLastChange: ShowLastChange }) {
   const { edit, page, chosen, onChoice } = props;
   const { key, kind, sides } = edit;
-  const [tone, text] = {
+  const kinds = {
     created: ["good", `only in ${page.source}`],
     changed: ["accent", "differs"],
     deleted: ["bad", `only in ${page.target}`],
-  }[kind];
+  };
+  const [tone, text] =
+    edit.differsOnPurpose && kind === "changed" ? ["neutral", "differs on purpose"] : kinds[kind];
   const isChosen = chosen.some((item) => item.key === key);
   const toggle = (): void =>
     onChoice(isChosen ? chosen.filter((item) => item.key !== key) : [...chosen, edit]);
@@ -251,11 +268,17 @@ function Difference(props: ListProps & { edit: Item; showLastChange: ShowLastCha
           <KeyName name={key || "(the prefix itself)"} />
         </label>
         <span class={`badge ${tone}`}>{text}</span>
-        {edit.isTargetNewer && <span class="badge warn">newer in {page.target}</span>}
+        {edit.differsOnPurpose && kind !== "changed" && (
+          <span class="badge neutral">on purpose</span>
+        )}
+        {edit.isTargetNewer && !edit.differsOnPurpose && (
+          <span class="badge warn">newer in {page.target}</span>
+        )}
         <WaitingMark name={page.target + key} />
         <small class="grow">
           {kind === "deleted" && isChosen && "Promoting this key deletes it."}
         </small>
+        {props.ItemAction && <props.ItemAction item={edit} />}
         <a href={linkTo("keys", { key: existing })}>Open</a>
       </div>
       <Revealable edit={edit} sides={sides}>

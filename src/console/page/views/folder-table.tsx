@@ -1,23 +1,18 @@
 // The keys of a folder as a table, in which several values can be edited and saved together.
 import type { ComponentChildren } from "preact";
-import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { humanSize } from "../../../base/index.ts";
-import type { RowEdit } from "../../server/index.ts";
-import { type Answer, call } from "../api.ts";
-import { Action } from "../components/action-dialog.tsx";
-import type { Respell } from "../components/action-preview.tsx";
+import { useEffect, useState } from "preact/hooks";
+import type { Answer } from "../api.ts";
 import { RecordedAuthor, useAuthors } from "../components/authors.tsx";
 import { counted, Icon, Pending } from "../components/basics.tsx";
-import { VisibleEnds } from "../components/spaces.tsx";
+import { openRow, RowEditor } from "../components/row-editor.tsx";
+import { breakable, ShortValue } from "../components/short-value.tsx";
 import { ChangeTime } from "../components/time.tsx";
 import { announceError } from "../components/toast.tsx";
 import { WaitingMark } from "../components/waiting.tsx";
-import { mayDiscardDraft } from "../draft.ts";
-import { encodingHints } from "../editor/value-editor.tsx";
 import { useCall } from "../loading.ts";
-import { mayWrite, mayWriteOrRequest } from "../rights.ts";
+import { mayWriteOrRequest } from "../rights.ts";
 import { linkWith } from "../route.ts";
-import { closeAllRows, closeRow, editedRows, isEdited, openRows, setRow } from "../row-edits.ts";
+import { editedRows, isEdited, openRows } from "../row-edits.ts";
 import { ShowButton } from "../components/secrets.tsx";
 
 type Page = Answer<"folder">;
@@ -125,19 +120,6 @@ function Paging(props: {
   );
 }
 
-async function openRow(key: string): Promise<void> {
-  const found = await call("rowDraft", { key });
-  if (found === null) throw new Error(`${key} no longer exists.`);
-  const { modRevision, ...opened } = found;
-  // After a double click, the second response must not replace what has been typed.
-  if (openRows.value.some((row) => row.key === key)) return;
-  setRow({ key, modRevision, opened, encoding: opened.encoding, text: opened.text });
-}
-
-/** A long name wraps between its parts. */
-const breakable = (name: string): ComponentChildren =>
-  name.split(/(?<=[./])/).map((part) => [part, <wbr />]);
-
 function TableRow(props: { row: Row; author: ComponentChildren; onToggle: () => void }) {
   const { row, author, onToggle } = props;
   const { key, name, revision, time, hasLease } = row;
@@ -159,7 +141,12 @@ function TableRow(props: { row: Row; author: ComponentChildren; onToggle: () => 
         {edit === undefined ? (
           <ValueCell row={row} onToggle={onToggle} onEdit={open} />
         ) : (
-          <RowEditor edit={edit} isStale={revision > edit.modRevision} takesFocus={takesFocus} />
+          <RowEditor
+            edit={edit}
+            isStale={revision > edit.modRevision}
+            takesFocus={takesFocus}
+            showsHelp
+          />
         )}
       </td>
       <td class="last-change">
@@ -171,30 +158,6 @@ function TableRow(props: { row: Row; author: ComponentChildren; onToggle: () => 
         {author}
       </td>
     </tr>
-  );
-}
-
-function ShortValue({ value }: Pick<Row, "value">) {
-  if (value === undefined)
-    return (
-      <span class="muted" role="img" aria-label="Hidden value">
-        ••••••••
-      </span>
-    );
-  if (value.size === 0) return <i class="muted">empty value</i>;
-  return (
-    <>
-      <code>
-        <VisibleEnds text={value.isCut ? value.text.trimEnd() : value.text} showsStart />
-        {value.isCut && "…"}
-      </code>
-      {(value.isCut || value.isBinary) && (
-        <small>
-          {value.isBinary && "binary, "}
-          {humanSize(value.size)}
-        </small>
-      )}
-    </>
   );
 }
 
@@ -218,86 +181,6 @@ function ValueCell(props: { row: Row; onToggle: () => void; onEdit: () => void }
           <Icon name="edit" />
         </button>
       )}
-    </div>
-  );
-}
-
-const editorLinesMax = 12;
-
-function RowEditor(props: { edit: RowEdit; isStale: boolean; takesFocus: boolean }) {
-  const { edit, isStale, takesFocus } = props;
-  const { key, text, encoding } = edit;
-  const input = useRef<HTMLTextAreaElement>(null);
-  useLayoutEffect(() => void (takesFocus && input.current!.focus()), []);
-  // In a value of one line, Enter would add a line feed that nobody meant.
-  const reviewOnEnter = (event: KeyboardEvent): void => {
-    if (event.key !== "Enter" || event.shiftKey || event.isComposing) return;
-    if (text.includes("\n") && !event.ctrlKey && !event.metaKey) return;
-    event.preventDefault();
-    document.querySelector<HTMLElement>(".unsaved .primary")?.click();
-  };
-  return (
-    <>
-      <div class="cell">
-        <textarea
-          ref={input}
-          aria-label={`Value of ${key}`}
-          rows={text.split("\n", editorLinesMax).length}
-          spellcheck={false}
-          autocapitalize="off"
-          autocorrect="off"
-          value={text}
-          onInput={({ currentTarget }) => setRow({ ...edit, text: currentTarget.value })}
-          onKeyDown={reviewOnEnter}
-        />
-        <button
-          class="quiet"
-          aria-label={`Discard the change to ${key}`}
-          title="Discard this change"
-          onClick={() => closeRow(key)}
-        >
-          <Icon name="undo" />
-        </button>
-      </div>
-      {encoding !== "text" && <small>{encodingHints[encoding]}</small>}
-      {isStale && (
-        <p class="dot warn" role="status">
-          Somebody changed this key after you opened it.
-        </p>
-      )}
-    </>
-  );
-}
-
-const editsOf = (values: Readonly<Record<string, unknown>>) => values["edits"] as RowEdit[];
-
-const respellRow: Respell = (values, { key, spelling }) => ({
-  edits: editsOf(values).map((edit) =>
-    edit.key === key ? { ...edit, encoding: "text", text: spelling } : edit,
-  ),
-});
-
-/** Stays at the bottom of the screen while any row is edited, also one of another page or folder. */
-export function UnsavedRows() {
-  const edits = editedRows.value;
-  if (edits.length === 0) return null;
-  return (
-    <div class="unsaved row">
-      <b class="grow">{counted(edits.length, "unsaved change")}</b>
-      <button onClick={() => mayDiscardDraft({ includesRows: true }) && closeAllRows()}>
-        Discard
-      </button>
-      <Action
-        action="saveRows"
-        args={{ edits }}
-        title="Save the edited values"
-        class="primary"
-        respell={respellRow}
-        onChange={(values) => (openRows.value = editsOf(values))}
-        onDone={closeAllRows}
-      >
-        {edits.every(({ key }) => mayWrite({ key })) ? "Review and save" : "Review and request"}
-      </Action>
     </div>
   );
 }

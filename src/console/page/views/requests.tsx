@@ -9,6 +9,13 @@ import { Canaries } from "../components/canary.tsx";
 import { CanaryList } from "../components/canary-list.tsx";
 import { DeliveryLink } from "../components/delivery.tsx";
 import { EditTitle, SideBySide } from "../components/edits.tsx";
+import {
+  EffectiveChanges,
+  hasSecretEffects,
+  Reached,
+  Refusals,
+  SchemaCheck,
+} from "../components/effects.tsx";
 import { optionalReasonField, reasonField } from "../components/reason-field.tsx";
 import { Reasons } from "../components/reasons.tsx";
 import { Released } from "../components/released.tsx";
@@ -151,7 +158,10 @@ function OneRequest({ id }: { id: string }) {
   const isUndone = hasUndone || summary.isUndone === true;
   return (
     <div class="stack" aria-busy={loaded.isLoading}>
+      <Reached effects={open?.effects} />
       <SummaryCard summary={summary} />
+      <SchemaCheck effects={open?.effects} />
+      <Refusals effects={open?.effects} />
       {revision !== undefined && !isUndone && (
         <Released
           verb="Applied"
@@ -176,7 +186,7 @@ function OneRequest({ id }: { id: string }) {
       {open && (
         <div class="row">
           <Buttons id={id} open={open} showsSecrets={showsSecrets} onRenewed={setRenewedAt} />
-          {open.edits.some(({ isSecret }) => isSecret) && (
+          {(open.edits.some(({ isSecret }) => isSecret) || hasSecretEffects(open.effects)) && (
             <button class="quiet" onClick={() => setShowsSecrets(!showsSecrets)}>
               {showsSecrets ? "Hide secrets" : "Show secrets"}
             </button>
@@ -192,6 +202,7 @@ function OneRequest({ id }: { id: string }) {
         />
       )}
       {open && open.edits.length > 0 && <Differences edits={open.edits} />}
+      <EffectiveChanges effects={open?.effects} />
     </div>
   );
 }

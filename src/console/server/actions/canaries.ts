@@ -66,7 +66,7 @@ async function startCanary(
   const permissions = await permissionsOf(context);
   const toStart = whyForbidden("start", args.group, permissions);
   const replaced = toStart ? undefined : await replacedText(context, args, { review, permissions });
-  const { checkShown, ...preview } = releasePreview(review, args, "start a canary");
+  const { checkShown, ...preview } = await releasePreview(context, review, args, "start a canary");
   const mustAsk = replaced !== undefined && args.endsOther !== true;
   const label = "End that canary, and start this one";
   return {

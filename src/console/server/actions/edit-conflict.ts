@@ -39,13 +39,13 @@ export function conflictOf(
   key: Uint8Array,
   mine: Edited,
   now: Pair | undefined,
-  { showsSecrets }: Pick<EditOptions, "showsSecrets">,
+  { showsSecrets, isWriteOnly }: EditOptions,
 ): Conflict | undefined {
   const opened = mine.modRevision === 0 ? undefined : mine.opened;
   const modRevision = now?.modRevision ?? 0;
   if (mine.modRevision === modRevision) return undefined;
   const before = opened && { bytes: bytesOfDraft(opened), lease: id64FromHex(opened.lease || "0") };
-  const theirs = editOfVersions(key, [before, now], { size: "whole", showsSecrets });
+  const theirs = editOfVersions(key, [before, now], { size: "whole", showsSecrets, isWriteOnly });
   const override = { modRevision, opened: now && openedVersionOf(now) };
   if (mine.modRevision === 0) return { message: "This key already exists.", theirs, override };
   if (now === undefined)

@@ -146,4 +146,16 @@ async function revert(
   });
 }
 
-export const historyActions = { revert, undelete, undo };
+/** A wrong schema must not stand in the way of going back. */
+const restoring =
+  <Arguments>(action: (context: Context, args: Arguments) => Promise<Plan>) =>
+  async (context: Context, args: Arguments): Promise<Plan> => ({
+    ...(await action(context, args)),
+    restores: true,
+  });
+
+export const historyActions = {
+  revert: restoring(revert),
+  undelete: restoring(undelete),
+  undo: restoring(undo),
+};

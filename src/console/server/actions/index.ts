@@ -1,10 +1,17 @@
 // Everything the page can change. Each action makes a plan, which the page shows before it asks to run it.
+import { assert } from "../../../base/index.ts";
 import { isCompacted } from "../../../client/index.ts";
 import { changedKeysError, keyList } from "../../../configuration/history/index.ts";
+import { unescaped } from "../../../values/index.ts";
+import { checkOf, failedCheckError, reachOf } from "../applications/check.ts";
+import { effectsOf } from "../applications/effects.ts";
+import { writeOnlyRuleOf } from "../applications/known.ts";
 import type { Context } from "../context.ts";
 import { commandsFor } from "../recipes.ts";
+import { noWriteOnlyRule } from "../secrets.ts";
 import { accessActions } from "./access.ts";
 import { canaryActions } from "./canaries.ts";
+import { applicationActions } from "./applications.ts";
 import { clusterActions } from "./cluster.ts";
 import { dismiss } from "./dismiss.ts";
 import { environmentActions } from "./environments.ts";
@@ -17,6 +24,7 @@ import { requestActions } from "./requests.ts";
 import { checkFingerprint } from "./review.ts";
 import { rowActions } from "./save-rows.ts";
 import { transferActions } from "./transfer.ts";
+import type { TypeWarning } from "./type-warnings.ts";
 
 const actions = {
   ...keyActions,
@@ -26,6 +34,7 @@ const actions = {
   ...environmentActions,
   ...requestActions,
   ...canaryActions,
+  ...applicationActions,
   ...leaseActions,
   ...accessActions,
   ...clusterActions,
@@ -55,7 +64,11 @@ async function planOf(context: Context, { action, args }: Request): Promise<Plan
     throw new Error(`Unknown action "${action}". Reload the page.`);
   try {
     const plan = await actions[action](context, args as never);
-    return Object.hasOwn(requestActions, action) ? plan : withReason(context, plan, args);
+    assert(
+      plan.edits === undefined || plan.writes !== undefined,
+      "a plan that lists keys names its writes",
+    );
+    return plan;
   } catch (cause) {
     if (args.at === undefined || !isCompacted(cause)) throw cause;
     throw new Error(
@@ -65,40 +78,66 @@ async function planOf(context: Context, { action, args }: Request): Promise<Plan
   }
 }
 
+/** Every preview and every run passes through here, so no change to a key misses its schema. */
+async function checkedPlanOf(context: Context, request: Request) {
+  const { action, args } = request;
+  const plain = await planOf(context, request);
+  const reach = await reachOf(context, plain);
+  const check = reach && (await checkOf(context, reach, plain));
+  const token = check?.overrideToken;
+  const confirmation = { overridesSchema: token !== undefined && args["override"] === token };
+  const plan = Object.hasOwn(requestActions, action)
+    ? plain
+    : withReason(context, plain, args, confirmation);
+  return {
+    plan,
+    reach,
+    check,
+    confirmation,
+    lacksOverride: token !== undefined && !confirmation.overridesSchema,
+  };
+}
+
+/** A plan without keys must work without a quorum, which reading the schemas would need. */
+const ruleFor = async (context: Context, { writes }: Pick<Plan, "writes">) =>
+  writes === undefined ? noWriteOnlyRule : writeOnlyRuleOf(context);
+
 const changedSinceReview = async ({ changedKeys }: Pick<Plan, "changedKeys">, { args }: Request) =>
   args.at === undefined || changedKeys === undefined ? [] : changedKeys();
 
 export async function preview(context: Context, request: Request) {
-  const {
-    run: _run,
-    recipe,
-    edits,
-    changedKeys,
-    hasSecrets,
-    ...plan
-  } = await planOf(context, request);
+  const { reach, check, lacksOverride, ...checked } = await checkedPlanOf(context, request);
+  const { run: _run, writes, recipe, edits, changedKeys, hasSecrets, ...plan } = checked.plan;
+  const isWriteOnly = await ruleFor(context, checked.plan);
   const changed = await changedSinceReview({ changedKeys }, request);
   const size = (plan.count ?? 1) === 1 ? "full" : "brief";
   const showsSecrets = request.args["showsSecrets"] === true;
-  const page: EditPage = plan.isShownWhole
+  const page: Omit<EditPage, "isWriteOnly"> = plan.isShownWhole
     ? { start: 0, end: Infinity, size: "exact" }
     : { start: 0, end: firstPageKeys, size };
-  const listed = await edits?.({ ...page, showsSecrets });
+  const listed = await edits?.({ ...page, showsSecrets, isWriteOnly });
   // A command contains the values that it writes.
   const hidesRecipe =
     recipe !== undefined &&
     !showsSecrets &&
-    (hasSecrets?.() ?? listed?.some(({ isSecret }) => isSecret));
+    (hasSecrets?.(isWriteOnly) ?? listed?.some(({ isSecret }) => isSecret));
+  const isHidden = ({ key, isSecret }: TypeWarning): boolean =>
+    !showsSecrets && (isSecret === true || isWriteOnly(unescaped(key)));
   return {
     ...plan,
-    isRefused: plan.isRefused === true || plan.forbidden !== undefined || changed.length > 0,
+    effects: reach && writes && (await effectsOf(context, reach, { writes, check, showsSecrets })),
+    isRefused:
+      plan.isRefused === true ||
+      plan.forbidden !== undefined ||
+      changed.length > 0 ||
+      lacksOverride,
     outdated:
       changed.length > 0
         ? `This comparison is out of date: ${keyList(changed)} changed after it was made.`
         : undefined,
     typeWarnings: plan.typeWarnings
       ?.slice(0, typeWarningsMax)
-      .map((each) => (each.isSecret && !showsSecrets ? { ...each, spelling: undefined } : each)),
+      .map((each) => (isHidden(each) ? { ...each, spelling: undefined } : each)),
     typeWarningCount: plan.typeWarnings?.length,
     commands: hidesRecipe ? undefined : commandsFor(context, recipe),
     edits: listed,
@@ -117,18 +156,19 @@ export async function previewMore(
   checkFingerprint(plan, request.fingerprint);
   const end = start + (isWhole ? 1 : laterPageKeys);
   const showsSecrets = request.args["showsSecrets"] === true;
-  return (
-    (await plan.edits?.({ start, end, size: isWhole ? "whole" : "brief", showsSecrets })) ?? []
-  );
+  const isWriteOnly = await ruleFor(context, plan);
+  const size = isWhole ? "whole" : "brief";
+  return (await plan.edits?.({ start, end, size, showsSecrets, isWriteOnly })) ?? [];
 }
 
 export async function* run(context: Context, request: Request): AsyncGenerator<Progress> {
-  const plan = await planOf(context, request);
+  const { plan, check, confirmation, lacksOverride } = await checkedPlanOf(context, request);
   const changed = await changedSinceReview(plan, request);
   if (changed.length > 0) throw changedKeysError(changed);
   checkFingerprint(plan, request.fingerprint);
   if (plan.forbidden !== undefined) throw new Error(plan.forbidden);
-  const running = plan.run();
+  if (lacksOverride) throw failedCheckError(check!);
+  const running = plan.run(confirmation);
   if (running instanceof Promise) await running;
   else yield* running;
 }

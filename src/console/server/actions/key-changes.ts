@@ -82,7 +82,7 @@ const editsOf =
       .map((change) => ({
         ...editOf(change.key, [change.current?.value, change.wanted?.value], {
           ...options,
-          source: sourceOf?.(change.key),
+          sources: sourceOf && [sourceOf(change.key)],
         }),
         note: leaseNote(change),
       }));
@@ -118,10 +118,15 @@ export const describeChanges = (
   count: changes.length,
   deletedCount: changes.filter(({ wanted }) => wanted === undefined).length,
   edits: editsOf(changes, sourceOf),
-  hasSecrets: () =>
+  writes: { changes, sourceOf },
+  hasSecrets: (isWriteOnly) =>
     changes.some(
       ({ key, current, wanted }) =>
-        secrecyOfAll([key, sourceOf?.(key) ?? key], [current?.value, wanted?.value]) !== "none",
+        secrecyOfAll(
+          [key, sourceOf?.(key) ?? key],
+          [current?.value, wanted?.value],
+          isWriteOnly,
+        ) !== "none",
     ),
   forbidden: forbiddenText(unwritable(changes, permissions)),
   fingerprint: fingerprintOf(

@@ -3,6 +3,8 @@ import { id64FromHex, parseDuration } from "../../../base/index.ts";
 import type { Etcd } from "../../../client/index.ts";
 import { currentOf } from "../../../configuration/history/index.ts";
 import { bytesOfDraft, type Draft, isJson, unescaped } from "../../../values/index.ts";
+import { writeOnlyRuleOf } from "../applications/known.ts";
+import { helpOfKey } from "../applications/help.ts";
 import type { Context } from "../context.ts";
 import { permissionsOf } from "../permissions.ts";
 import { editOfVersions } from "../reads/edit.ts";
@@ -104,7 +106,9 @@ async function put(context: Context, args: Put): Promise<Plan> {
     warnings: isUnresolved ? [unresolvedText] : warnings,
     typeWarnings: typeWarning && [typeWarning],
     isRefused: isUnresolved,
-    conflict: conflictOf(key, args, now, args),
+    conflict: conflictOf(key, args, now, { ...args, isWriteOnly: await writeOnlyRuleOf(context) }),
+    writes: { changes },
+    help: await helpOfKey(context, key),
     edits(options) {
       const edit = editOfVersions(key, [now, { bytes: value, lease }], options);
       if (ttlSeconds === undefined) return [edit];

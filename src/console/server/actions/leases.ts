@@ -53,6 +53,7 @@ async function revokeLease({ etcd }: Context, args: { id: string; at?: number })
       count: keys.length,
       deletedCount: keys.length,
       edits,
+      writes: { changes: keys.map((key) => ({ key, wanted: undefined })) },
     }),
     recipe: {
       etcdctl: ["lease", "revoke", id],

@@ -1,12 +1,28 @@
-import type { Change, Permissions } from "../../../configuration/history/index.ts";
+import type { KeyChange, SettingHelp } from "../../../configuration/applications/index.ts";
+import type { Change, Permissions, RangeSet } from "../../../configuration/history/index.ts";
 import type { Recipe } from "../../../values/index.ts";
 import type { Edit, EditOptions } from "../reads/edit.ts";
+import type { WriteOnlyRule } from "../secrets.ts";
 import type { TypeWarning } from "./type-warnings.ts";
 
 /** A part of a plan's list of keys: from position `start` up to, but not including, `end`. */
 export interface EditPage extends EditOptions {
   readonly start: number;
   readonly end: number;
+}
+
+/** The keys that a plan changes. `sourceOf` returns the key from which a changed key gets its value. */
+export type Writes =
+  | {
+      readonly changes: readonly KeyChange[];
+      readonly sourceOf?: ((key: Uint8Array) => Uint8Array) | undefined;
+    }
+  | { readonly deleted: RangeSet };
+
+/** What the user has confirmed, apart from the action's own arguments. */
+export interface Confirmation {
+  /** A value does not fit its schema, and the user wants to write it anyway. */
+  readonly overridesSchema: boolean;
 }
 
 /** What an action will do. Making a plan changes nothing. */
@@ -25,8 +41,14 @@ export interface Plan {
   readonly forbidden?: string | undefined;
   /** Lists the changes, with overwrites and deletions before new keys. */
   readonly edits?: (page: EditPage) => readonly Edit[] | Promise<readonly Edit[]>;
+  /** Every plan with `edits` has this, so that the applications that read its keys are shown and checked. */
+  readonly writes?: Writes;
+  /** The action brings back earlier values, so a schema never blocks it. */
+  readonly restores?: boolean;
+  /** The action stores a request or a decision, which records an override of a schema. */
+  readonly recordsOverride?: boolean;
   /** Whether any change has a secret, including those beyond the first page of `edits`. */
-  readonly hasSecrets?: () => boolean;
+  readonly hasSecrets?: (isWriteOnly: WriteOnlyRule) => boolean;
   /** The keys that stay as they are, if the warnings do not name them all. */
   readonly leftOut?: readonly string[] | undefined;
   readonly steps?: readonly string[];
@@ -35,6 +57,8 @@ export interface Plan {
   readonly minorWarnings?: readonly string[];
   /** Says which keys of a promotion were written in the target after they were in the source. */
   readonly newerTargets?: string | undefined;
+  /** What a schema says about the one key that the user is editing. */
+  readonly help?: SettingHelp | undefined;
   readonly typeWarnings?: readonly TypeWarning[] | undefined;
   /** Arguments that the user may switch on, each with the warning that is the reason to offer it. */
   readonly options?: readonly PlanOption[];
@@ -58,8 +82,15 @@ export interface Plan {
   };
   /** The listed changes are only requested, so the user need not be able to write their keys. */
   readonly isRequest?: boolean;
-  readonly run: () => Promise<unknown> | AsyncIterable<Progress>;
+  readonly run: (confirmation: Confirmation) => Promise<unknown> | AsyncIterable<Progress>;
 }
+
+/** The plan of a dialog whose fields are not complete yet. */
+export const waitingFor = (prompt: string): Plan => ({
+  prompt,
+  count: 0,
+  run: () => Promise.reject(new Error(prompt)),
+});
 
 /** Blocks the action until the user chooses the arguments of `override`, `merge` or `discard`. */
 export interface Conflict {

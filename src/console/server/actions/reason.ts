@@ -14,12 +14,17 @@ import {
 import { escapeBytes } from "../../../values/index.ts";
 import type { Context } from "../context.ts";
 import { userOf } from "../permissions.ts";
-import type { Plan, Progress } from "./plan.ts";
+import type { Confirmation, Plan, Progress } from "./plan.ts";
 
-export const statementOf = async (context: Context, reason = ""): Promise<Statement> => ({
+export const statementOf = async (
+  context: Context,
+  reason = "",
+  confirmation?: Confirmation,
+): Promise<Statement> => ({
   by: await userOf(context),
   time: new Date(context.clock.wallMs()).toISOString(),
   reason: reason.trim(),
+  ...(confirmation?.overridesSchema === true && { overridesSchema: true }),
 });
 
 export const requestPrompt = (target: Uint8Array): string =>
@@ -60,10 +65,15 @@ export function withReason(
   context: Context,
   { recordable, ...plan }: Plan,
   args: Readonly<Record<string, unknown>>,
+  confirmation: Confirmation,
 ): Plan {
   const isRequest = args["isRequest"] === true;
   const reason = typeof args["reason"] === "string" ? args["reason"].trim() : "";
-  const isRecorded = isRequest || reason !== "";
+  // An override must always be possible, so it is recorded only if nothing stands in the way.
+  const recordsOverride =
+    isRequest || (recordable !== undefined && whyNot("reason", recordable) === undefined);
+  const isRecorded =
+    isRequest || reason !== "" || (confirmation.overridesSchema && recordsOverride);
   if (recordable === undefined) {
     if (!isRecorded) return plan;
     return {
@@ -80,20 +90,20 @@ export function withReason(
   };
   if (!isRecorded) {
     const hint = offers.write ? undefined : whyNot("request", recordable);
-    return { ...plan, offers, ...(hint && { prompt: hint }) };
+    return { ...plan, offers, recordsOverride, ...(hint && { prompt: hint }) };
   }
   async function* run(): AsyncGenerator<Progress> {
     // The changes are guarded by the current revisions, which the user has seen only if there is no conflict.
     if (plan.conflict !== undefined)
       throw new Error(`Nothing was written. ${plan.conflict.message}`);
     if (plan.isRefused === true) throw new Error(plan.warnings?.join(" "));
-    const statement = await statementOf(context, reason);
+    const statement = await statementOf(context, reason, confirmation);
     const id = newId(changes, { time: statement.time, uuid: randomUUID() });
     const planWrites = isRequest ? planRequest : planReasonedChange;
     const revision = await commit(context.etcd, planWrites(id, changes, statement));
     yield isRequest ? { request: escapeBytes(id) } : { revision };
   }
-  const recorded = { ...plan, offers, isRequest, recipe: undefined, run };
+  const recorded = { ...plan, offers, recordsOverride, isRequest, recipe: undefined, run };
   if (!isRequest) return { ...recorded, forbidden: plan.forbidden ?? whyNot("reason", recordable) };
   return { ...recorded, forbidden: whyNot("request", recordable), prompt: requestPrompt(target) };
 }

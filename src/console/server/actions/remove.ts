@@ -60,6 +60,7 @@ export async function remove(
     at,
     count,
     deletedCount: count,
+    writes: { deleted: ranges },
     warnings: hiddenKeyWarnings(args.selection, ranges),
     forbidden:
       readOnly && `Your roles do not let you delete everything here: ${labelOf(readOnly)}.`,

@@ -6,9 +6,11 @@ import {
   planRejection,
   planRenewal,
   planWithdrawal,
+  type Review,
   targetOf,
 } from "../../../configuration/requests/index.ts";
 import { escapeBytes, unescaped } from "../../../values/index.ts";
+import { writeOnlyRuleOf } from "../applications/known.ts";
 import type { Context } from "../context.ts";
 import { permissionsOf, userOf } from "../permissions.ts";
 import { readReview } from "../reads/requests.ts";
@@ -48,9 +50,15 @@ const jsonWarningsOf = (changes: readonly Change[]): string[] =>
   });
 
 /** The review that both an approval and a canary need. `checkShown` throws if secrets are still hidden. */
-export function releasePreview(review: Review, args: RequestArguments, verb: string) {
+export async function releasePreview(
+  context: Context,
+  review: Review,
+  args: RequestArguments,
+  verb: string,
+) {
   const described = describeChanges(review.changes, undefined);
-  const isHidden = args.showsSecrets !== true && described.hasSecrets?.() === true;
+  const isHidden =
+    args.showsSecrets !== true && described.hasSecrets?.(await writeOnlyRuleOf(context)) === true;
   const mustShow = `Show the secrets before you ${verb}, so that you see every value that you write.`;
   return {
     ...described,
@@ -66,14 +74,15 @@ export function releasePreview(review: Review, args: RequestArguments, verb: str
 
 async function approveRequest(context: Context, args: RequestArguments): Promise<Plan> {
   const { review, forbidden } = await reviewed(context, args);
-  const { checkShown, ...preview } = releasePreview(review, args, "approve");
+  const { checkShown, ...preview } = await releasePreview(context, review, args, "approve");
   return {
     ...preview,
+    recordsOverride: true,
     forbidden: forbidden.approve,
     prompt: "The values and your decision are written in one transaction, under your login.",
-    async *run() {
+    async *run(confirmation) {
       checkShown();
-      const approval = planApproval(review, await statementOf(context, args.reason));
+      const approval = planApproval(review, await statementOf(context, args.reason, confirmation));
       yield { revision: await commit(context.etcd, approval) };
     },
   };
@@ -116,11 +125,16 @@ async function renewRequest(context: Context, args: RequestArguments): Promise<P
   return {
     ...describeChanges(changes, undefined),
     isRequest: true,
+    recordsOverride: true,
     forbidden: forbidden.withdraw,
     prompt: requestPrompt(targetOf(review.id)),
     warnings: [...warnings, ...jsonWarningsOf(changes)],
-    async *run() {
-      const renewal = planRenewal(review, changes, await statementOf(context, args.reason));
+    async *run(confirmation) {
+      const renewal = planRenewal(
+        review,
+        changes,
+        await statementOf(context, args.reason, confirmation),
+      );
       yield { revision: await commit(context.etcd, renewal) };
     },
   };

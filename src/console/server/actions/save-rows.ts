@@ -13,8 +13,10 @@ import {
   type Write,
 } from "../../../configuration/history/index.ts";
 import { bytesOfDraft, type Draft, unescaped } from "../../../values/index.ts";
+import { writeOnlyRuleOf } from "../applications/known.ts";
 import type { Context } from "../context.ts";
 import { permissionsOf } from "../permissions.ts";
+import type { EditOptions } from "../reads/edit.ts";
 import { conflictOf, type OpenedVersion } from "./edit-conflict.ts";
 import { describeChanges, recipeOf, typeWarningsOf } from "./key-changes.ts";
 import { jsonWarnings } from "./keys.ts";
@@ -62,7 +64,7 @@ const changeOf = ({ key, value, now }: Row): Change => ({
 });
 
 /** The user resolves one conflict at a time. Each choice replaces that row in the list of edits. */
-function conflictOfRow({ edit, key, now }: Row, args: Rows): Conflict | undefined {
+function conflictOfRow({ edit, key, now }: Row, args: Rows & EditOptions): Conflict | undefined {
   const { edits } = args;
   const conflict = conflictOf(key, { ...edit, lease: edit.opened?.lease ?? "" }, now, args);
   if (conflict === undefined) return undefined;
@@ -112,7 +114,8 @@ async function saveRows(context: Context, args: Rows): Promise<Plan> {
     recordable: { changes, permissions },
     // Each row is guarded by its own revision, which gives a better message than a fingerprint.
     fingerprint: "",
-    conflict: stale[0] && conflictOfRow(stale[0], args),
+    conflict:
+      stale[0] && conflictOfRow(stale[0], { ...args, isWriteOnly: await writeOnlyRuleOf(context) }),
     isRefused: refusal !== undefined,
     warnings: refusal === undefined ? warnings : [refusal],
     typeWarnings: typeWarningsOf(changes),

@@ -30,7 +30,7 @@ import {
   planOptions,
   actionPlanOf,
 } from "./key-changes.ts";
-import type { Plan, PlanOption } from "./plan.ts";
+import { type Plan, type PlanOption, waitingFor } from "./plan.ts";
 
 export interface Move extends PlanArguments {
   readonly selection: Selection;
@@ -53,12 +53,6 @@ export interface Import extends PlanArguments {
   readonly profile?: string;
   readonly ifAbsent?: boolean;
 }
-
-const waitingFor = (prompt: string): Plan => ({
-  prompt,
-  count: 0,
-  run: () => Promise.reject(new Error(prompt)),
-});
 
 function overwriteWarnings({ changes }: KeyPlan): string[] {
   const count = changes.filter(({ current, wanted }) => current && wanted).length;

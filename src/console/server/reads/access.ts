@@ -1,9 +1,13 @@
 // The page's user, and the permissions of all users.
 import type { Etcd, Granted } from "../../../client/index.ts";
+import { applicationsPrefix } from "../../../configuration/applications/index.ts";
 import {
   allKeys,
   contains,
+  intersect,
   isOneKey,
+  type RangeSet,
+  rangeOf,
   rangeOfGrant,
   readGrants,
 } from "../../../configuration/history/index.ts";
@@ -56,6 +60,15 @@ function selectionOf(grant: Granted): Selection {
   return { prefix: escapeBytes(prefixOf(range) ?? shared) };
 }
 
+/** The page must open without a quorum, and a wrong result only opens it on the other view. */
+async function hasApplications({ etcd, signal }: Context, readable: RangeSet): Promise<boolean> {
+  const ranges = intersect(readable, rangeOf({ prefix: applicationsPrefix }));
+  const counts = ranges.map((range) =>
+    etcd.count(range, { serializable: true, signal }).catch(() => 0),
+  );
+  return (await Promise.all(counts)).some((count) => count > 0);
+}
+
 /** `scopes` is empty for a user who may read every key. */
 export async function identity(context: Context) {
   const { etcd, isReadOnly = false, auditLogs = [] } = context;
@@ -69,8 +82,10 @@ export async function identity(context: Context) {
     isRoot: roles.isRoot,
     writable: roles.isRoot ? [{ prefix: "" }] : grantsBut("read").map(selectionOf),
   };
+  const readable = readsEverything ? [rangeOf(allKeys)] : grantsBut("write").map(rangeOfGrant);
   return {
     user,
+    ...((await hasApplications(context, readable)) && { hasApplications: true }),
     scopes: readsEverything ? [] : grantsBut("write").map(scopeOf),
     isReadOnly,
     showsAuthors: readsEverything && auditLogs.length > 0,

@@ -2,18 +2,25 @@
 import { isCompacted, type WatchEvent } from "../../../client/index.ts";
 import type { Clock } from "../../../io/host/index.ts";
 import { escapeBytes, unescaped } from "../../../values/index.ts";
+import { writeOnlyRuleOf } from "../applications/known.ts";
 import { type ChangeFilter, passes } from "../change-filter.ts";
 import { type Context, currentRevision, eventsBetween, rangeOf } from "../context.ts";
 import { liveAnswers } from "../live.ts";
 import { readableRanges } from "../permissions.ts";
 import { commandsFor, watchRecipe } from "../recipes.ts";
+import type { WriteOnlyRule } from "../secrets.ts";
 import { type Edit, editOfVersions } from "./edit.ts";
 import { lastVersions } from "./key-versions.ts";
 import { reasonsOf, type RequestSummary } from "./requests.ts";
 import { compactedLine } from "./reveal.ts";
 import { type RevisionTime, withTimes } from "./times.ts";
 import { versionDigest } from "./version-digest.ts";
-import { isClaimKey, type RangeSet } from "../../../configuration/history/index.ts";
+import {
+  intersect,
+  isClaimKey,
+  type RangeSet,
+  unionOf,
+} from "../../../configuration/history/index.ts";
 
 /** What one revision did to the keys that pass the filter. */
 export interface ChangeSet {
@@ -61,6 +68,19 @@ const windowGrowth = 16;
 const kindOf = (event: WatchEvent): Edit["kind"] =>
   event.type === "delete" ? "deleted" : event.isNew ? "created" : "changed";
 
+/** Returns at least one range, as `readableRanges` does. */
+async function listedRanges(
+  context: Context,
+  { selection, within }: ChangeFilter,
+): Promise<RangeSet> {
+  const readable = await readableRanges(context, selection);
+  if (within === undefined) return readable;
+  const wanted = unionOf(within.map((prefix) => rangeOf(context, { prefix })));
+  const ranges = wanted.flatMap((range) => intersect(readable, range));
+  if (ranges.length === 0) throw new Error("Your roles do not let you read any of these keys.");
+  return ranges;
+}
+
 /** Keeps only the newest revisions, newest first. */
 function keep(found: RevisionEvents[], event: WatchEvent): void {
   const { modRevision: revision, keyBytes: key } = event;
@@ -87,9 +107,9 @@ function summaryOf({ kinds, prefix }: RevisionEvents): ChangeSet["summary"] {
   };
 }
 
-function editOfEvent(event: WatchEvent): Edit {
+function editOfEvent(event: WatchEvent, isWriteOnly: WriteOnlyRule): Edit {
   const after = event.type === "put" ? event : undefined;
-  const edit = editOfVersions(event.keyBytes, [event.previous, after]);
+  const edit = editOfVersions(event.keyBytes, [event.previous, after], { isWriteOnly });
   if (event.previous !== undefined || after?.isNew === true) return edit;
   return { ...edit, kind: kindOf(event), lines: [compactedLine, ...edit.lines] };
 }
@@ -106,6 +126,8 @@ async function changeSets(
   context: Context,
   found: readonly RevisionEvents[],
 ): Promise<ChangeSet[]> {
+  if (found.length === 0) return [];
+  const isWriteOnly = await writeOnlyRuleOf(context);
   const reasons = await reasonsOf(
     context,
     found.map(({ revision, events }) => ({ key: events[0]!.keyBytes, revision })),
@@ -118,8 +140,9 @@ async function changeSets(
       const lock = count === 1 ? lockOf(first) : undefined;
       const digest = versionDigest(first.type === "put" ? first : undefined);
       const common = { revision, count, digest, reasons: reasons[at] };
-      if (count <= editsMax) return { ...common, lock, edits: events.map(editOfEvent) };
-      return { ...common, summary: summaryOf(each), edits: [editOfEvent(first)] };
+      if (count <= editsMax)
+        return { ...common, lock, edits: events.map((event) => editOfEvent(event, isWriteOnly)) };
+      return { ...common, summary: summaryOf(each), edits: [editOfEvent(first, isWriteOnly)] };
     }),
   );
 }
@@ -232,7 +255,7 @@ export async function* changes(
   context: Context,
   { cursor, ...asked }: ChangeFilter & { cursor?: number | undefined },
 ) {
-  const filter = { ...asked, ranges: await readableRanges(context, asked.selection) };
+  const filter = { ...asked, ranges: await listedRanges(context, asked) };
   const range = filter.ranges[0]!;
   const revision = Math.min(cursor ?? Infinity, await currentRevision(context, range));
   const reach = cursor === undefined ? await reachOf(context, range.from) : undefined;
@@ -281,7 +304,9 @@ export async function oldestVersion(
     signal: context.signal,
   });
   if (pair === undefined || pair.modRevision >= compactedAt) return null;
-  const edit = editOfVersions(pair.keyBytes, [undefined, pair]);
+  const edit = editOfVersions(pair.keyBytes, [undefined, pair], {
+    isWriteOnly: await writeOnlyRuleOf(context),
+  });
   const lines = edit.lines.map((line) =>
     line.kind === "added" ? { ...line, kind: "same" as const } : line,
   );
@@ -305,7 +330,7 @@ export async function* watch(
   context: Context,
   { after, ...filter }: ChangeFilter & { after: number },
 ) {
-  const ranges = await readableRanges(context, filter.selection);
+  const ranges = await listedRanges(context, filter);
   const collected: RevisionEvents[] = [];
   let newest = after;
   let reported = after;

@@ -1,6 +1,7 @@
 // What differs between two revisions.
 import { changesBetween, isOwnTarget, isRecordKey } from "../../../configuration/history/index.ts";
 import { escapeBytes } from "../../../values/index.ts";
+import { writeOnlyRuleOf } from "../applications/known.ts";
 import { type Context, currentRevision, rangeOf, type Selection } from "../context.ts";
 import { fromCursor, readableRanges } from "../permissions.ts";
 import { commandsFor, listRecipe } from "../recipes.ts";
@@ -38,6 +39,7 @@ export async function compare(
     next: undefined,
     commands: ranges.length === 1 ? commandsFor(context, listRecipe(range, from)) : undefined,
   };
+  const isWriteOnly = await writeOnlyRuleOf(context);
   // The comparison shows what a revert would change.
   const showsRecords = isOwnTarget(rangeOf(context, asked.selection));
   for (const rest of fromCursor(ranges, asked.cursor)) {
@@ -51,7 +53,7 @@ export async function compare(
       const { keyBytes } = (before ?? after)!;
       if (!showsRecords && isRecordKey(keyBytes)) continue;
       if (page.items.length === comparedKeysMax) return { ...page, next: escapeBytes(keyBytes) };
-      page.items.push(editOfVersions(keyBytes, [before, after], { size: "full" }));
+      page.items.push(editOfVersions(keyBytes, [before, after], { size: "full", isWriteOnly }));
     }
   }
   return page;

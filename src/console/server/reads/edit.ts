@@ -13,6 +13,7 @@ import {
 import type { Context } from "../context.ts";
 import { checkSyntax, layOut, type Layout, type Syntax } from "../syntax.ts";
 import { maskedDifference, secrecyOfAll } from "../masking.ts";
+import type { WriteOnlyRule } from "../secrets.ts";
 
 export interface Edit {
   readonly key: string;
@@ -30,8 +31,9 @@ export interface EditOptions {
   readonly size?: DiffSize;
   /** The user has asked to see the value, even if it looks like a secret. */
   readonly showsSecrets?: boolean | undefined;
-  /** The key from which the value is copied. A secret stays hidden, even if its new name is harmless. */
-  readonly source?: Uint8Array | undefined;
+  /** The other keys that have one of the values. A secret stays hidden, even if its new name is harmless. */
+  readonly sources?: readonly Uint8Array[] | undefined;
+  readonly isWriteOnly: WriteOnlyRule;
 }
 
 function kindOf(before: Uint8Array | undefined, after: Uint8Array | undefined): Edit["kind"] {
@@ -43,9 +45,9 @@ function kindOf(before: Uint8Array | undefined, after: Uint8Array | undefined): 
 export function editOf(
   key: Uint8Array,
   [before, after]: readonly (Uint8Array | undefined)[],
-  { size = "brief", showsSecrets, source }: EditOptions = {},
+  { size = "brief", showsSecrets, sources = [], isWriteOnly }: EditOptions,
 ): Edit {
-  const secrecy = secrecyOfAll(source ? [key, source] : [key], [before, after]);
+  const secrecy = secrecyOfAll([key, ...sources], [before, after], isWriteOnly);
   const lines =
     secrecy === "none" || showsSecrets === true
       ? difference(before, after, size)
@@ -77,7 +79,7 @@ function leaseChange(before: Version | undefined, after: Version | undefined): s
 export const editOfVersions = (
   key: Uint8Array,
   [before, after]: readonly (Version | undefined)[],
-  options?: EditOptions,
+  options: EditOptions,
 ): Edit => ({
   ...editOf(key, [before?.bytes, after?.bytes], options),
   note: leaseChange(before, after),

@@ -1,5 +1,7 @@
 // What differs between two prefixes.
+import { concatBytes } from "../../../base/index.ts";
 import type { Pair } from "../../../client/index.ts";
+import { differsOnPurpose } from "../../../configuration/applications/index.ts";
 import {
   compareEnvironments,
   type Environments,
@@ -8,6 +10,7 @@ import {
 import { rangeOf } from "../../../configuration/history/index.ts";
 import { commonTarget, missingGrants } from "../../../configuration/requests/index.ts";
 import { escapeBytes, unescaped } from "../../../values/index.ts";
+import { knownApplications } from "../applications/known.ts";
 import { type Context, currentRevision } from "../context.ts";
 import { permissionsOf } from "../permissions.ts";
 import { type Edit, editOf } from "./edit.ts";
@@ -24,6 +27,8 @@ interface ComparedKey extends Edit {
   readonly sides: Sides;
   /** Both sides have the key, and the target's was written last. Promoting it may take back a fix. */
   readonly isTargetNewer: boolean;
+  /** An application lists it in `differ`. */
+  readonly differsOnPurpose: boolean;
 }
 
 export interface Prefixes {
@@ -53,6 +58,7 @@ const isTargetNewer = ({ source, target }: KeyComparison): boolean =>
 /** Each item is what a promotion would do to the target, under the key's name without a prefix. */
 export async function environments(context: Context, asked: Prefixes & { start: number }) {
   const { prefixes, options } = await readPrefixes(context, asked);
+  const known = await knownApplications(context);
   const counts = { same: 0, different: 0, leased: 0 };
   const sideOf = (pair: Pair | undefined) =>
     pair && { key: escapeBytes(pair.keyBytes), revision: options.revision };
@@ -63,16 +69,24 @@ export async function environments(context: Context, asked: Prefixes & { start: 
     const position = counts[result]++;
     if (result !== "different" || position < asked.start || items.length === listedKeysMax)
       continue;
+    const keys = {
+      source: concatBytes([prefixes.source, name]),
+      target: concatBytes([prefixes.target, name]),
+    };
     listed.push(...[source, target].filter((pair) => pair !== undefined).map(storedVersionOf));
     items.push({
       ...editOf((target ?? source)!.keyBytes, [target?.bytes, source?.bytes], {
         size: "full",
-        source: source?.keyBytes,
+        sources: source && [source.keyBytes],
+        isWriteOnly: known.isWriteOnly,
       }),
       key: escapeBytes(name),
       sides: { before: sideOf(target), after: sideOf(source) },
       versions: `${source?.modRevision ?? 0} ${target?.modRevision ?? 0}`,
       isTargetNewer: isTargetNewer(compared),
+      differsOnPurpose: [keys.source, keys.target].some((key) =>
+        differsOnPurpose(known.applications, key),
+      ),
     });
   }
   const requestTarget = commonTarget([{ key: prefixes.target }]);

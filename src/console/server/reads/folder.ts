@@ -8,9 +8,11 @@ import {
   type RangeSet,
 } from "../../../configuration/history/index.ts";
 import { draftOf, escapeBytes, render, shortValue, unescaped } from "../../../values/index.ts";
+import { writeOnlyRuleOf } from "../applications/known.ts";
+import { helpOfKey } from "../applications/help.ts";
 import type { Context } from "../context.ts";
 import { fromCursor, hiddenKeyWarnings, readableRanges } from "../permissions.ts";
-import { looksSecret } from "../secrets.ts";
+import { looksSecret, type WriteOnlyRule } from "../secrets.ts";
 import { withTimes } from "./times.ts";
 import { versionDigest } from "./version-digest.ts";
 
@@ -27,9 +29,9 @@ interface FolderPage {
   readonly revealed?: readonly string[];
 }
 
-function rowOf(pair: Pair, { prefix, revealed = [] }: FolderPage) {
+function rowOf(pair: Pair, { prefix, revealed = [] }: FolderPage, isWriteOnly: WriteOnlyRule) {
   const key = escapeBytes(pair.keyBytes);
-  const isSecret = looksSecret(pair.keyBytes, pair.bytes);
+  const isSecret = looksSecret(pair.keyBytes, pair.bytes, isWriteOnly);
   return {
     key,
     name: escapeBytes(pair.keyBytes.subarray(unescaped(prefix).length)),
@@ -67,7 +69,8 @@ export async function folder(context: Context, asked: FolderPage) {
     pairs.push(...page.pairs);
   }
   const bytes = pairs.reduce((sum, pair) => sum + pair.bytes.length, 0);
-  const rows = pairs.slice(0, rowsMax).map((pair) => rowOf(pair, asked));
+  const isWriteOnly = await writeOnlyRuleOf(context);
+  const rows = pairs.slice(0, rowsMax).map((pair) => rowOf(pair, asked, isWriteOnly));
   const next = pairs[rowsMax];
   return {
     rows: await withTimes(context, rows),
@@ -80,7 +83,8 @@ export async function folder(context: Context, asked: FolderPage) {
 }
 
 /** Returns the whole value for editing in a row, or null if the key does not exist. */
-export async function rowDraft({ etcd, signal }: Context, { key }: { key: string }) {
+export async function rowDraft(context: Context, { key }: { key: string }) {
+  const { etcd, signal } = context;
   const pair = await etcd.get(unescaped(key), { signal });
   if (pair === undefined) return null;
   const plain = draftOf(pair.bytes);
@@ -90,5 +94,6 @@ export async function rowDraft({ etcd, signal }: Context, { key }: { key: string
     ...(needsEscapes ? draftOf(pair.bytes, "escaped") : plain),
     lease: pair.lease === 0n ? "" : id64Hex(pair.lease),
     modRevision: pair.modRevision,
+    help: await helpOfKey(context, pair.keyBytes),
   };
 }

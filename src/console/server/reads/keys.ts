@@ -9,6 +9,7 @@ import {
 } from "../../../configuration/transfer/index.ts";
 import { draftOf, type Format, formatted, escapeBytes, unescaped } from "../../../values/index.ts";
 import { typeNoteOf } from "../actions/type-warnings.ts";
+import { writeOnlyRuleOf } from "../applications/known.ts";
 import { keyMentions, valueMentions } from "../change-filter.ts";
 import { type Context, currentRevision, rangeOf, type Selection } from "../context.ts";
 import { fromCursor, hiddenKeyWarnings, readableRanges } from "../permissions.ts";
@@ -55,7 +56,8 @@ export async function value(
   const pair = await context.etcd.get(unescaped(key), { signal: context.signal });
   if (pair === undefined) return null;
   const { bytes, version, createRevision, modRevision, lease } = pair;
-  const isSecret = looksSecret(pair.keyBytes, bytes);
+  const isWriteOnly = await writeOnlyRuleOf(context);
+  const isSecret = looksSecret(pair.keyBytes, bytes, isWriteOnly);
   const isHidden = isSecret && showsSecrets !== true;
   return {
     version,
@@ -65,7 +67,11 @@ export async function value(
     size: bytes.length,
     isSecret,
     ...(isHidden
-      ? { formats: [], format: "Text" as const, text: maskedText(pair.keyBytes, bytes) }
+      ? {
+          formats: [],
+          format: "Text" as const,
+          text: maskedText(pair.keyBytes, bytes, isWriteOnly),
+        }
       : formatted(bytes, format)),
     typeNote: typeNoteOf(key, bytes),
     draft: isHidden ? undefined : draftOf(bytes),

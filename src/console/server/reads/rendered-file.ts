@@ -3,9 +3,10 @@ import { errorText } from "../../../base/index.ts";
 import { readLayers } from "../../../client/settings/index.ts";
 import { renderLayers, type RenderOptions } from "../../../configuration/render/index.ts";
 import { OperationError } from "../../../connection/index.ts";
+import { writeOnlyRuleOf } from "../applications/known.ts";
 import type { Context } from "../context.ts";
 import { commandsFor } from "../recipes.ts";
-import { looksSecret } from "../secrets.ts";
+import { looksSecret, type WriteOnlyRule } from "../secrets.ts";
 import { lacksSeparator } from "../../../settings/index.ts";
 import { escapeBytes, render, textOf, unescaped } from "../../../values/index.ts";
 
@@ -46,12 +47,12 @@ function tryToRender(layers: Layers, options: RenderOptions): Outcome {
  * in both cannot contain any part of a secret. Any other note is replaced by one that names only
  * the key.
  */
-function renderWithoutSecrets(layers: Layers, options: RenderOptions) {
+function renderWithoutSecrets(layers: Layers, options: RenderOptions, isWriteOnly: WriteOnlyRule) {
   const real = tryToRender(layers, options);
   const hiddenKeys = new Set<string>();
   const maskedLayers = layers.map((layer) =>
     layer.map((stored) => {
-      if (!looksSecret(stored.key, stored.value)) return stored;
+      if (!looksSecret(stored.key, stored.value, isWriteOnly)) return stored;
       hiddenKeys.add(escapeBytes(stored.key));
       return { ...stored, value: placeholder };
     }),
@@ -99,7 +100,7 @@ export async function renderedFile(context: Context, asked: FileRequest) {
   const { content, notes, hiddenCount } =
     asked.showsSecrets === true
       ? { ...tryToRender(layers, options), hiddenCount: 0 }
-      : renderWithoutSecrets(layers, options);
+      : renderWithoutSecrets(layers, options, await writeOnlyRuleOf(context));
   const text = content && render(content, "Text");
   const flags = [`--format=${format}`, ...(separator === "/" ? [] : [`--separator=${separator}`])];
   return {

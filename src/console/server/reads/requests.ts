@@ -33,6 +33,9 @@ import {
 import { escapeBytes, unescaped } from "../../../values/index.ts";
 import { forbiddenText } from "../actions/key-changes.ts";
 import { fingerprintOf } from "../actions/review.ts";
+import { checkOf, reachOf } from "../applications/check.ts";
+import { effectsOf } from "../applications/effects.ts";
+import { writeOnlyRuleOf } from "../applications/known.ts";
 import type { Context } from "../context.ts";
 import { grantedRanges, permissionsOf } from "../permissions.ts";
 import { editOf } from "./edit.ts";
@@ -228,6 +231,15 @@ async function decidedRequest(
   };
 }
 
+async function effectsOfReview(context: Context, { changes }: Review, showsSecrets: boolean) {
+  const writes = { changes };
+  const reach = await reachOf(context, { writes });
+  return (
+    reach &&
+    effectsOf(context, reach, { writes, check: await checkOf(context, reach, {}), showsSecrets })
+  );
+}
+
 /** An open request with its differences from the current values, or else its decision. Null if there is neither. */
 export async function changeRequest(
   context: Context,
@@ -242,7 +254,11 @@ export async function changeRequest(
   const found = await readReview(context, id, permissions);
   if (found === undefined) return decidedRequest(context, id, permissions);
   const { review, digest, forbidden } = found;
-  const options = { size: "full", showsSecrets: asked.showsSecrets } as const;
+  const options = {
+    size: "full",
+    showsSecrets: asked.showsSecrets,
+    isWriteOnly: await writeOnlyRuleOf(context),
+  } as const;
   const edits = review.changes.map(({ key, current, wanted }) =>
     editOf(key, [current?.value, wanted?.value], options),
   );
@@ -252,6 +268,7 @@ export async function changeRequest(
     revision: review.revision,
     forbidden,
     edits,
+    effects: await effectsOfReview(context, review, asked.showsSecrets === true),
     reason,
     isOutdated: review.isOutdated,
     isRefused: review.refusal !== undefined,

@@ -2,8 +2,11 @@
 import { latin1FromBytes } from "../../../base/index.ts";
 import type { Pair } from "../../../client/index.ts";
 import { listRanges } from "../../../configuration/history/index.ts";
+import { unescaped } from "../../../values/index.ts";
+import { writeOnlyRuleOf } from "../applications/known.ts";
 import { type Context, currentRevision } from "../context.ts";
 import { liveAnswers } from "../live.ts";
+import { mask } from "../masking.ts";
 import { readableRanges } from "../permissions.ts";
 import { type ServiceKey, serviceKeyOf } from "./service-keys.ts";
 import { withTimes } from "./times.ts";
@@ -36,12 +39,17 @@ function blockerOf(first: ServiceKey, all: readonly ServiceKey[]): string | unde
 async function overviewOf(context: Context, tracked: readonly ServiceKey[]) {
   const all = tracked.toSorted((a, b) => a.revision - b.revision);
   const claims = groupsOf(all.filter(({ isClaim }) => isClaim));
+  const isWriteOnly = await writeOnlyRuleOf({ ...context, isPoll: true });
+  const masked = (each: ServiceKey): ServiceKey =>
+    each.value !== "" && isWriteOnly(unescaped(each.key))
+      ? { ...each, value: mask, metadata: each.metadata && mask }
+      : each;
   const isElection = (keys: ServiceKey[]): boolean => keys.some(({ value }) => value !== "");
   async function sectionOf(groups: ServiceKey[][]) {
     const shown = groups.slice(0, groupsMax);
     const keys = await withTimes(
       context,
-      shown.flatMap((group) => group.slice(0, groupKeysMax)),
+      shown.flatMap((group) => group.slice(0, groupKeysMax).map(masked)),
     );
     return {
       count: groups.length,

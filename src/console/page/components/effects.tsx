@@ -1,0 +1,248 @@
+// The applications that a change reaches: their environments, their schemas' verdicts, and their new settings.
+import type { ComponentChildren } from "preact";
+import type { Effects } from "../../server/index.ts";
+import { counted, More } from "./basics.tsx";
+import { breakable, ShortValue } from "./short-value.tsx";
+
+type Environment = Effects["environments"][number];
+type Altered = Environment["altered"][number];
+
+const openItemsMax = 8;
+
+/** The last environment in the order of promotion is usually production, so it has a colour of its own. */
+export const EnvironmentName = ({ name, isLast }: { name: string; isLast: boolean }) => (
+  <b class={`environment ${isLast ? "last" : "accent"}`}>
+    <bdi>{name}</bdi>
+  </b>
+);
+
+/** Shows the first few items, and the others on request. `count` includes those that the server left out. */
+function Listed({
+  items,
+  count = items.length,
+}: {
+  items: readonly ComponentChildren[];
+  count?: number;
+}) {
+  const rest = count > items.length && (
+    <p>And {(count - items.length).toLocaleString("en")} more.</p>
+  );
+  if (items.length <= openItemsMax)
+    return (
+      <>
+        {items}
+        {rest}
+      </>
+    );
+  return (
+    <>
+      {items.slice(0, openItemsMax)}
+      <More label={`Show ${(count - openItemsMax).toLocaleString("en")} more`}>
+        {items.slice(openItemsMax)}
+        {rest}
+      </More>
+    </>
+  );
+}
+
+/** Names every known environment that reads a changed key. */
+export function Reached({ effects }: { effects: Effects | undefined }) {
+  const environments = effects?.environments ?? [];
+  if (environments.length === 0) return null;
+  const applications = [...new Set(environments.map(({ application }) => application))];
+  return (
+    <section class="reached" aria-label="Environments that read these keys">
+      <Listed
+        items={applications.map((name) => (
+          <p class="row">
+            {environments
+              .filter(({ application }) => application === name)
+              .map((each) => (
+                <EnvironmentName {...each} />
+              ))}
+            <span>
+              of <bdi>{name}</bdi>
+            </span>
+          </p>
+        ))}
+      />
+    </section>
+  );
+}
+
+const Key = ({ name }: { name: string }) => <span class="key">{name}</span>;
+const sentence = (clause: string): string => clause.replace(/[^?]$/, "$&.");
+
+interface CheckProps {
+  readonly effects: Effects | undefined;
+  /** Shown below the failures. */
+  readonly children?: ComponentChildren;
+}
+
+export function SchemaCheck({ effects, children }: CheckProps) {
+  if (effects?.check === undefined) return null;
+  const { failed, unchecked, missing, passedCount } = effects.check;
+  const isShared = new Set(effects.environments.map(({ application }) => application)).size > 1;
+  const subject = (application: string) => isShared && <bdi>{application}: </bdi>;
+  return (
+    <>
+      {failed.count > 0 && (
+        <div class="notice bad edits needs-review" role="alert">
+          <b>This does not fit the schema.</b>
+          <Listed
+            count={failed.count}
+            items={failed.items.map(({ application, key, reason }) => (
+              <p>
+                {subject(application)}
+                <Key name={key} /> {sentence(reason)}
+              </p>
+            ))}
+          />
+          {children}
+        </div>
+      )}
+      {missing.count > 0 && (
+        <div class="notice warn edits">
+          <Listed
+            count={missing.count}
+            items={missing.items.map(({ application, environment, name }) => (
+              <p>
+                {subject(application)}
+                <Key name={name} /> is required, and will be missing in <bdi>{environment}</bdi>.
+              </p>
+            ))}
+          />
+        </div>
+      )}
+      {unchecked.count > 0 && (
+        <div class="muted edits">
+          <Listed
+            count={unchecked.count}
+            items={unchecked.items.map(({ application, key, reason }) => (
+              <p>
+                {subject(application)}
+                <Key name={key} /> was not checked, because {sentence(reason)}
+              </p>
+            ))}
+          />
+        </div>
+      )}
+      {passedCount > 0 && failed.count === 0 && (
+        <p class="dot good">
+          {counted(passedCount, "value")} {passedCount === 1 ? "fits" : "fit"} the schema.
+        </p>
+      )}
+    </>
+  );
+}
+
+export const Refusals = ({ effects }: { effects: Effects | undefined }) => (
+  <Listed
+    items={(effects?.environments ?? [])
+      .filter(({ isRefusalNew }) => isRefusalNew)
+      .map(({ application, name, refusal }) => (
+        <p class="notice bad needs-review" role="alert">
+          After this change, <code>render</code> refuses to write the file of{" "}
+          <bdi>{application}</bdi> in <b>{name}</b>: {refusal}.
+        </p>
+      ))}
+  />
+);
+
+function Side({ side }: { side: Altered["before"] }) {
+  if (side.state === "set") return <ShortValue value={side.value} />;
+  return <i class="muted">{side.state === "absent" ? "not set" : "not readable"}</i>;
+}
+
+function remarkOf({ before, after, isSideEffect }: Altered): ComponentChildren {
+  if (isSideEffect) return <span class="badge warn">side effect</span>;
+  if (before.state !== "set" || after.state !== "set" || before.key === after.key) return undefined;
+  return after.isInherited ? (
+    <small>
+      now inherited from <Key name={after.key} />
+    </small>
+  ) : (
+    <small>
+      a new override of <Key name={before.key} />
+    </small>
+  );
+}
+
+const AlteredSetting = ({ setting }: { setting: Altered }) => (
+  <p class="altered">
+    <span class="key">{breakable(setting.name)}</span>
+    <span>
+      <Side side={setting.before} />{" "}
+      <span class="muted" role="img" aria-label="becomes">
+        →
+      </span>{" "}
+      <Side side={setting.after} /> {remarkOf(setting)}
+    </span>
+  </p>
+);
+
+function EnvironmentEffect({ effect }: { effect: Environment }) {
+  const { altered, alteredCount, overridden, overriddenCount, unread, refusal } = effect;
+  return (
+    <div class="edits effect" role="group" aria-label={`${effect.application} in ${effect.name}`}>
+      <h4>
+        <bdi>{effect.application}</bdi> in <bdi>{effect.name}</bdi>
+      </h4>
+      <Listed
+        count={alteredCount}
+        items={altered.map((each) => (
+          <AlteredSetting setting={each} />
+        ))}
+      />
+      <Listed
+        count={overriddenCount}
+        items={overridden.map(({ key, by }) => (
+          <p class="muted">
+            <Key name={key} /> has no effect here, because <Key name={by} /> overrides it.
+          </p>
+        ))}
+      />
+      {alteredCount + overriddenCount + unread.length === 0 && (
+        <p class="muted">No value changes here.</p>
+      )}
+      {unread.map(({ prefix, why }) => (
+        <p class="muted">
+          The effect is not fully known, because <Key name={prefix} />{" "}
+          {why === "denied" ? "is not readable for you" : "is too large"}.
+        </p>
+      ))}
+      {refusal !== undefined && !effect.isRefusalNew && (
+        <p class="muted">No file is written here, before or after this change: {refusal}.</p>
+      )}
+      {effect.endsRefusal && <p class="dot good">The file can be rendered again.</p>}
+    </div>
+  );
+}
+
+/** `children` is the button that shows secrets, if the page has no other. */
+export function EffectiveChanges({ effects, children }: CheckProps) {
+  if (effects === undefined) return null;
+  const { environments, mayBeMore, remarks } = effects;
+  return (
+    <>
+      {environments.length > 0 && (
+        <section class="edits" aria-label="What machines will get">
+          <h3>What machines will get</h3>
+          <Listed
+            items={environments.map((each) => (
+              <EnvironmentEffect effect={each} />
+            ))}
+          />
+          {children}
+          {mayBeMore && <small>Applications that you may not see may read these keys too.</small>}
+        </section>
+      )}
+      {remarks.map((remark) => (
+        <small>{remark}</small>
+      ))}
+    </>
+  );
+}
+
+export const hasSecretEffects = (effects: Effects | undefined): boolean =>
+  effects?.environments.some(({ altered }) => altered.some(({ isSecret }) => isSecret)) === true;

@@ -1,0 +1,141 @@
+// Editing values in the rows of a table, and saving them together.
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import type { RowEdit } from "../../server/index.ts";
+import { call } from "../api.ts";
+import { mayDiscardDraft } from "../draft.ts";
+import { encodingHints } from "../editor/value-editor.tsx";
+import { mayWrite } from "../rights.ts";
+import {
+  closeAllRows,
+  closeRow,
+  editedRows,
+  type OpenRow,
+  openRows,
+  setRow,
+} from "../row-edits.ts";
+import { Action } from "./action-dialog.tsx";
+import type { Respell } from "./action-preview.tsx";
+import { counted, Icon } from "./basics.tsx";
+import { ChoiceMenu, HelpText } from "./setting-help.tsx";
+
+/** After a double click, the second response must not replace what has been typed. */
+export function openOnce(row: OpenRow): void {
+  if (!openRows.value.some(({ key }) => key === row.key)) setRow(row);
+}
+
+/** With `from`, it opens a key that does not exist yet, with the value of that other key. */
+export async function openRow(key: string, from = key): Promise<void> {
+  const found = await call("rowDraft", { key: from });
+  if (found === null) throw new Error(`${from} no longer exists.`);
+  const { modRevision, help, ...opened } = found;
+  const { encoding, text } = opened;
+  openOnce({ key, modRevision: from === key ? modRevision : 0, opened, encoding, text, help });
+}
+
+const editorLinesMax = 12;
+
+export function RowEditor(props: {
+  edit: OpenRow;
+  isStale: boolean;
+  takesFocus: boolean;
+  showsHelp?: boolean;
+}) {
+  const { edit, isStale, takesFocus } = props;
+  const { key, text, encoding, help } = edit;
+  const [isTyping, setTyping] = useState(false);
+  const choices = isTyping || encoding !== "text" ? undefined : help?.choices;
+  const cell = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => {
+    if (takesFocus || isTyping)
+      cell.current!.querySelector<HTMLElement>("textarea, select")!.focus();
+  }, [isTyping]);
+  // In a value of one line, Enter would add a line feed that nobody meant.
+  const reviewOnEnter = (event: KeyboardEvent): void => {
+    if (event.key !== "Enter" || event.shiftKey || event.isComposing) return;
+    if (text.includes("\n") && !event.ctrlKey && !event.metaKey) return;
+    event.preventDefault();
+    document.querySelector<HTMLElement>(".unsaved .primary")?.click();
+  };
+  return (
+    <>
+      <div class="cell" ref={cell}>
+        {choices !== undefined && (
+          <ChoiceMenu
+            label={`Value of ${key}`}
+            choices={choices}
+            text={text}
+            onChoice={(chosen) => setRow({ ...edit, text: chosen })}
+            onOther={() => setTyping(true)}
+          />
+        )}
+        {choices === undefined && (
+          <textarea
+            aria-label={`Value of ${key}`}
+            rows={text.split("\n", editorLinesMax).length}
+            spellcheck={false}
+            autocapitalize="off"
+            autocorrect="off"
+            value={text}
+            onInput={({ currentTarget }) => setRow({ ...edit, text: currentTarget.value })}
+            onKeyDown={reviewOnEnter}
+          />
+        )}
+        <button
+          class="quiet"
+          aria-label={`Discard the change to ${key}`}
+          title="Discard this change"
+          onClick={() => closeRow(key)}
+        >
+          <Icon name="undo" />
+        </button>
+      </div>
+      {help && <HelpText help={props.showsHelp ? help : { ...help, description: undefined }} />}
+      {encoding !== "text" && <small>{encodingHints[encoding]}</small>}
+      {isStale && (
+        <p class="dot warn" role="status">
+          Somebody changed this key after you opened it.
+        </p>
+      )}
+    </>
+  );
+}
+
+const editsOf = (values: Readonly<Record<string, unknown>>) => values["edits"] as RowEdit[];
+
+const respellRow: Respell = (values, { key, spelling }) => ({
+  edits: editsOf(values).map((edit) =>
+    edit.key === key ? { ...edit, encoding: "text", text: spelling } : edit,
+  ),
+});
+
+/** Stays at the bottom of the screen while any row is edited, also one of another page or folder. */
+export function UnsavedRows({ onSaved }: { onSaved?: (revision: number, keys: string[]) => void }) {
+  const edits = editedRows.value;
+  if (edits.length === 0) return null;
+  return (
+    <div class="unsaved row">
+      <b class="grow">{counted(edits.length, "unsaved change")}</b>
+      <button onClick={() => mayDiscardDraft({ includesRows: true }) && closeAllRows()}>
+        Discard
+      </button>
+      <Action
+        action="saveRows"
+        args={{ edits }}
+        title="Save the edited values"
+        class="primary"
+        respell={respellRow}
+        onChange={(values) => (openRows.value = editsOf(values))}
+        onDone={(values, { revision }) => {
+          closeAllRows();
+          if (revision !== undefined)
+            onSaved?.(
+              revision,
+              editsOf(values).map(({ key }) => key),
+            );
+        }}
+      >
+        {edits.every(({ key }) => mayWrite({ key })) ? "Review and save" : "Review and request"}
+      </Action>
+    </div>
+  );
+}

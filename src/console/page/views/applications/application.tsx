@@ -1,0 +1,171 @@
+// One application: its settings, their promotion, their history and its machines.
+import { useEffect, useState } from "preact/hooks";
+import type { ShownApplication as Application, ShownTable } from "../../../server/index.ts";
+import { Action } from "../../components/action-dialog.tsx";
+import { Choice, counted, Icon, KeyLink, Pending } from "../../components/basics.tsx";
+import { CanaryList } from "../../components/canary-list.tsx";
+import { Feed, PauseButton, useFeed } from "../../components/feed.tsx";
+import { Released } from "../../components/released.tsx";
+import { UnsavedRows } from "../../components/row-editor.tsx";
+import { linkToRequests, requestsBelow } from "../../components/waiting.tsx";
+import { refresh, useCall } from "../../loading.ts";
+import { changeSettings, linkTo, setting } from "../../route.ts";
+import { EditDefinitionButton } from "./declare.tsx";
+import { MachineList } from "./machines.tsx";
+import { Promotion } from "./promotion.tsx";
+import { Settings } from "./settings.tsx";
+
+const tabs = ["Settings", "Promote", "History", "Machines"] as const;
+
+const prefixesOf = ({ environments }: ShownTable): string[] => [
+  ...new Set(environments.flatMap(({ prefixes }) => prefixes)),
+];
+
+const isWithin = (target: string, table: ShownTable): boolean =>
+  prefixesOf(table).some((prefix) => target.startsWith(prefix));
+
+export function ApplicationPage({ name }: { name: string }) {
+  const loaded = useCall(
+    "application",
+    { name },
+    { everyMs: 5000, pollsWhile: (found) => found?.table?.isSmall ?? true },
+  );
+  const found = loaded.data;
+  const table = found?.table;
+  const requests = table === undefined ? [] : requestsBelow(prefixesOf(table));
+  return (
+    <>
+      <div class="heading row">
+        <div class="grow">
+          <a href="#applications" class="back">
+            All applications
+          </a>
+          <h1>
+            <bdi>{name}</bdi>
+          </h1>
+        </div>
+        <div class="row">
+          {requests.length > 0 && (
+            <a class="badge warn" href={linkToRequests(requests)}>
+              {counted(requests.length, "request")} waiting
+            </a>
+          )}
+          <button onClick={refresh}>Refresh</button>
+          {found && table && <EditDefinitionButton {...found} definition={table.definition} />}
+        </div>
+      </div>
+      <Pending {...loaded} />
+      {found === null && (
+        <p class="card empty">There is no such application, or you may not read its definition.</p>
+      )}
+      {found?.problem !== undefined && (
+        <p class="notice bad">
+          <KeyLink name={found.definitionKey} /> cannot be read, because {found.problem}.
+        </p>
+      )}
+      {table && (
+        <CanaryList
+          isListed={(canary) => requests.includes(canary.id) || isWithin(canary.target, table)}
+        />
+      )}
+      {found && table && <Tabs application={{ ...found, table }} isLoading={loaded.isLoading} />}
+    </>
+  );
+}
+
+function Tabs({ application, isLoading }: { application: Application; isLoading: boolean }) {
+  const { name, table } = application;
+  const offered = tabs.filter((each) => each !== "Promote" || table.environments.length > 1);
+  const tab = offered.find((each) => each === setting("tab")) ?? "Settings";
+  const machines = useCall(
+    "applicationMachines",
+    { name },
+    { everyMs: 5000, isEnabled: tab === "Settings" || tab === "Machines" },
+  );
+  const [saved, setSaved] = useState<{ revision: number; prefix: string }>();
+  useEffect(() => setSaved(undefined), [tab]);
+  const onSaved = (revision: number, keys: readonly string[]): void => {
+    const prefix =
+      prefixesOf(table).find((each) => keys.every((key) => key.startsWith(each))) ?? "";
+    setSaved({ revision, prefix });
+  };
+  return (
+    <>
+      <nav class="tabs" aria-label="Pages of this application">
+        {offered.map((each) => (
+          <a
+            href={linkTo("applications", { name, tab: each })}
+            aria-current={each === tab && "page"}
+          >
+            {each}
+          </a>
+        ))}
+      </nav>
+      {tab === "Settings" && (
+        <div class="stack" aria-busy={isLoading}>
+          {saved && <Released verb="Saved" {...saved} onUndone={() => setSaved(undefined)} />}
+          <Settings application={application} machines={machines.data ?? []} />
+        </div>
+      )}
+      {tab === "Promote" && <Promotion application={application} />}
+      {tab === "History" && <History application={application} />}
+      {tab === "Machines" && <Pending {...machines} />}
+      {tab === "Machines" && machines.data !== undefined && (
+        <MachineList summaries={machines.data} />
+      )}
+      <UnsavedRows onSaved={onSaved} />
+    </>
+  );
+}
+
+const everything = "All environments";
+
+function History({
+  application: { table, definitionKey, schemaKey },
+}: {
+  application: Application;
+}) {
+  const environment = table.environments.find(({ name }) => name === setting("environment"));
+  const selection = { prefix: "" };
+  const feed = useFeed({
+    selection,
+    within: environment?.prefixes ?? [...prefixesOf(table), definitionKey, schemaKey],
+  });
+  const hasHiddenKeys = (environment ? [environment] : table.environments).some(({ unread }) =>
+    unread.some(({ why }) => why === "denied"),
+  );
+  return (
+    <>
+      <div class="row">
+        <div class="grow">
+          <Choice
+            label="Environment"
+            options={[everything, ...table.environments.map(({ name }) => name)]}
+            chosen={environment?.name ?? everything}
+            onChoice={(chosen) =>
+              changeSettings({ environment: chosen === everything ? "" : chosen })
+            }
+          />
+        </div>
+        <PauseButton feed={feed} />
+      </div>
+      {hasHiddenKeys && <small>Only the keys that you may read are listed.</small>}
+      <Feed
+        feed={feed}
+        empty="The history contains no changes to these settings."
+        buttons={({ revision, edits }) => (
+          <Action
+            action="undo"
+            args={{ selection, revision }}
+            writes={edits.map(({ key }) => key)}
+            title={`Undo revision ${revision}`}
+            isKeyboardStop
+          >
+            <Icon name="undo" />
+            Undo
+          </Action>
+        )}
+      />
+    </>
+  );
+}

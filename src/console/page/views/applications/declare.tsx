@@ -1,0 +1,203 @@
+// The form that declares an application, or edits its environments.
+import type { Definition, Environment } from "../../../server/index.ts";
+import { Action } from "../../components/action-dialog.tsx";
+import type { Field, InputProps } from "../../components/fields.tsx";
+import { useCall, useSettled } from "../../loading.ts";
+import { mayWriteSome } from "../../rights.ts";
+import { linkTo } from "../../route.ts";
+
+const suggestedMax = 4;
+
+export const mayDeclare = (): boolean => mayWriteSome({ prefix: "_quorate/applications/" });
+
+const partsOf = (prefix: string): string[] => prefix.toLowerCase().split("/");
+
+/** Ranks the folders that are named after the application and this environment, and after no other. */
+function suggestionsFor(
+  environment: Environment,
+  {
+    application,
+    environments,
+    folders,
+  }: { application: string; environments: readonly Environment[]; folders: readonly string[] },
+): string[] {
+  const isNamed = (folder: string, name: string): boolean =>
+    name !== "" && partsOf(folder).some((part) => part.startsWith(name.toLowerCase()));
+  const endsWith = (folder: string, name: string): boolean =>
+    isNamed(partsOf(folder).at(-2)!, name);
+  const others = environments.filter((other) => other !== environment);
+  const rankOf = (folder: string): number =>
+    2 * Number(isNamed(folder, application)) + Number(isNamed(folder, environment.name));
+  const candidates = folders
+    .filter((folder) => endsWith(folder, application) || endsWith(folder, environment.name))
+    .filter(
+      (folder) =>
+        isNamed(folder, environment.name) || !others.some(({ name }) => isNamed(folder, name)),
+    );
+  const best = candidates.some((folder) => isNamed(folder, application)) ? 2 : 1;
+  return candidates
+    .filter((folder) => rankOf(folder) >= best && !environment.prefixes.includes(folder))
+    .toSorted((a, b) => rankOf(b) - rankOf(a))
+    .slice(0, suggestedMax);
+}
+
+interface RowProps {
+  readonly environment: Environment;
+  readonly position: number;
+  readonly suggestions: readonly string[];
+  readonly onChange: (environment: Environment) => void;
+  readonly onRemove: () => void;
+}
+
+function EnvironmentRow({ environment, position, suggestions, onChange, onRemove }: RowProps) {
+  const { name, prefixes } = environment;
+  const title = `environment ${position}`;
+  const setPrefixes = (changed: readonly string[]): void =>
+    onChange({
+      name,
+      prefixes: changed.slice(0, changed.findLastIndex((prefix) => prefix !== "") + 1),
+    });
+  // A folder that is named after the environment overrides one that all environments share.
+  const add = (folder: string): void =>
+    setPrefixes(
+      partsOf(folder).some((part) => part.startsWith(name.toLowerCase()))
+        ? [...prefixes, folder]
+        : [folder, ...prefixes],
+    );
+  return (
+    <div class="declared">
+      <input
+        aria-label={`Name of ${title}`}
+        placeholder="Name"
+        spellcheck={false}
+        value={name}
+        onInput={({ currentTarget }) => onChange({ name: currentTarget.value, prefixes })}
+      />
+      <div class="row prefixes">
+        {[...prefixes, ""].map((prefix, at) => (
+          <input
+            key={at}
+            aria-label={`Prefix ${at + 1} of ${title}`}
+            placeholder={at === 0 ? "Prefix" : "Overridden by"}
+            list="existing-prefixes"
+            spellcheck={false}
+            autocapitalize="off"
+            autocomplete="off"
+            value={prefix}
+            onInput={({ currentTarget }) =>
+              setPrefixes(prefixes.toSpliced(at, 1, currentTarget.value))
+            }
+          />
+        ))}
+        {suggestions.length > 0 && (
+          <div class="row suggestions">
+            {suggestions.map((folder) => (
+              <button
+                type="button"
+                class="quiet key"
+                aria-label={`Add ${folder} to ${title}`}
+                onClick={() => add(folder)}
+              >
+                + {folder}
+              </button>
+            ))}
+          </div>
+        )}
+      </div>
+      <button type="button" class="quiet" aria-label={`Remove ${title}`} onClick={onRemove}>
+        Remove
+      </button>
+    </div>
+  );
+}
+
+function EnvironmentsInput({ values, onChange }: InputProps) {
+  const environments = values["environments"] as readonly Environment[];
+  const application = values["name"] as string;
+  const typed = useSettled([
+    ...new Set(
+      environments.flatMap(({ prefixes }) =>
+        prefixes.map((prefix) => prefix.replace(/[^/]*$/, "")),
+      ),
+    ),
+  ]);
+  const folders = useCall("prefixSuggestions", { typed }).data ?? [];
+  return (
+    <fieldset class="wide edits">
+      <legend>Environments, in the order of promotion</legend>
+      <small>
+        List the prefixes as you give them to <code>render</code>: a later one overrides an earlier
+        one.
+      </small>
+      {environments.map((environment, at) => (
+        <EnvironmentRow
+          key={at}
+          environment={environment}
+          position={at + 1}
+          suggestions={suggestionsFor(environment, { application, environments, folders })}
+          onChange={(changed) => onChange({ environments: environments.with(at, changed) })}
+          onRemove={() => onChange({ environments: environments.toSpliced(at, 1) })}
+        />
+      ))}
+      <button
+        type="button"
+        class="quiet whole"
+        onClick={() => onChange({ environments: [...environments, { name: "", prefixes: [] }] })}
+      >
+        Add an environment
+      </button>
+      <datalist id="existing-prefixes">
+        {folders.map((folder) => (
+          <option value={folder} />
+        ))}
+      </datalist>
+    </fieldset>
+  );
+}
+
+const fields: readonly Field[] = [
+  {
+    name: "format",
+    label: "Format that the machines get",
+    input: ["json", "yaml", "properties", "env", "raw"],
+  },
+  { name: "environments", label: "Environments", Input: EnvironmentsInput },
+];
+
+export function DeclareButton({ class: style }: { class?: string }) {
+  if (!mayDeclare()) return null;
+  const environments = ["staging", "prod"].map((name) => ({ name, prefixes: [] }));
+  return (
+    <Action
+      action="declareApplication"
+      args={{ name: "", environments, format: "json", modRevision: 0 }}
+      title="Declare an application"
+      fields={[{ name: "name", label: "Name", placeholder: "such as shop" }, ...fields]}
+      needsPreview
+      class={style}
+      onDone={({ name }) => (location.hash = linkTo("applications", { name: name as string }))}
+    />
+  );
+}
+
+export function EditDefinitionButton(props: {
+  name: string;
+  definitionKey: string;
+  definition: Definition;
+  modRevision: number;
+}) {
+  const { name, definitionKey, definition, modRevision } = props;
+  return (
+    <Action
+      action="declareApplication"
+      args={{ name, environments: definition.environments, format: definition.format, modRevision }}
+      writes={[definitionKey]}
+      title={`Edit the definition of ${name}`}
+      verb="Save"
+      fields={fields}
+      needsPreview
+    >
+      Edit definition
+    </Action>
+  );
+}

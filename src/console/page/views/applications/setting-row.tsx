@@ -1,0 +1,243 @@
+// One setting in every environment, and the details of its stored keys.
+import { useState } from "preact/hooks";
+import type { ShownApplication as Application, ShownTable } from "../../../server/index.ts";
+import { Action } from "../../components/action-dialog.tsx";
+import { Icon, KeyLink, Pending } from "../../components/basics.tsx";
+import { DeliveryLink } from "../../components/delivery.tsx";
+import { useLastChanges } from "../../components/last-change.tsx";
+import { openOnce, openRow, RowEditor } from "../../components/row-editor.tsx";
+import { ShowButton } from "../../components/secrets.tsx";
+import { HelpText } from "../../components/setting-help.tsx";
+import { breakable, ShortValue } from "../../components/short-value.tsx";
+import { announceError } from "../../components/toast.tsx";
+import { WaitingMark } from "../../components/waiting.tsx";
+import { useCall } from "../../loading.ts";
+import { mayWriteOrRequest } from "../../rights.ts";
+import { isEdited, openRows } from "../../row-edits.ts";
+import { MarkButton } from "./mark-button.tsx";
+
+export type Row = ShownTable["rows"][number];
+type Cell = Row["cells"][number];
+type SetCell = Extract<Cell, { state: "set" }>;
+
+/** Why the stored value of a key does not fit the schema. */
+export type Failures = ReadonlyMap<string, string>;
+
+const shownSecretCharactersMax = 200;
+
+export const isUnexpected = (row: Row): boolean =>
+  row.comparison === "different" && !row.differsOnPurpose;
+
+/** The key that gives a cell its value, and the one that would override it. */
+export const keysOf = (cell: Cell): string[] =>
+  cell.state === "set" && cell.key !== cell.ownKey ? [cell.key, cell.ownKey] : [cell.ownKey];
+
+interface RowProps {
+  readonly application: Application;
+  readonly row: Row;
+  readonly failures: Failures;
+}
+
+export function SettingRow({ application, row, failures }: RowProps) {
+  const [isOpen, setOpen] = useState(false);
+  const { name, help, cells } = row;
+  return (
+    <>
+      <tr class={isOpen ? "open" : undefined}>
+        <th scope="row">
+          <button class="entry" data-stop aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+            <Icon name="chevron" />
+            <span class="key">{breakable(name)}</span>
+          </button>
+          {isUnexpected(row) && <span class="badge accent">differs</span>}
+          {row.differsOnPurpose && row.comparison === "different" && (
+            <span class="badge neutral">on purpose</span>
+          )}
+          {help?.description !== undefined && !isOpen && (
+            <small class="help">{help.description}</small>
+          )}
+        </th>
+        {cells.map((cell, at) => (
+          <SettingCell
+            row={row}
+            cell={cell}
+            environment={application.table.environments[at]!.name}
+            failures={failures}
+          />
+        ))}
+      </tr>
+      {isOpen && <Details application={application} row={row} />}
+    </>
+  );
+}
+
+/** The page has a secret only while it is shown. */
+function Secret({ cell, label }: { cell: SetCell; label: string }) {
+  const [isShown, setShown] = useState(false);
+  const loaded = useCall(
+    "rowDraft",
+    { key: cell.key },
+    { isEnabled: isShown, version: cell.revision },
+  );
+  const text = isShown ? loaded.data?.text : undefined;
+  const value =
+    text === undefined
+      ? undefined
+      : {
+          text: text.slice(0, shownSecretCharactersMax),
+          size: text.length,
+          isCut: text.length > shownSecretCharactersMax,
+          isBinary: false,
+        };
+  return (
+    <>
+      <div class="content">
+        <ShortValue value={value} />
+        {loaded.error !== undefined && <small role="alert">{loaded.error}</small>}
+      </div>
+      <ShowButton name={label} isShown={isShown} onToggle={() => setShown(!isShown)} />
+    </>
+  );
+}
+
+function Value({ row, cell, label }: { row: Row; cell: Cell; label: string }) {
+  if (cell.state === "set" && cell.value === undefined) return <Secret cell={cell} label={label} />;
+  const defaultText = row.help?.defaultText;
+  return (
+    <div class="content">
+      {cell.state === "set" && <ShortValue value={cell.value} />}
+      {cell.state === "not-readable" && <i class="muted">not readable</i>}
+      {cell.state === "absent" && cell.isMissing && (
+        <span class="badge warn">required, but not set</span>
+      )}
+      {cell.state === "absent" && !cell.isMissing && (
+        <i class="muted">
+          not set{defaultText !== undefined && `, default ${defaultText.slice(0, 40)}`}
+        </i>
+      )}
+    </div>
+  );
+}
+
+function SettingCell({
+  row,
+  cell,
+  environment,
+  failures,
+}: Omit<RowProps, "application"> & { cell: Cell; environment: string }) {
+  const { ownKey } = cell;
+  const [takesFocus, setTakesFocus] = useState(false);
+  const edit = openRows.value.find(({ key }) => key === ownKey);
+  const label = `${row.name} in ${environment}`;
+  const inheritedFrom = cell.state === "set" ? cell.inheritedFrom : undefined;
+  const failure = cell.state === "set" ? failures.get(cell.key) : undefined;
+  const open = (): void => {
+    setTakesFocus(true);
+    const empty = { encoding: "text", text: "" } as const;
+    if (cell.state === "set") openRow(ownKey, cell.key).catch(announceError);
+    else
+      openOnce({
+        key: ownKey,
+        modRevision: 0,
+        ...empty,
+        opened: { ...empty, lease: "" },
+        help: row.help,
+      });
+  };
+  const classes = [
+    inheritedFrom !== undefined && "inherited",
+    cell.differsFromPrevious && isUnexpected(row) && "differs",
+    edit !== undefined && isEdited(edit) && "edited",
+  ];
+  return (
+    <td data-label={environment} class={classes.filter(Boolean).join(" ")}>
+      {edit === undefined ? (
+        <div class="cell">
+          <Value row={row} cell={cell} label={label} />
+          {cell.state !== "not-readable" && mayWriteOrRequest(ownKey) && (
+            <button
+              class="quiet pencil"
+              aria-label={`Change ${label}`}
+              title={`Change ${ownKey}`}
+              onClick={open}
+            >
+              <Icon name="edit" />
+            </button>
+          )}
+        </div>
+      ) : (
+        <RowEditor
+          edit={edit}
+          isStale={cell.state === "set" && cell.key === ownKey && cell.revision > edit.modRevision}
+          takesFocus={takesFocus}
+        />
+      )}
+      {inheritedFrom !== undefined && (
+        <small class="origin">
+          {edit ? "overrides" : "from"} {inheritedFrom}
+        </small>
+      )}
+      {failure !== undefined && edit === undefined && (
+        <small class="failure">It {failure.replace(/[^?]$/, "$&.")}</small>
+      )}
+      {keysOf(cell).map((key) => (
+        <WaitingMark name={key} />
+      ))}
+    </td>
+  );
+}
+
+function Details({ application, row }: Omit<RowProps, "failures">) {
+  const stored = row.cells.filter((cell) => cell.state === "set");
+  const keys = [...new Set(stored.map(({ key }) => key))];
+  const loaded = useCall(
+    "lastChanges",
+    { keys },
+    { version: stored.map(({ revision }) => revision) },
+  );
+  const showLastChange = useLastChanges(loaded.data ?? []);
+  return (
+    <tr class="details">
+      <td>
+        <div class="edits">
+          {row.help && <HelpText help={row.help} />}
+          <MarkButton
+            application={application}
+            setting={row.name}
+            differsOnPurpose={row.differsOnPurpose}
+          />
+          {loaded.error !== undefined && <Pending {...loaded} />}
+        </div>
+      </td>
+      {row.cells.map((cell, at) => {
+        const environment = application.table.environments[at]!.name;
+        if (cell.state !== "set") return <td />;
+        const version = loaded.data?.find(({ key }) => key === cell.key);
+        return (
+          <td data-label={environment}>
+            <div class="edits">
+              <KeyLink name={cell.key} />
+              {version && showLastChange(version)}
+              <div class="row links">
+                <DeliveryLink selection={{ key: cell.key }} revision={cell.revision} />
+                {cell.inheritedFrom === undefined && (
+                  <Action
+                    action="remove"
+                    args={{ selection: { key: cell.key } }}
+                    writes={[cell.key]}
+                    title={`Delete ${cell.key}`}
+                    aria-label={`Delete ${row.name} in ${environment}`}
+                    class="quiet danger"
+                    isDangerous
+                  >
+                    Delete
+                  </Action>
+                )}
+              </div>
+            </div>
+          </td>
+        );
+      })}
+    </tr>
+  );
+}

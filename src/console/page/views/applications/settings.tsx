@@ -1,0 +1,282 @@
+// The table of an application's settings by environment, with its filters.
+import { useEffect, useMemo, useState } from "preact/hooks";
+import type {
+  MachineSummary,
+  ShownApplication as Application,
+  ShownTable,
+} from "../../../server/index.ts";
+import { Action } from "../../components/action-dialog.tsx";
+import { Choice, counted, KeyLink } from "../../components/basics.tsx";
+import { EnvironmentName } from "../../components/effects.tsx";
+import { respellInEditor } from "../../components/fields.tsx";
+import { requestsFor, waiting } from "../../components/waiting.tsx";
+import { useCall } from "../../loading.ts";
+import { mayWriteOrRequest } from "../../rights.ts";
+import { bound, changeSettings, linkTo, setting } from "../../route.ts";
+import { editedRows, openRows } from "../../row-edits.ts";
+import { valueField } from "../key-panel.tsx";
+import { MachineCount } from "./machines.tsx";
+import { type Failures, isUnexpected, keysOf, type Row, SettingRow } from "./setting-row.tsx";
+
+/** Drawing thousands of rows at once would freeze the tab. */
+const rowsAtOnce = 100;
+const fittingColumnsMax = 4;
+
+function mentions({ name, cells }: Row, text: string): boolean {
+  const includes = (whole = ""): boolean => whole.toLowerCase().includes(text);
+  return includes(name) || cells.some((cell) => cell.state === "set" && includes(cell.value?.text));
+}
+
+/** Checks the stored values after the table has been shown, and again whenever one of them changes. */
+function useFailures({ name, table }: Application) {
+  const version = useMemo(
+    () => [
+      table.schema,
+      table.rows
+        .flatMap(({ cells }) => cells.map((cell) => cell.state === "set" && cell.revision))
+        .join(),
+    ],
+    [table],
+  );
+  const loaded = useCall(
+    "applicationCheck",
+    { name },
+    { isEnabled: table.schema.state === "fine", version },
+  );
+  const failures: Failures = useMemo(
+    () => new Map(loaded.data?.failed.map(({ key, reason }) => [key, reason])),
+    [loaded.data],
+  );
+  return { ...loaded, failures };
+}
+
+function useFilters({ rows }: ShownTable, failures: Failures) {
+  return useMemo(() => {
+    const hasProblem = ({ cells }: Row): boolean =>
+      cells.some((cell) => (cell.state === "set" ? failures.has(cell.key) : cell.isMissing));
+    const isRequested = ({ cells }: Row): boolean =>
+      cells.flatMap(keysOf).some((key) => requestsFor(key).length > 0);
+    return {
+      All: rows,
+      Differences: rows.filter(isUnexpected),
+      Problems: rows.filter(hasProblem),
+      Requested: rows.filter(isRequested),
+    };
+  }, [rows, failures, waiting.value]);
+}
+
+export function Settings({
+  application,
+  machines,
+}: {
+  application: Application;
+  machines: readonly MachineSummary[];
+}) {
+  const { table } = application;
+  const check = useFailures(application);
+  const filters = useFilters(table, check.failures);
+  const names = Object.keys(filters) as (keyof typeof filters)[];
+  const show = names.find((name) => name === setting("show")) ?? "All";
+  const offered = names.filter(
+    (name) => name === show || name === "All" || filters[name].length > 0,
+  );
+  const labelOf = (name: typeof show): string =>
+    `${name} ${filters[name].length.toLocaleString("en")}`;
+  const text = setting("text").toLowerCase();
+  const rows = text === "" ? filters[show] : filters[show].filter((row) => mentions(row, text));
+  // A row that was only opened must not show its secret again when the user comes back.
+  useEffect(() => () => void (openRows.value = editedRows.value), []);
+  return (
+    <>
+      <Notices application={application} />
+      <div class="row">
+        <input
+          class="grow"
+          type="search"
+          aria-label="Search settings"
+          placeholder="Search settings"
+          aria-keyshortcuts="/"
+          {...bound("text")}
+        />
+        <Choice
+          label="Show"
+          options={offered.map(labelOf)}
+          chosen={labelOf(show)}
+          onChoice={(label) =>
+            changeSettings({ show: offered.find((name) => labelOf(name) === label)! })
+          }
+        />
+        <NewSettingButton table={table} />
+      </div>
+      <Table
+        key={show + text}
+        application={application}
+        rows={rows}
+        machines={machines}
+        failures={check.failures}
+      />
+      <small>
+        <SchemaRemark
+          application={application}
+          uncheckedCount={check.data?.uncheckedCount}
+          error={check.error}
+        />
+        {!table.isSmall && " Press Refresh to see newer changes."}
+      </small>
+    </>
+  );
+}
+
+function NewSettingButton({ table: { environments } }: { table: ShownTable }) {
+  const prefix = environments.map(({ prefixes }) => prefixes.at(-1)!).find(mayWriteOrRequest);
+  if (prefix === undefined) return null;
+  return (
+    <Action
+      action="put"
+      args={{ key: prefix, text: "", encoding: "text", lease: "", modRevision: 0 }}
+      writes={[prefix]}
+      title="Create a setting"
+      fields={[{ name: "key", label: "Key" }, valueField]}
+      respell={respellInEditor}
+      aria-keyshortcuts="n"
+    >
+      New setting
+    </Action>
+  );
+}
+
+function Notices({ application: { table, schemaKey } }: { application: Application }) {
+  const { environments, schema, rows, rowCount } = table;
+  const tooLarge = new Set(
+    environments.flatMap(({ unread }) =>
+      unread.filter(({ why }) => why === "too-large").map(({ prefix }) => prefix),
+    ),
+  );
+  return (
+    <>
+      {environments
+        .filter(({ refusal }) => refusal !== undefined)
+        .map(({ name, refusal }) => (
+          <p class="notice bad">
+            <code>render</code> refuses to write the file of <b>{name}</b>: {refusal}.
+          </p>
+        ))}
+      {schema.problem !== undefined && (
+        <p class="notice warn">
+          Nothing is checked, because <KeyLink name={schemaKey} /> cannot be used: {schema.problem}.
+        </p>
+      )}
+      {tooLarge.size > 0 && (
+        <p class="notice warn">
+          Too large to read here: <span class="key">{[...tooLarge].join(", ")}</span>
+        </p>
+      )}
+      {rowCount > rows.length && (
+        <p class="notice warn">
+          Only the first {rows.length.toLocaleString("en")} of {counted(rowCount, "setting")} are
+          listed. Find the others under <a href="#keys">Keys</a>.
+        </p>
+      )}
+    </>
+  );
+}
+
+function SchemaRemark(props: {
+  application: Application;
+  uncheckedCount: number | undefined;
+  error: string | undefined;
+}) {
+  const { application, uncheckedCount = 0, error } = props;
+  const { schemaKey, table } = application;
+  if (table.schema.state === "broken") return null;
+  if (table.schema.state === "not-readable")
+    return <>Nothing is checked, because you may not read this application's schema.</>;
+  if (table.schema.state === "fine")
+    return (
+      <>
+        Changes are checked against <a href={linkTo("keys", { key: schemaKey })}>the schema</a>.
+        {uncheckedCount > 0 && ` ${counted(uncheckedCount, "stored value")} could not be checked.`}
+        {error !== undefined && ` The stored values could not be checked. ${error}`}
+      </>
+    );
+  return (
+    <>
+      Nothing is checked, because this application has no schema.{" "}
+      <Action
+        action="put"
+        args={{ key: schemaKey, text: "", encoding: "text", lease: "", modRevision: 0 }}
+        writes={[schemaKey]}
+        title="Add a JSON Schema"
+        fields={[valueField]}
+        needsPreview
+        class="quiet"
+      />
+    </>
+  );
+}
+
+interface TableProps {
+  readonly application: Application;
+  readonly rows: readonly Row[];
+  readonly machines: readonly MachineSummary[];
+  readonly failures: Failures;
+}
+
+function Table({ application, rows, machines, failures }: TableProps) {
+  const { name, table } = application;
+  const [shownCount, setShownCount] = useState(rowsAtOnce);
+  // The machines are polled, and the rows must not be drawn again each time.
+  const body = useMemo(
+    () =>
+      rows
+        .slice(0, shownCount)
+        .map((row) => (
+          <SettingRow key={row.id} application={application} row={row} failures={failures} />
+        )),
+    [table, rows, shownCount, failures],
+  );
+  const isWide = table.environments.length > fittingColumnsMax;
+  return (
+    <div class={isWide ? "card matrix wide" : "card matrix"}>
+      <table class="settings" aria-label={`Settings of ${name}`}>
+        <thead>
+          <tr>
+            <th scope="col">Setting</th>
+            {table.environments.map((environment, at) => (
+              <th scope="col">
+                <EnvironmentName
+                  name={environment.name}
+                  isLast={at === table.environments.length - 1}
+                />
+                <span class="prefixes">
+                  {environment.prefixes.map((prefix) => (
+                    <a class="key" href={linkTo("keys", { prefix })}>
+                      {prefix}
+                      {environment.emptyPrefixes.includes(prefix) && " (empty)"}
+                    </a>
+                  ))}
+                </span>
+                <MachineCount
+                  summary={machines.find((each) => each.environment === environment.name)}
+                />
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>{body}</tbody>
+      </table>
+      {rows.length === 0 && (
+        <p class="empty">
+          {table.rows.length === 0
+            ? "There are no settings here that you may read."
+            : "No setting matches."}
+        </p>
+      )}
+      {rows.length > shownCount && (
+        <button class="more" data-stop onClick={() => setShownCount(shownCount + 2 * rowsAtOnce)}>
+          Show more: {counted(rows.length - shownCount, "setting")} left
+        </button>
+      )}
+    </div>
+  );
+}

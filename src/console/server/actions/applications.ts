@@ -1,0 +1,147 @@
+// Declaring an application, and remembering the settings that differ on purpose. Both write only its definition.
+import { equalBytes, errorText } from "../../../base/index.ts";
+import type { Pair } from "../../../client/index.ts";
+import {
+  type Definition,
+  definitionKeyOf,
+  encodeDefinition,
+  type Environment,
+  parseDefinition,
+  settingNameOf,
+  whyInvalidName,
+} from "../../../configuration/applications/index.ts";
+import {
+  commit,
+  currentOf,
+  keysWrittenSince,
+  mayHideKeys,
+  type Permissions,
+} from "../../../configuration/history/index.ts";
+import { OperationError } from "../../../connection/index.ts";
+import { textOf, unescaped } from "../../../values/index.ts";
+import { shown } from "../applications/table.ts";
+import { type Context, currentRevision } from "../context.ts";
+import { permissionsOf } from "../permissions.ts";
+import { describeChanges, recipeOf } from "./key-changes.ts";
+import { type Plan, waitingFor } from "./plan.ts";
+
+export interface Declaration {
+  readonly name: string;
+  /** The form always has an empty prefix to type into, and may have an empty environment. */
+  readonly environments: readonly Environment[];
+  readonly format: Definition["format"];
+  /** The revision of the definition that was edited; 0 for a new application. */
+  readonly modRevision: number;
+  readonly at?: number;
+}
+
+export interface Marking {
+  readonly name: string;
+  /** A key without its prefix. */
+  readonly setting: string;
+  readonly differs: boolean;
+  readonly at?: number;
+}
+
+interface StoredDefinition {
+  readonly key: Uint8Array;
+  readonly pair: Pair | undefined;
+  readonly at: number;
+  readonly permissions: Permissions | undefined;
+}
+
+async function readDefinition(
+  context: Context,
+  args: { name: string; at?: number },
+): Promise<StoredDefinition> {
+  const key = Buffer.from(definitionKeyOf(args.name));
+  const at = args.at ?? (await currentRevision(context, { from: key }));
+  const pair = await context.etcd.get(key, { revision: at, signal: context.signal });
+  return { key, pair, at, permissions: await permissionsOf(context) };
+}
+
+function planDefinition(
+  { etcd }: Context,
+  { key, pair, at, permissions }: StoredDefinition,
+  value: Uint8Array,
+): Plan {
+  const isSame = pair !== undefined && equalBytes(pair.bytes, value);
+  const changes = isSame ? [] : [{ key, current: currentOf(pair), wanted: { value, lease: 0n } }];
+  return {
+    ...describeChanges(changes, permissions),
+    at,
+    changedKeys: () => keysWrittenSince(etcd, changes, at),
+    recipe: recipeOf(changes),
+    run: () => commit(etcd, { writes: [{ key, value, replaces: pair?.modRevision ?? 0 }] }),
+  };
+}
+
+/** A prefix without keys is often a typing error. */
+async function prefixWarnings(
+  { etcd, signal }: Context,
+  environments: readonly Environment[],
+  permissions: Permissions | undefined,
+): Promise<string[]> {
+  const warnings: string[] = [];
+  for (const prefix of new Set(environments.flatMap(({ prefixes }) => prefixes))) {
+    if (mayHideKeys({ prefix }, permissions))
+      warnings.push(`You may not read all of ${shown(prefix)}`);
+    else if ((await etcd.count({ prefix }, { signal })) === 0)
+      warnings.push(`No key begins with ${shown(prefix)}`);
+  }
+  return warnings;
+}
+
+const unfinished = (problem: string): Plan => waitingFor(`This cannot be saved yet: ${problem}.`);
+
+async function declareApplication(context: Context, args: Declaration): Promise<Plan> {
+  const environments = args.environments
+    .map(({ name, prefixes }) => ({ name, prefixes: prefixes.filter((prefix) => prefix !== "") }))
+    .filter(({ name, prefixes }) => name !== "" || prefixes.length > 0);
+  const bare = environments.find(({ prefixes }) => prefixes.length === 0);
+  if (args.name === "") return waitingFor("Enter the application's name.");
+  const invalid = whyInvalidName(args.name);
+  if (invalid !== undefined) return unfinished(invalid);
+  if (bare !== undefined) return waitingFor(`Enter a prefix for ${bare.name}.`);
+  const stored = await readDefinition(context, args);
+  if ((stored.pair?.modRevision ?? 0) !== args.modRevision)
+    throw new Error(
+      args.modRevision === 0
+        ? `An application named ${args.name} already exists.`
+        : "Somebody changed this definition after you opened it. Close this dialog, and edit it again.",
+    );
+  let value: Uint8Array;
+  try {
+    value = encodeDefinition({ environments, format: args.format }, stored.pair?.bytes);
+  } catch (error) {
+    if (!(error instanceof OperationError)) throw error;
+    return unfinished(errorText(error));
+  }
+  return {
+    ...planDefinition(context, stored, value),
+    prompt:
+      "A definition affects only the console and its checks. It changes nothing that a machine gets.",
+    warnings: await prefixWarnings(context, environments, stored.permissions),
+  };
+}
+
+async function markDifference(context: Context, args: Marking): Promise<Plan> {
+  const stored = await readDefinition(context, args);
+  if (stored.pair === undefined) throw new Error(`The application ${args.name} no longer exists.`);
+  const definition = parseDefinition(stored.pair.bytes);
+  if ("problem" in definition)
+    throw new Error(`The definition cannot be read, because ${definition.problem}.`);
+  const setting = textOf(unescaped(args.setting));
+  if (setting === undefined) throw new Error("The name of this setting is not UTF-8 text.");
+  const name = settingNameOf(definition, setting);
+  const others = definition.differ.filter((each) => settingNameOf(definition, each) !== name);
+  const differ = args.differs ? [...others, setting] : others;
+  return {
+    ...planDefinition(context, stored, encodeDefinition({ differ }, stored.pair.bytes)),
+    prompt: args.differs
+      ? "This setting will not count as a difference, and will be promoted only if somebody ticks it."
+      : "This setting will count as a difference again, and can be selected together with the others.",
+  };
+}
+
+export const applicationActions = { declareApplication, markDifference };

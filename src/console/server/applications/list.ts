@@ -1,0 +1,73 @@
+// The list of applications. It comes at once, and the counts of each application follow.
+import { applicationsPrefix, definitionKeyOf } from "../../../configuration/applications/index.ts";
+import { missingGrants } from "../../../configuration/requests/index.ts";
+import type { Context } from "../context.ts";
+import { grantedRanges } from "../permissions.ts";
+import { knownApplications } from "./known.ts";
+import { Machines } from "./machines.ts";
+import { applicationOf, shown, tableOf } from "./table.ts";
+
+const applicationsMax = 20;
+
+/** One page of the applications whose name contains the text. */
+export async function applications(
+  context: Context,
+  { text, start }: { text: string; start: number },
+) {
+  const known = await knownApplications(context);
+  const all = [...known.applications, ...known.invalid].toSorted((a, b) =>
+    a.name < b.name ? -1 : 1,
+  );
+  const matches = all.filter(({ name }) => name.toLowerCase().includes(text.toLowerCase()));
+  const isGranted = grantedRanges(applicationsPrefix, known.permissions).length > 0;
+  return {
+    items: matches.slice(start, start + applicationsMax).map((each) => ({
+      name: each.name,
+      definitionKey: shown(definitionKeyOf(each.name)),
+      problem: "problem" in each ? each.problem : undefined,
+      environments: ("problem" in each ? [] : each.definition.environments).map(
+        ({ name, prefixes }) => ({
+          name,
+          prefixes: prefixes.map(shown),
+        }),
+      ),
+    })),
+    pageLength: applicationsMax,
+    matchCount: matches.length,
+    count: all.length,
+    missingGrants: isGranted
+      ? undefined
+      : missingGrants("seeApplications", new Uint8Array(), known.permissions),
+  };
+}
+
+/** Yields the counts of one application after another. `machines` is undefined if the user may read no reports. */
+export async function* applicationSummaries(
+  context: Context,
+  { names }: { names: readonly string[] },
+) {
+  let read: { at: number; machines: Machines | undefined } | undefined;
+  for (const name of names.slice(0, applicationsMax)) {
+    const found = await applicationOf(context, name);
+    if (found === undefined || "problem" in found) continue;
+    read ??= { at: found.revision, machines: await Machines.read(context, found.revision) };
+    const table = await tableOf(context, found, read.at);
+    yield {
+      name,
+      settingCount: table.rows.length,
+      unexpectedCount: table.unexpectedCount,
+      isComplete: table.isComplete,
+      refused: table.environments
+        .filter(({ refusal }) => refusal !== undefined)
+        .map(({ environment }) => environment.name),
+      machines: await read.machines?.of(found.definition),
+    };
+  }
+}
+
+/** Null if the user may read no reports, or there is no such application. */
+export async function applicationMachines(context: Context, { name }: { name: string }) {
+  const found = await applicationOf(context, name);
+  if (found === undefined || "problem" in found) return null;
+  return (await (await Machines.read(context, found.revision))?.of(found.definition)) ?? null;
+}

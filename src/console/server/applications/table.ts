@@ -1,0 +1,209 @@
+// An application's settings by environment, as a machine would get them.
+import { equalBytes } from "../../../base/index.ts";
+import {
+  type Application,
+  type Cell,
+  checkChanges,
+  definitionKeyOf,
+  type Environment,
+  helpOf,
+  missingSettings,
+  readApplication,
+  readTable,
+  type Row,
+  schemaKeyOf,
+  type SettingsTable,
+  type StoredSchema,
+} from "../../../configuration/applications/index.ts";
+import { escapeBytes, shortValue, unescaped } from "../../../values/index.ts";
+import type { Context } from "../context.ts";
+import { storedVersionOf } from "../reads/stored-version.ts";
+import { withTimes } from "../reads/times.ts";
+import { looksSecret, type WriteOnlyRule } from "../secrets.ts";
+import { knownApplications, schemaOf } from "./known.ts";
+
+const settingsMax = 10_000;
+/** A table with more cells or bytes than this is too expensive to read again every few seconds. */
+const polledCellsMax = 2000;
+const polledBytesMax = 1024 * 1024;
+const askedKeysMax = 20;
+
+/** A definition has plain text, and the page names keys with escapes. */
+export const shown = (text: string): string => escapeBytes(Buffer.from(text));
+
+/** Undefined if the application does not exist, or the user may not read its definition. */
+export async function applicationOf(context: Context, name: string) {
+  const { permissions } = await knownApplications(context);
+  return readApplication(context.etcd, name, { permissions, signal: context.signal });
+}
+
+export async function tableOf(
+  context: Context,
+  { definition }: Application,
+  at: number,
+): Promise<SettingsTable> {
+  const { permissions } = await knownApplications(context);
+  return readTable(context.etcd, definition, { at, permissions, signal: context.signal });
+}
+
+interface CellFacts {
+  readonly environment: Environment;
+  readonly keyName: string;
+  readonly isMissing: boolean;
+  readonly isWriteOnly: WriteOnlyRule;
+}
+
+/** `ownKey` is the key in the environment's last prefix, which an edit writes. */
+function shownCell(cell: Cell, { environment, keyName, isMissing, isWriteOnly }: CellFacts) {
+  const last = environment.prefixes.at(-1)!;
+  if (cell.state !== "set") return { state: cell.state, ownKey: shown(last + keyName), isMissing };
+  const key = escapeBytes(cell.key);
+  return {
+    state: cell.state,
+    key,
+    ownKey: cell.isInherited ? shown(last + cell.keyName) : key,
+    inheritedFrom: cell.isInherited ? shown(cell.prefix) : undefined,
+    revision: cell.modRevision,
+    /** Undefined for a secret. */
+    value: looksSecret(cell.key, cell.value, isWriteOnly) ? undefined : shortValue(cell.value),
+  };
+}
+
+/** Returns true only if they are known to differ. */
+function areDifferent(one: Cell, other: Cell): boolean {
+  if (one.state === "set" && other.state === "set") return !equalBytes(one.value, other.value);
+  return (
+    one.state !== other.state && one.state !== "not-readable" && other.state !== "not-readable"
+  );
+}
+
+/** Adds a row for each required setting that no environment has. */
+function withMissing({ definition }: Application, table: SettingsTable, stored: StoredSchema) {
+  const missing = table.environments.map(
+    (effective) =>
+      (stored.state === "fine" && missingSettings(stored.schema, definition, effective)) || [],
+  );
+  const rows = new Map(table.rows.map((row) => [row.name, row]));
+  const cells = table.environments.map(({ unread }): Cell => ({
+    state: unread.length === 0 ? "absent" : "not-readable",
+  }));
+  const comparison = table.isComplete ? "same" : "unknown";
+  for (const setting of missing.flat())
+    if (!rows.has(setting.name))
+      rows.set(setting.name, {
+        ...setting,
+        cells,
+        comparison,
+        differsOnPurpose: false,
+        isFile: false,
+      });
+  return {
+    rows: [...rows.values()].toSorted((a, b) => (a.name < b.name ? -1 : 1)),
+    missingNames: missing.map((settings) => new Set(settings.map(({ name }) => name))),
+  };
+}
+
+function isSmall({ rows, environments }: SettingsTable): boolean {
+  if (rows.length * environments.length > polledCellsMax) return false;
+  const sizes = rows.flatMap(({ cells }) =>
+    cells.map((cell) => (cell.state === "set" ? cell.value.length : 0)),
+  );
+  return sizes.reduce((sum, size) => sum + size, 0) <= polledBytesMax;
+}
+
+async function shownTable(context: Context, application: Application, at: number) {
+  const { definition } = application;
+  const { isWriteOnly } = await knownApplications(context);
+  const [table, stored] = await Promise.all([
+    tableOf(context, application, at),
+    schemaOf(context, application.name),
+  ]);
+  const { rows, missingNames } = withMissing(application, table, stored);
+  const rowOf = ({ name, keyName, path, cells, comparison, differsOnPurpose }: Row) => ({
+    id: name,
+    name: shown(keyName),
+    comparison,
+    differsOnPurpose,
+    help: stored.state === "fine" ? helpOf(stored.schema, definition, path) : undefined,
+    cells: cells.map((cell, column) => ({
+      differsFromPrevious: column > 0 && areDifferent(cells[column - 1]!, cell),
+      ...shownCell(cell, {
+        environment: definition.environments[column]!,
+        keyName,
+        isMissing: missingNames[column]!.has(name),
+        isWriteOnly,
+      }),
+    })),
+  });
+  return {
+    definition,
+    environments: table.environments.map(({ environment, unread, emptyPrefixes, refusal }) => ({
+      name: environment.name,
+      prefixes: environment.prefixes.map(shown),
+      unread: unread.map(({ prefix, why }) => ({ prefix: shown(prefix), why })),
+      emptyPrefixes: emptyPrefixes.map(shown),
+      refusal,
+    })),
+    schema: {
+      state: stored.state,
+      problem: stored.state === "broken" ? stored.problem : undefined,
+      revision: application.schemaRevision,
+    },
+    rows: rows.slice(0, settingsMax).map(rowOf),
+    rowCount: rows.length,
+    isSmall: isSmall(table),
+  };
+}
+
+export type ShownTable = Awaited<ReturnType<typeof shownTable>>;
+
+/** Null if there is no such application that the user may read. It has a `problem` or a `table`. */
+export async function application(context: Context, { name }: { name: string }) {
+  const found = await applicationOf(context, name);
+  if (found === undefined) return null;
+  return {
+    name,
+    definitionKey: shown(definitionKeyOf(name)),
+    schemaKey: shown(schemaKeyOf(name)),
+    modRevision: found.modRevision,
+    problem: "problem" in found ? found.problem : undefined,
+    table: "problem" in found ? undefined : await shownTable(context, found, found.revision),
+  };
+}
+
+/** An application whose definition can be read. */
+export type ShownApplication = NonNullable<Awaited<ReturnType<typeof application>>> & {
+  readonly table: ShownTable;
+};
+
+/** The stored values that do not fit the schema, as after an override or a change of the schema. */
+export async function applicationCheck(context: Context, { name }: { name: string }) {
+  const found = await applicationOf(context, name);
+  if (found === undefined || "problem" in found) return { failed: [], uncheckedCount: 0 };
+  const known = await knownApplications(context);
+  const table = await tableOf(context, found, found.revision);
+  const settings = table.environments.flatMap((effective) => [...effective.settings.values()]);
+  const changes = new Map(
+    settings.map(({ key, value }) => [escapeBytes(key), { key, wanted: { value } }]),
+  );
+  const options = { at: found.revision, permissions: known.permissions, signal: context.signal };
+  const check = await checkChanges(context.etcd, known, [...changes.values()], options);
+  const keys = check.keys.filter((each) => each.application === name);
+  return {
+    failed: keys
+      .flatMap((each) =>
+        each.outcome === "failed" ? [{ key: escapeBytes(each.key), reason: each.reason }] : [],
+      )
+      .slice(0, settingsMax),
+    uncheckedCount: keys.filter(({ outcome }) => outcome === "not-checked").length,
+  };
+}
+
+/** The last change of each of the keys that exists. */
+export async function lastChanges(context: Context, { keys }: { keys: readonly string[] }) {
+  const { etcd, signal } = context;
+  const pairs = await Promise.all(
+    keys.slice(0, askedKeysMax).map((key) => etcd.get(unescaped(key), { signal })),
+  );
+  return withTimes(context, pairs.filter((pair) => pair !== undefined).map(storedVersionOf));
+}

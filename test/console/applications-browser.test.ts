@@ -1,0 +1,150 @@
+// A releaser at a desk and a developer on a phone work on an application in Chromium.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Locator, Page } from "playwright-core";
+import { assertAccessible, launchBrowser, openPage, screenshot } from "../browser.ts";
+import { type Office, startOffice } from "./office.ts";
+import { schemaKey, schemaWith, settings, shopTeam } from "./shop.ts";
+import { passwordOf } from "./team.ts";
+import { button, card, confirm, dialog, field, link, press, sees } from "./test-console.ts";
+
+interface Scene extends Office {
+  readonly developer: Page;
+  readonly releaser: Page;
+}
+
+const markup = "<img src=x onerror=alert(1)>";
+
+const row = (page: Page, name: string): Locator =>
+  page.getByRole("row").filter({ has: button(page, name) });
+
+async function inspect(page: Page, picture?: string): Promise<void> {
+  await page.locator("[aria-busy=true]").first().waitFor({ state: "detached" });
+  if (picture !== undefined) await screenshot(page, picture);
+  await assertAccessible(page);
+  assert.ok(await page.evaluate("document.documentElement.scrollWidth <= innerWidth"));
+}
+
+async function declares({ releaser, developer, write }: Scene): Promise<void> {
+  await sees(releaser, "Recent changes");
+  await press(button(releaser, "Declare an application"));
+  await field(releaser, "Name").fill("shop");
+  for (const [at, name] of ["staging", "prod"].entries())
+    for (const prefix of [`${name}/shop/`, "common/shop/"])
+      await press(button(releaser, `Add ${prefix} to environment ${at + 1}`));
+  await sees(dialog(releaser), "It changes nothing that a machine gets.");
+  await inspect(releaser);
+  await confirm(releaser, "Declare");
+  await sees(row(releaser, "db/pool"), "from common/shop/");
+  await write({
+    [schemaKey]: schemaWith({ poolMax: 100 }).replace("per machine.", `per machine. ${markup}`),
+  });
+  await developer.reload();
+  await link(card(developer, "shop"), "3 unexpected differences").waitFor();
+  await inspect(developer);
+  await press(link(developer, "shop"));
+  await sees(row(developer, "db/pool"), markup);
+  assert.doesNotMatch(await developer.content(), /hush/);
+  await press(button(developer, "Show the value of merchant in prod"));
+  await sees(developer, "hush-prod");
+  await write({ [schemaKey]: schemaWith({ poolMax: 100 }) });
+}
+
+async function overrides({ releaser, state }: Scene): Promise<void> {
+  await press(button(releaser, "Refresh"));
+  await press(button(releaser, "Change level in prod"));
+  await field(releaser, "Value of prod/shop/level").selectOption("warn");
+  await press(button(releaser, "Change db/pool in prod"));
+  await field(releaser, "Value of prod/shop/db/pool").fill("ten");
+  await field(releaser, "Value of prod/shop/db/pool").press("Enter");
+  await sees(dialog(releaser), "must be an integer from 1 to 100");
+  await sees(
+    dialog(releaser).getByRole("region", { name: "Environments that read these keys" }),
+    "prod",
+  );
+  await sees(dialog(releaser), "a new override of common/shop/db/pool");
+  assert.ok(await button(dialog(releaser), "Save anyway").isDisabled());
+  await inspect(releaser, "console-check");
+  await field(releaser, "Override the check").press("Space");
+  await confirm(releaser, "Save anyway");
+  await sees(row(releaser, "db/pool"), "It must be an integer");
+  assert.partialDeepStrictEqual(await state(), {
+    "prod/shop/db/pool": "ten",
+    "prod/shop/level": "warn",
+  });
+  await press(link(releaser, "History"));
+  await sees(releaser, "overrode the schema");
+  await press(button(releaser.getByRole("article").first(), "Undo"));
+  await confirm(releaser, "Undo");
+  assert.equal((await state())["prod/shop/db/pool"], undefined);
+}
+
+async function promotes({ releaser, developer, write, state }: Scene): Promise<void> {
+  await write({ "prod/shop/timeoutMs": "8000", "staging/shop/level": "debug" });
+  await press(link(releaser, "Promote"));
+  await press(button(releaser, "Differs on purpose: db/host"));
+  await confirm(releaser, "Save");
+  await button(releaser, "Should be the same: db/host").waitFor();
+  await press(link(developer, "Promote"));
+  await sees(card(developer, "timeoutMs"), "newer in prod/shop/");
+  await sees(developer.getByRole("group", { name: "Last change in prod/shop/" }), "by root");
+  await press(button(developer, "Select new and changed"));
+  await button(developer, "Add 1 secret").waitFor();
+  await inspect(developer);
+  await press(button(developer, "Leave it out"));
+  await press(button(developer, "Request 1 key"));
+  await sees(dialog(developer), "1 value fits the schema.");
+  await confirm(developer, "Request", { Reason: "Find the slow query" });
+  await press(link(releaser, "Settings"));
+  await press(button(releaser, "Refresh"));
+  await link(row(releaser, "level"), "request waiting for prod/shop/level").waitFor();
+  assert.equal(await link(releaser, "Requests").getAttribute("aria-description"), "1 waiting");
+  await releaser.getByRole("heading", { name: "shop" }).click();
+  await inspect(releaser, "console-application");
+  await press(link(releaser, "request waiting for prod/shop/level"));
+  await press(button(releaser, "Approve"));
+  await confirm(releaser, "Approve");
+  assert.equal((await state())["prod/shop/level"], "debug");
+}
+
+async function deletesOverride({ developer, url, state }: Scene): Promise<void> {
+  await developer.goto(`${url}#applications?name=shop`);
+  await button(developer, "level").press("ArrowRight");
+  await sees(developer, "Find the slow query");
+  await inspect(developer);
+  await press(button(developer, "Delete level in staging"));
+  await sees(dialog(developer), "now inherited from common/shop/level");
+  await confirm(developer, "Delete");
+  assert.equal((await state())["staging/shop/level"], undefined);
+}
+
+const steps = {
+  "an application is declared from suggested prefixes, and the console then opens on it": declares,
+  "a wrong value needs an override, which the history shows": overrides,
+  "a promotion leaves out what differs on purpose, and its request is marked": promotes,
+  "deleting an override shows the value that then applies": deletesOverride,
+};
+
+test("an application in the browser", async (t) => {
+  await using office = await startOffice("quorate", shopTeam);
+  await office.write(settings);
+  const browser = await launchBrowser();
+  t.after(() => browser.close());
+  async function signIn(user: string, options: Parameters<typeof openPage>[2]) {
+    const tab = await openPage(browser, office.url, { ignoreHTTPSErrors: true, ...options });
+    await confirm(tab.page, "Sign in", { User: user, Password: passwordOf(user) });
+    return tab;
+  }
+  const releaser = await signIn("releaser", {});
+  const developer = await signIn("developer", {
+    viewport: { width: 400, height: 760 },
+    colorScheme: "dark",
+  });
+  for (const [name, step] of Object.entries(steps)) {
+    // Later steps build on this one, so a failure ends the run.
+    const finished = step({ ...office, releaser: releaser.page, developer: developer.page });
+    await t.test(name, () => finished);
+    await finished;
+  }
+  assert.deepEqual([...releaser.problems, ...developer.problems], []);
+});
