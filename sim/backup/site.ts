@@ -7,10 +7,10 @@ import {
   Recorder,
   saveSnapshot,
 } from "../../src/backup/index.ts";
-import { blockingCodec } from "../../src/backup/archive/compression.ts";
+import { blockingCodec, lengthOf } from "../../src/backup/archive/compression.ts";
 import type { Retention } from "../../src/backup/archive/retention.ts";
 import { parseSchedule } from "../../src/backup/record/schedule.ts";
-import type { ObjectStore } from "../../src/backup/store/object-store.ts";
+import { type ObjectStore, StorageFullError } from "../../src/backup/store/object-store.ts";
 import type { UnaryMethod, Wire } from "../../src/client/wire/index.ts";
 import { type Random, repeatableRandom, silentLog } from "../../src/io/host/index.ts";
 import { localMember } from "../../src/server/extensions/backup/index.ts";
@@ -85,6 +85,10 @@ export class Site {
   retention: Retention = { count: 0 };
   /** Every request of a writer fails. */
   isStoreDown = false;
+  /** An upload fails if the store would then have more than this many bytes. */
+  capacityBytes = Infinity;
+  /** Called before each removal by a writer. If it throws, the removal fails. */
+  beforeRemoval = (): void => {};
   #writers = 0;
 
   constructor(seed: number) {
@@ -165,10 +169,21 @@ export class Site {
   }
 
   /** Runs `quorate backup save`. */
-  async save(cluster: Cluster): Promise<void> {
-    await this.until(
-      saveSnapshot(this.#machine(cluster, { isCommand: true }).backup, { count: 0 }),
-    );
+  async save(cluster: Cluster, retention: Retention = { count: 0 }): Promise<void> {
+    await this.until(saveSnapshot(this.#machine(cluster, { isCommand: true }).backup, retention));
+  }
+
+  async storedBytes(): Promise<number> {
+    let bytes = 0;
+    for await (const page of this.store.list("", { withSizes: true }))
+      for (const object of page) bytes += object.bytes;
+    return bytes;
+  }
+
+  async #putIfItFits(name: string, pieces: readonly Uint8Array[]): Promise<void> {
+    if ((await this.storedBytes()) + lengthOf(pieces) > this.capacityBytes)
+      throw new StorageFullError("no space left on device");
+    await this.store.put(name, pieces);
   }
 
   #machine(cluster: Cluster, { isCommand = false, wallOffsetMs = 0 }: WriterOptions) {
@@ -182,8 +197,12 @@ export class Site {
       get: (name) => this.store.get(name),
       list: (prefix) => this.store.list(prefix),
       folders: () => this.store.folders(),
-      remove: (name) => this.store.remove(name),
+      remove: async (name) => {
+        this.beforeRemoval();
+        await this.store.remove(name);
+      },
       put: (name, pieces) => {
+        if (this.capacityBytes < Infinity) return this.#putIfItFits(name, pieces);
         this.holdings.stored(name, cluster, this.clock.wallMs());
         return this.store.put(name, pieces);
       },

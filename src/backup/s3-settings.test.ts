@@ -14,7 +14,7 @@ import { promisify } from "node:util";
 import { projectRoot } from "../../test/project-root.ts";
 import { silentLog } from "../io/host/index.ts";
 import { selfSignedTls } from "../io/http/index.ts";
-import { TransientError } from "./store/object-store.ts";
+import { StorageFullError, TransientError } from "./store/object-store.ts";
 import { nodeHost } from "../io/host/node/index.ts";
 import type { Settings } from "./flag-values.ts";
 import { storeFlags } from "./flags/index.ts";
@@ -382,6 +382,19 @@ test("an error with status 200, a broken listing and throttling are transient", 
     await assert.rejects(store.get("name"), TransientError);
     await assert.rejects(store.folders(), TransientError);
   }
+  store.close();
+});
+
+test("a full disk and a used-up quota are reported as full storage", async () => {
+  const full: Answer[] = [
+    [507, errorXml("XMinioStorageFull")],
+    [400, errorXml("XMinioAdminBucketQuotaExceeded")],
+    [403, errorXml("QuotaExceeded")],
+  ];
+  let answer = full[0];
+  using mock = await startMock(() => answer);
+  const store = mock.open({}, keys);
+  for (answer of full) await assert.rejects(put(store), StorageFullError);
   store.close();
 });
 

@@ -8,7 +8,12 @@ import type { StoreMethod } from "./archive/store-calls.ts";
 import { lengthOf } from "./archive/compression.ts";
 import { type Content, LocalFileError } from "./archive/upload.ts";
 import type { Settings } from "./flag-values.ts";
-import { DeniedError, TransientError, UnreadableError } from "./store/object-store.ts";
+import {
+  DeniedError,
+  StorageFullError,
+  TransientError,
+  UnreadableError,
+} from "./store/object-store.ts";
 
 export interface StoreThreadData extends Pick<Settings, "prefix" | "environment"> {
   readonly flags: Readonly<Record<string, string>>;
@@ -25,7 +30,14 @@ export interface StoreCall {
  * An error loses its class when it is passed between threads, so it is sent as an index into this
  * list.
  */
-export const errorClasses = [LocalFileError, TransientError, UnreadableError, DeniedError, Error];
+export const errorClasses = [
+  LocalFileError,
+  TransientError,
+  UnreadableError,
+  DeniedError,
+  StorageFullError,
+  Error,
+];
 
 export type StoreAnswer = { readonly id: number } & (
   | { readonly result: unknown }

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { immediateIo, newCluster, restoreContext } from "../../sim/backup/restore-checks.ts";
 import { SimDisk } from "../../sim/disk/disk.ts";
 import { newTimeline, snapshotName } from "../../src/backup/archive/names.ts";
-import { pruneSaved } from "../../src/backup/record/save.ts";
+import { pruneSaved } from "../../src/backup/record/pruner.ts";
 import { memoryStore } from "../../src/backup/store/memory-store.fixture.ts";
 import { repeatableRandom } from "../../src/io/host/index.ts";
 import { basesInUse } from "../../src/backup/archive/retention.ts";

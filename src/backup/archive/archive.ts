@@ -4,6 +4,7 @@ import {
   type ObjectStore,
   repeat,
   type RetryPolicy,
+  StorageFullError,
   UnreadableError,
 } from "../store/object-store.ts";
 import { type Batch, batchesOf, type Mark } from "./batch.ts";
@@ -65,9 +66,22 @@ export class Archive {
         removals.has(method) ? removalAttemptsMax : Infinity,
       ),
     );
-    const archive = new Archive(store, this.#options);
-    archive.withoutRetries = this.withoutRetries;
-    return archive;
+    return this.#with(store);
+  }
+
+  /** Returns an archive that calls `freeSpace` if the storage is full, and then repeats the upload once. */
+  whenFull(freeSpace: () => Promise<void>): Archive {
+    const store = storeCalls(this.location, async (method, ...values) => {
+      const call = (): Promise<unknown> => this.store.call(method, ...(values as [never]));
+      try {
+        return await call();
+      } catch (error) {
+        if (method !== "upload" || !(error instanceof StorageFullError)) throw error;
+      }
+      await freeSpace();
+      return await call();
+    });
+    return this.#with(store);
   }
 
   readonly write: Upload = (name, content) => this.store.call("upload", name, content);
@@ -130,6 +144,12 @@ export class Archive {
 
   remove(name: string): Promise<void> {
     return this.store.call("remove", name);
+  }
+
+  #with(store: StoreCalls): Archive {
+    const archive = new Archive(store, this.#options);
+    archive.withoutRetries = this.withoutRetries;
+    return archive;
   }
 
   async #readMerged(wanted: Changes): Promise<Buffer> {

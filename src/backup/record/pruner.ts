@@ -7,6 +7,8 @@ import type { Snapshot } from "../archive/names.ts";
 import {
   activeMs,
   basesInUse,
+  expiredOnDemand,
+  impliesOtherObjects,
   keepsAll,
   type Retention,
   type Rules,
@@ -14,7 +16,8 @@ import {
 } from "../archive/retention.ts";
 import type { Timeline } from "../archive/timeline.ts";
 import { irreplaceable } from "../candidates.ts";
-import { inspectTimelines } from "../inspect.ts";
+import { follows, inspectTimelines } from "../inspect.ts";
+import { forEachConcurrently, parallelRequests } from "../waiting.ts";
 import type { Context } from "./context.ts";
 
 /**
@@ -96,4 +99,53 @@ export async function pruneTimelines(
   for (const id of expired) await archive.store.call("removeTimeline", id);
   await forgetTimelines(archive, expired);
   return expired;
+}
+
+/**
+ * Removes expired on-demand snapshots. If the cluster compacts between two saves, each save begins
+ * a new timeline. The snapshots are therefore counted across the cluster's earlier timelines, as
+ * long as each timeline follows the one before it. `kept` stays regardless of the rules. Returns the
+ * number of objects that were removed.
+ */
+export async function pruneSaved(
+  archive: Archive,
+  current: string,
+  rules: Rules,
+  kept?: Snapshot,
+): Promise<number> {
+  const timelines = await archive.timelines({ withoutChanges: true });
+  const reports = await inspectTimelines(archive, timelines);
+  let oldest = reports.find(({ id }) => id === current);
+  if (oldest === undefined) throw new Error(`the snapshot no longer exists in ${archive.location}`);
+  const spared = irreplaceable(reports);
+  const history = new Set([current]);
+  for (const report of reports.toReversed()) {
+    if (report.id === current || report.clusterId !== oldest.clusterId) continue;
+    if (report.newestRestorable === undefined) {
+      // An interrupted upload or removal has left parts, which nothing else would remove.
+      if (follows(oldest, report)) history.add(report.id);
+      continue;
+    }
+    if (!follows(oldest, report)) break;
+    oldest = report;
+    if (!spared.has(report.id)) history.add(report.id);
+  }
+  const expired = expiredOnDemand(
+    timelines.filter(({ id }) => history.has(id)),
+    rules,
+  ).filter(({ run }) => run.id !== kept?.run.id);
+  // The manifests go last, because they tell the next attempt which cluster the remaining parts belong to.
+  const others = expired.filter((object) => !impliesOtherObjects(object));
+  for (const group of [
+    expired.filter(impliesOtherObjects),
+    others.filter(({ kind }) => kind !== "manifest"),
+    others.filter(({ kind }) => kind === "manifest"),
+  ])
+    await forEachConcurrently(group, parallelRequests, ({ name }) => archive.remove(name));
+  const left = new Set(await archive.store.call("folders"));
+  await forgetTimelines(
+    archive,
+    [...history].filter((id) => !left.has(id)),
+  );
+  return expired.length;
 }

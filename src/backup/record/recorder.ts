@@ -4,6 +4,7 @@ import type { Archive } from "../archive/archive.ts";
 import { Scratch } from "../scratch.ts";
 import { backoffMs, sleep } from "../waiting.ts";
 import { type BackupOptions, defaultSizes, type Policy } from "./context.ts";
+import { FullStorage } from "./full-storage.ts";
 import { Journal } from "./journal.ts";
 import { type Beginning, findBeginning } from "./beginning.ts";
 import { BackupSession } from "./backup-session.ts";
@@ -65,21 +66,24 @@ export class Recorder {
       const { local } = options;
       const localHash = local && ((revision: number) => local.hash(revision, end.signal));
       const source = await Source.open(wire, options.timeoutMs, localHash);
-      const context = {
+      const connected = {
         sizes: defaultSizes,
         ...options,
         source,
         scratch,
         signal: end.signal,
-        archive: this.#archiveUntil(end.signal),
+        archive: this.#retryingUntil(options.archive, end.signal),
       };
-      const { intervalMs } = this.#policy;
+      const { intervalMs, retention } = this.#policy;
+      const { freeSpace } = new FullStorage(connected, retention, "scheduled");
+      const archive = options.archive.whenFull(freeSpace);
+      const context = { ...connected, archive: this.#retryingUntil(archive, end.signal) };
       const beginning = await findBeginning(context, { intervalMs });
       end.signal.throwIfAborted();
       this.#announce(beginning, source);
       // Changes that were received are still stored after the connection has ended.
       const journal = new Journal(
-        { ...context, archive: this.#archiveUntil(this.#stopped.signal) },
+        { ...context, archive: this.#retryingUntil(archive, this.#stopped.signal) },
         beginning,
       );
       this.#session = new BackupSession(context, this.#policy, { journal, beginning }, end);
@@ -91,13 +95,13 @@ export class Recorder {
     }
   }
 
-  #archiveUntil(signal: AbortSignal): Archive {
+  #retryingUntil(archive: Archive, signal: AbortSignal): Archive {
     setMaxListeners(0, signal);
     const shouldRetry = (error: unknown): boolean => {
       if (!signal.aborted) reportFailure(this.#options, error);
       return true;
     };
-    return this.#options.archive.retrying({ signal, shouldRetry });
+    return archive.retrying({ signal, shouldRetry });
   }
 
   #announce({ run, base, manifest, unproved }: Beginning, { endpoint }: Source): void {

@@ -1,6 +1,6 @@
 // Stores backups as files under a folder.
-import { isDiskError, parentDirectory } from "../../io/host/index.ts";
-import { DeniedError, type Listed, type ObjectStore } from "./object-store.ts";
+import { isDiskError, isOutOfSpace, parentDirectory } from "../../io/host/index.ts";
+import { DeniedError, type Listed, type ObjectStore, StorageFullError } from "./object-store.ts";
 
 /**
  * Operations on whole files. They run off the main thread, because a network mount may be slow or
@@ -52,7 +52,7 @@ export class FolderStore implements ObjectStore {
     } catch (error) {
       this.#durableFolders = [];
       await files.unlink(path + partialEnding).catch(() => {});
-      throw error;
+      throw isOutOfSpace(error) ? new StorageFullError((error as Error).message) : error;
     }
   }
 

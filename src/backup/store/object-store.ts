@@ -38,6 +38,9 @@ export class TransientError extends Error {}
  */
 export class UnreadableError extends Error {}
 
+/** The storage has no room for an object, or a quota is used up. */
+export class StorageFullError extends Error {}
+
 /** The credentials are valid, but do not allow reading this object. */
 export class DeniedError extends Error {}
 

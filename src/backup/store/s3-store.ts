@@ -13,6 +13,7 @@ import {
   type ObjectStore,
   repeat,
   DeniedError,
+  StorageFullError,
   TransientError,
   UnreadableError,
 } from "./object-store.ts";
@@ -42,6 +43,8 @@ const transientCodes = new Set([
   "ThrottlingException",
   "KMS.ThrottlingException",
 ]);
+/** A full disk gives status 507. These are the codes of Ceph and MinIO for a quota. */
+const quotaCodes = new Set(["QuotaExceeded", "XMinioAdminBucketQuotaExceeded"]);
 /** The object is in an archival storage class, or its KMS key is unavailable. */
 const unreadableCodes = new Set([
   "InvalidObjectState",
@@ -258,10 +261,11 @@ export class S3Store implements ObjectStore {
   #accept(answer: HttpAnswer): Buffer {
     const { status, body } = answer;
     if (isSuccess(answer) && !isErrorPage(body)) return body;
+    const code = textOf(xmlOf(body), "Code");
+    if (status === 507 || quotaCodes.has(code))
+      throw new StorageFullError(this.#refusalText(answer));
     const isTransient =
-      isSuccess(answer) ||
-      transientStatuses.has(status) ||
-      transientCodes.has(textOf(xmlOf(body), "Code"));
+      isSuccess(answer) || transientStatuses.has(status) || transientCodes.has(code);
     throw new (isTransient ? TransientError : Error)(this.#refusalText(answer));
   }
 

@@ -1,0 +1,155 @@
+// A backup whose storage is full, in the simulator. test/backup/full-disk.test.ts uses a real file system.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { restoreContext } from "../../sim/backup/restore-checks.ts";
+import { tryResolve, tryRestore } from "../../sim/backup/restored-state.ts";
+import { Script } from "../../sim/backup/script.ts";
+import { backedUp } from "../../sim/backup/sequence-steps.ts";
+import type { Cluster } from "../../sim/backup/site.ts";
+import { listAll } from "../../src/backup/store/object-store.ts";
+
+const periodMs = 40_000;
+
+/** The names of the complete snapshots, oldest first. */
+async function snapshotsIn(script: Script): Promise<string[]> {
+  const timelines = await restoreContext(script, script.store).archive.timelines();
+  const marks = timelines.flatMap(({ objects }) =>
+    objects.filter(({ kind, ending }) => kind === "snapshot" && ending === ""),
+  );
+  return marks.toSorted((a, b) => a.timeMs - b.timeMs).map(({ name }) => name);
+}
+
+/** Restores the newest state, and returns its revision. */
+async function restoredRevision(script: Script, timeline?: string): Promise<number> {
+  const found = await tryResolve(script, { at: {}, timeline: timeline ?? "" });
+  if (typeof found === "string") assert.fail(found);
+  const restored = await tryRestore(script, found.plan, {});
+  if (typeof restored === "string") assert.fail(restored);
+  return restored.state.revision;
+}
+
+const revisionOf = ({ history }: Cluster): number => history.at(-1)!.revision;
+
+/** A continuous backup has stored four snapshots, and has then been stopped. */
+async function withScheduled(script: Script, freeBytes = 0): Promise<Cluster> {
+  const cluster = await backedUp(script);
+  await script.puts(cluster, 3, periodMs);
+  script.killWriters(cluster);
+  await script.run(1000);
+  script.capacityBytes = (await script.storedBytes()) + freeBytes;
+  assert.equal((await snapshotsIn(script)).length, 4);
+  return cluster;
+}
+
+/** Four snapshots were saved, each in its own timeline if the cluster compacts. */
+async function withSaved(script: Script, { compacts }: { compacts: boolean }): Promise<Cluster> {
+  const cluster = await script.found();
+  for (let count = 0; count < 4; count++) {
+    await script.save(cluster);
+    await script.puts(cluster, 2, 1500);
+    if (compacts) await script.compact(cluster);
+  }
+  script.capacityBytes = await script.storedBytes();
+  return cluster;
+}
+
+async function startWithRetention(script: Script, cluster: Cluster, count: number): Promise<void> {
+  script.killWriters(cluster);
+  script.retention = { count };
+  script.startWriter(cluster);
+  await script.run(15_000);
+}
+
+for (const [name, freeBytes, compacts] of [
+  ["nothing fits", 0, false],
+  ["changes fit but a snapshot does not", 1500, false],
+  ["the cluster has compacted meanwhile", 0, true],
+  ["a new timeline has begun without a snapshot", 1500, true],
+] as const)
+  test(`a lower retention lets the backup catch up if ${name}`, async () => {
+    const script = new Script(1);
+    const cluster = await withScheduled(script, freeBytes);
+    const before = await snapshotsIn(script);
+    await script.puts(cluster, 2, periodMs / 2);
+    if (compacts) await script.compact(cluster);
+    await startWithRetention(script, cluster, 4);
+    assert.deepEqual(await snapshotsIn(script), before);
+    assert.match(script.lines.join("\n"), /storage is full.*lower the retention/);
+
+    await script.put(cluster);
+    await startWithRetention(script, cluster, 1);
+    assert.equal(await restoredRevision(script), revisionOf(cluster));
+    assert.ok(!before.includes((await snapshotsIn(script)).at(-1)!));
+  });
+
+for (const compacts of [false, true])
+  test(`a lower retention lets a save succeed, ${compacts ? "with" : "without"} compactions`, async () => {
+    const script = new Script(1);
+    const cluster = await withSaved(script, { compacts });
+    await assert.rejects(script.save(cluster, { count: 4 }), /no space left/);
+    assert.equal((await snapshotsIn(script)).length, 4);
+    await script.save(cluster, { count: 1 });
+    assert.equal((await snapshotsIn(script)).length, 1);
+    assert.equal(await restoredRevision(script), revisionOf(cluster));
+  });
+
+test("a save does not remove the snapshots of a continuous backup", async () => {
+  const script = new Script(1);
+  const cluster = await withScheduled(script);
+  await assert.rejects(script.save(cluster, { count: 1 }), /no space left/);
+  assert.equal((await snapshotsIn(script)).length, 4);
+});
+
+test("the timeline of a cluster that has lost its data keeps every snapshot", async () => {
+  const script = new Script(1);
+  await withScheduled(script);
+  await startWithRetention(script, await script.found(), 1);
+  assert.equal((await snapshotsIn(script)).length, 4);
+});
+
+for (const kind of ["scheduled", "saved"] as const) {
+  /** No upload succeeds, however much is removed. */
+  const fill = async (script: Script): Promise<Cluster> => {
+    const cluster = await (kind === "saved"
+      ? withSaved(script, { compacts: true })
+      : withScheduled(script));
+    script.capacityBytes = 0;
+    return cluster;
+  };
+  const lowerRetention = (script: Script, cluster: Cluster): Promise<void> =>
+    kind === "saved"
+      ? assert.rejects(script.save(cluster, { count: 1 }), /no space left/)
+      : startWithRetention(script, cluster, 1);
+
+  test(`the newest ${kind} restore point survives an interruption at each removal`, async () => {
+    const script = new Script(1);
+    const cluster = await fill(script);
+    const revision = await restoredRevision(script);
+    let attempts = 0;
+    let hasRemoved = true;
+    while (hasRemoved) {
+      hasRemoved = false;
+      script.beforeRemoval = () => {
+        if (hasRemoved) throw new Error("interrupted");
+        hasRemoved = true;
+      };
+      await lowerRetention(script, cluster);
+      assert.equal(await restoredRevision(script), revision);
+      attempts++;
+    }
+    assert.ok(attempts > 3);
+    const parts = (await listAll(script.store, "")).filter((name) => /snapshot.*\.0$/.test(name));
+    assert.equal(parts.length, 1);
+  });
+
+  test(`an older ${kind} snapshot stays if the newest one is damaged`, async () => {
+    const script = new Script(1);
+    const cluster = await fill(script);
+    const newestTwo = (await snapshotsIn(script)).slice(-2);
+    const [part] = await listAll(script.store, `${newestTwo[1]}.`);
+    await script.store.put(part!, [Buffer.from("damaged")]);
+    await lowerRetention(script, cluster);
+    assert.deepEqual(await snapshotsIn(script), newestTwo);
+    assert.ok((await restoredRevision(script, newestTwo[0]!.split("/")[0])) > 1);
+  });
+}
