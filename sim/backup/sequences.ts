@@ -9,6 +9,7 @@ import { runLosses } from "./losses.ts";
 import { emptyStartSequences } from "./empty-start-sequences.ts";
 import { ownerSequences } from "./owner-sequences.ts";
 import { historiesIn, tryRestore } from "./restored-state.ts";
+import { saveSequences } from "./save-sequences.ts";
 import { Script } from "./script.ts";
 import { backedUp, reportsOf, type Sequence, timelineCount } from "./sequence-steps.ts";
 import type { Cluster, WriterOptions } from "./site.ts";
@@ -32,6 +33,7 @@ export const sequences: Readonly<Record<string, Sequence>> = {
   ...copySequences,
   ...ownerSequences,
   ...emptyStartSequences,
+  ...saveSequences,
   "a twin that has compacted starts its backup in the same store": async (script) => {
     const [production, staging] = [await backedUp(script), await script.found()];
     await script.puts(production, 5);

@@ -8,9 +8,10 @@
 // For example, production is copied to a staging cluster that backs up into the same folder. Both
 // remain candidates when production dies, and when staging is restored again the next night.
 import type { Archive } from "./archive/archive.ts";
-import { jitterMs, pointText, timelineStartMs, timeText } from "./archive/names.ts";
+import { jitterMs, pointText, timeText } from "./archive/names.ts";
 import type { Timeline } from "./archive/timeline.ts";
 import {
+  beganMs,
   haveSameId,
   inspectTimelines,
   keyText,
@@ -19,13 +20,7 @@ import {
   type TimelineReport,
   timelineText,
 } from "./inspect.ts";
-
-/**
- * Returns when a timeline began. Retention removes its first objects, but its name still has the
- * time, to the second.
- */
-export const beganMs = ({ id, firstWriteMs }: TimelineReport): number =>
-  Math.min(firstWriteMs, (timelineStartMs(id) ?? Infinity) + 1000);
+import { withoutOvertakenSaves } from "./overtaken-saves.ts";
 
 /**
  * Returns true if two timelines were written concurrently, according to their timestamps or to what
@@ -67,7 +62,9 @@ export function candidatesOf(
   reports: readonly TimelineReport[],
   peerUrls?: readonly string[],
 ): TimelineReport[] {
-  const withKeys = reports.filter(({ newestRestorable }) => (newestRestorable?.revision ?? 1) > 1);
+  const withKeys = withoutOvertakenSaves(reports).filter(
+    ({ newestRestorable }) => (newestRestorable?.revision ?? 1) > 1,
+  );
   let last: TimelineReport[] = [];
   for (const next of withKeys.toSorted((a, b) => beganMs(a) - beganMs(b))) {
     // If the only cluster's end time is unreliable, the next one may be a copy that ran at the same

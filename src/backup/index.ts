@@ -31,6 +31,7 @@ export {
   identityText,
   irreplaceable,
 } from "./candidates.ts";
+export { withoutOvertakenSaves } from "./overtaken-saves.ts";
 export { relateToCluster } from "./own-timeline.ts";
 export { findPredecessors, type Predecessors } from "./predecessors.ts";
 export { readAge, type Settings } from "./flag-values.ts";

@@ -6,7 +6,7 @@ import { knownCopiesIn, type MemberIds, readManifest } from "./archive/manifest.
 import { heartbeatMs } from "./archive/batch.ts";
 import { type LossRecords, readLossRecords } from "./archive/data-loss.ts";
 import { DamagedObjectError, KeyError } from "./archive/envelope.ts";
-import { jitterMs, type Point } from "./archive/names.ts";
+import { jitterMs, onDemand, type Point, timelineStartMs } from "./archive/names.ts";
 import { runEndsOf } from "./archive/run-ends.ts";
 import type { Hole, Timeline } from "./archive/timeline.ts";
 import { ownersOf, startedBeside, type TimelineState } from "./loss-rules.ts";
@@ -34,6 +34,8 @@ export interface TimelineReport extends TimelineState {
   readonly endsMisdated?: boolean;
   /** The last writer's `--interval`. Undefined for `backup save`, and when unknown. */
   readonly intervalMs: number | undefined;
+  /** True if it has saved snapshots, and nothing from a continuous backup. */
+  readonly hasOnlySaves?: boolean;
   /** The newest moment that can be restored. Undefined without a complete snapshot. */
   readonly newestRestorable: Point | undefined;
   /** Revisions since the oldest scheduled snapshot that cannot be restored. */
@@ -48,7 +50,7 @@ export interface TimelineReport extends TimelineState {
    * `inspectTimelines`.
    */
   readonly lostBy?: string | undefined;
-  /** The timelines that own that loss. This field and the next three are set by `inspectTimelines`. */
+  /** The timelines that own that loss. This field and the next four are set by `inspectTimelines`. */
   readonly lossOwners?: readonly string[];
   /** True if only clusters that started next to its running writer have recorded that loss. */
   readonly hasOutlivedLoss?: boolean;
@@ -56,6 +58,8 @@ export interface TimelineReport extends TimelineState {
   readonly copies?: readonly string[];
   /** The timelines whose writers found this one in the storage, and did not continue it. */
   readonly seenBy?: readonly string[];
+  /** Those of `seenBy` that lacked its writes, whether or not that is acknowledged. */
+  readonly lackedBy?: readonly string[];
   /** The running cluster writes it. Set by `relateToCluster`. */
   readonly isOwn?: boolean;
   /** A copy of the running cluster wrote it. Set by `relateToCluster`. */
@@ -114,9 +118,19 @@ function withLosses(reports: readonly TimelineReport[], records: LossRecords): T
         lossOwners.every((id) => copies.includes(id)),
       copies,
       seenBy: facts.map(({ owner }) => owner),
+      lackedBy: facts
+        .filter(({ kind }) => kind === "lacks" || kind === "waives")
+        .map(({ owner }) => owner),
     };
   });
 }
+
+/**
+ * Returns when a timeline began. Retention removes its first objects, but its name still has the
+ * time, to the second.
+ */
+export const beganMs = ({ id, firstWriteMs }: TimelineReport): number =>
+  Math.min(firstWriteMs, (timelineStartMs(id) ?? Infinity) + 1000);
 
 export const haveSameId = (one: TimelineReport, other: TimelineReport): boolean =>
   one.clusterId !== undefined && one.clusterId === other.clusterId;
@@ -147,6 +161,11 @@ const endsMisdated = (timeline: Timeline): boolean =>
       ),
     );
 
+const hasOnlySaves = ({ snapshots, changes }: Timeline): boolean =>
+  changes.length === 0 &&
+  snapshots.length > 0 &&
+  snapshots.every(({ period }) => period === onDemand);
+
 export async function inspectTimeline(
   archive: Archive,
   timeline: Timeline,
@@ -161,6 +180,7 @@ export async function inspectTimeline(
     lastWriteMs: timeline.lastWrite.timeMs,
     endsMisdated: endsMisdated(timeline),
     intervalMs: undefined,
+    hasOnlySaves: hasOnlySaves(timeline),
     newestRestorable: end && { revision: end.revision, timeMs: end.timeMs },
     holes: timeline.holes(),
     ends: runEndsOf(timeline.heads),

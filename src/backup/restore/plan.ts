@@ -23,6 +23,7 @@ import {
   type TimelineReport,
   timelineText,
 } from "../inspect.ts";
+import { withoutOvertakenSaves } from "../overtaken-saves.ts";
 import { revisionAt } from "./times.ts";
 
 /** A revision or a time. With neither, it is the newest moment. */
@@ -160,12 +161,18 @@ async function planAmong(
     return plans;
   };
   const isNewest = at.revision === undefined && at.timeMs === undefined;
-  if (isNewest && timelines.length > 1 && (await isLastCurrent(archive, timelines)))
-    return await planAmong(context, timelines.slice(-1), at);
+  const hasChoice = timelines.length > 1;
+  const inspectRivals = async (): Promise<TimelineReport[]> =>
+    withoutOvertakenSaves(await inspectTimelines(archive, timelines));
+  if (isNewest && hasChoice) {
+    const rivals = await inspectRivals();
+    const last = timelines.filter(({ id }) => id === rivals.at(-1)!.id);
+    if (isLastCurrent(rivals)) return await planAmong(context, last, at);
+  }
   const exact = await plansWithin(0);
   // The backup of an idle cluster uploads only once in `heartbeatMs`, so a timeline may also cover
   // a time shortly after its last upload.
-  const mayBeIdle = at.timeMs !== undefined && (exact.length === 0 || timelines.length > 1);
+  const mayBeIdle = at.timeMs !== undefined && (exact.length === 0 || hasChoice);
   const plans = mayBeIdle ? await plansWithin(heartbeatMs) : exact;
   // Drop a timeline whose writer stopped before the requested time, if one that began after it
   // contains that time.
@@ -174,10 +181,10 @@ async function planAmong(
       exact.some(({ timeline }) => timeline === each.timeline) ||
       !exact.some(({ timeline }) => timeline.objects[0]!.timeMs > each.timeline.lastWrite.timeMs),
   );
-  const plan = fitting.at(-1);
-  const isAmbiguous = isNewest
-    ? timelines.length > 1
-    : fitting.length > 1 && !isOneHistory(await inspectTimelines(archive, timelines));
+  const rivals = !isNewest && fitting.length > 1 ? await inspectRivals() : [];
+  const preferred = fitting.filter(({ timeline }) => rivals.some(({ id }) => id === timeline.id));
+  const plan = preferred.at(-1) ?? fitting.at(-1);
+  const isAmbiguous = isNewest ? hasChoice : preferred.length !== 1 && !isOneHistory(rivals);
   if (isAmbiguous)
     throw new Error(
       `several timelines match; choose one with --timeline:${await choicesText(archive, timelines)}`,
@@ -205,8 +212,7 @@ const isOneHistory = (reports: readonly TimelineReport[]): boolean =>
  * Returns true if the last timeline supersedes all the others, through gaps, restores and
  * acknowledged losses.
  */
-async function isLastCurrent(archive: Archive, timelines: readonly Timeline[]): Promise<boolean> {
-  const reports = await inspectTimelines(archive, timelines);
+function isLastCurrent(reports: readonly TimelineReport[]): boolean {
   const [only, ...others] = candidatesOf(reports);
   if (others.length > 0 || only !== reports.at(-1)) return isOneHistory(reports);
   const since = reports.slice(

@@ -1,8 +1,8 @@
 // Turns an operator's request into a restore plan. If several clusters match, it fails and lists
 // them.
-import { beganMs, candidatesOf, candidatesText } from "../candidates.ts";
+import { candidatesOf, candidatesText } from "../candidates.ts";
 import type { Timeline } from "../archive/timeline.ts";
-import { inspectTimelines } from "../inspect.ts";
+import { beganMs, inspectTimelines } from "../inspect.ts";
 import { type Moment, type Plan, type PlanContext, planRestore, usableAmong } from "./plan.ts";
 
 export interface RestoreTarget {

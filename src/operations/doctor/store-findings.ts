@@ -7,6 +7,7 @@ import {
   hasPeerUrl,
   isLost,
   type TimelineReport,
+  withoutOvertakenSaves,
 } from "../../backup/index.ts";
 import { counted, escapeForTerminal, formatDuration, id64Hex } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
@@ -73,7 +74,9 @@ const newestRevision = (members: readonly SeenMember[]): number =>
   Math.max(...answering(members).map(({ status }) => status.revision));
 
 const ownTimelines = (timelines: readonly TimelineReport[], clusterId: string): TimelineReport[] =>
-  timelines.filter((one) => one.clusterId === clusterId && one.isOfCopy !== true);
+  withoutOvertakenSaves(timelines).filter(
+    (one) => one.clusterId === clusterId && one.isOfCopy !== true,
+  );
 
 /** Returns the timeline that the cluster writes. A copy may have written a lost one more recently. */
 const currentOf = (own: readonly TimelineReport[]): TimelineReport | undefined =>

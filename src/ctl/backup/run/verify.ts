@@ -27,6 +27,7 @@ import {
   usableAmong,
   type Verified,
   verifyBackup,
+  withoutOvertakenSaves,
 } from "../../../backup/index.ts";
 import { type Etcd, isCompacted } from "../../../client/index.ts";
 import { hashTimeoutMs } from "../../../client/wire/index.ts";
@@ -149,8 +150,11 @@ async function currentTimeline(
   timelines: readonly Timeline[],
   { clusterId, nowMs }: { clusterId?: string; nowMs: number },
 ): Promise<{ timeline: Timeline; report: TimelineReport }> {
-  const reports = await inspectTimelines(archive, timelines);
-  const all = timelines.map((timeline, at) => ({ timeline, report: reports[at]! }));
+  const reports = withoutOvertakenSaves(await inspectTimelines(archive, timelines));
+  const all = reports.map((report) => ({
+    timeline: timelines.find(({ id }) => id === report.id)!,
+    report,
+  }));
   const own = all.filter(({ report }) => clusterId !== undefined && report.clusterId === clusterId);
   const candidates = own.length > 0 ? own : all;
   const last = candidates.at(-1)!;
