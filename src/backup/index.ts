@@ -52,7 +52,7 @@ export {
   usableAmong,
   usableTimelines,
 } from "./restore/plan.ts";
-export { resolveMoment } from "./restore/resolve.ts";
+export { questionOfPlainRestore, resolveMoment } from "./restore/resolve.ts";
 export { type NewMember, restoreCluster } from "./restore/restore.ts";
 export { readKeys, type StoredKey } from "./restore/read-keys.ts";
 export type { RestoreContext } from "./restore/rebuild.ts";

@@ -58,6 +58,7 @@ test("the writes between a revert and its undoing are reported, and two scratch 
   const { out } = await quorate({ endpoints: [endpoint] }, "doctor", `--dir=${site.folder}`);
   assert.match(out, new RegExp(`^critical: .* missing writes from timeline ${abandoned}`, "m"));
   assert.doesNotMatch(out, /are in use/);
+  assert.match(out, /^note: a plain restore would ask for --timeline: several timelines match/m);
   const choice = new RegExp(`${abandoned}: .*; it has writes that timeline ${own} lacks`);
   await site.refuses(choice, "restore", `--data-dir=${site.home}/r`);
   assert.match(await compareAsInManual(site, own, abandoned), /^ mode\n-late\n\+between$/m);

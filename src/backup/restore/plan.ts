@@ -24,6 +24,7 @@ import {
   timelineText,
 } from "../inspect.ts";
 import { withoutOvertakenSaves } from "../overtaken-saves.ts";
+import { passedOverText } from "./passed-over.ts";
 import { revisionAt } from "./times.ts";
 
 /** A revision or a time. With neither, it is the newest moment. */
@@ -45,7 +46,12 @@ export interface Plan {
   readonly spans: readonly Span[];
   /** Says why the backup may lack writes from before the moment. */
   readonly warning?: string | undefined;
+  /** Names the other timelines with keys that the restore could have used. It is meant for standard error. */
+  readonly passedOver?: string | undefined;
 }
+
+/** The operator has to choose with `--timeline`. The first line of the message says why. */
+export class TimelineChoiceError extends Error {}
 
 export interface PlanContext {
   readonly archive: Archive;
@@ -81,7 +87,7 @@ export async function usableAmong(
     if (later.snapshots.length > 0 || isEmpty(later) || !mayHold(later, at)) continue;
     const report = await inspectTimeline(archive, later);
     if (name !== "" && (report.clusterId ?? name.toLowerCase()) !== name.toLowerCase()) continue;
-    throw new Error(
+    throw new TimelineChoiceError(
       `timeline ${later.id} has no complete snapshot, so it cannot be restored: ` +
         `${timelineText(report)}. To restore an older timeline, ` +
         `select it with --timeline:${await choicesText(archive, usable)}`,
@@ -130,14 +136,12 @@ export async function planRestore(
   timelines: readonly Timeline[],
   at: Moment,
 ): Promise<Plan> {
-  const last = timelines.findLast((timeline) => !isEmpty(timeline));
-  if (last === undefined || at.revision === 1) return await planAmong(context, timelines, at);
-  const plan = await planAmong(
-    context,
-    timelines.filter((timeline) => !isEmpty(timeline)),
-    at,
-  );
-  if (last === timelines.at(-1)) return plan;
+  const withKeys = timelines.filter((timeline) => !isEmpty(timeline));
+  const considered = withKeys.length === 0 || at.revision === 1 ? timelines : withKeys;
+  const chosen = await planAmong(context, considered, at);
+  const others = withKeys.filter((timeline) => timeline !== chosen.timeline);
+  const plan = { ...chosen, passedOver: passedOverText(others) };
+  if (considered.at(-1) === timelines.at(-1)) return plan;
   const skipped = `the later timeline ${timelines.at(-1)!.id} contains no keys, so it is not used`;
   return { ...plan, warning: plan.warning === undefined ? skipped : `${plan.warning}; ${skipped}` };
 }
@@ -186,7 +190,7 @@ async function planAmong(
   const plan = preferred.at(-1) ?? fitting.at(-1);
   const isAmbiguous = isNewest ? hasChoice : preferred.length !== 1 && !isOneHistory(rivals);
   if (isAmbiguous)
-    throw new Error(
+    throw new TimelineChoiceError(
       `several timelines match; choose one with --timeline:${await choicesText(archive, timelines)}`,
     );
   if (plan !== undefined) {
@@ -228,9 +232,9 @@ function isLastCurrent(reports: readonly TimelineReport[]): boolean {
 
 /**
  * Returns true if the same cluster, or one on its machines, has continued without the earlier
- * writes, and an operator has acknowledged that. Any writer that records peer URLs also records
- * such a loss, and only `acknowledge` removes the marker, so its absence proves the
- * acknowledgement.
+ * writes, and no loss is recorded. Usually an operator has acknowledged the loss, but that is a
+ * guess: a loss that was missed leaves no marker either, and a writer that has the writes removes
+ * it. This is why a plan names the timelines that it has passed over.
  */
 const replaces = (later: TimelineReport, earlier: TimelineReport): boolean =>
   earlier.lostBy === undefined &&
@@ -335,7 +339,7 @@ async function refusingFork(archive: Archive, plan: Plan): Promise<Plan> {
     branches.push(report);
     text += `\n  ${timeline.id}/${id}: up to revision ${branch.newest.revision}, ${timelineText(report)}`;
   }
-  throw new Error(
+  throw new TimelineChoiceError(
     `two clusters wrote different changes to timeline ${timeline.id} after revision ${fork.revision}; ` +
       `choose one with --timeline:${text}${copyDoubtText(branches)}`,
   );

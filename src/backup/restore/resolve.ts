@@ -3,7 +3,14 @@
 import { candidatesOf, candidatesText } from "../candidates.ts";
 import type { Timeline } from "../archive/timeline.ts";
 import { beganMs, inspectTimelines } from "../inspect.ts";
-import { type Moment, type Plan, type PlanContext, planRestore, usableAmong } from "./plan.ts";
+import {
+  type Moment,
+  type Plan,
+  type PlanContext,
+  planRestore,
+  TimelineChoiceError,
+  usableAmong,
+} from "./plan.ts";
 
 export interface RestoreTarget {
   readonly at: Moment;
@@ -33,8 +40,30 @@ export async function resolveMoment(
     const candidates = candidatesOf(begun, peerUrls);
     if (candidates.length > 1) {
       const choices = candidatesText(candidates, peerUrls);
-      throw new Error(`several timelines match; choose one with --timeline:${choices}`);
+      throw new TimelineChoiceError(
+        `several timelines match; choose one with --timeline:${choices}`,
+      );
     }
   }
   return await planRestore(context, usable, at);
+}
+
+/**
+ * Returns why a restore of the newest state would ask for `--timeline`, or undefined if it would not. It
+ * plans that restore, so the two cannot disagree.
+ * @throws if the restore would fail for another reason.
+ */
+export async function questionOfPlainRestore(
+  context: PlanContext,
+  peerUrls: readonly string[],
+): Promise<string | undefined> {
+  const stored = await context.archive.timelines();
+  if (stored.every(({ snapshots }) => snapshots.length === 0)) return undefined;
+  try {
+    await resolveMoment(context, stored, { at: {}, peerUrls });
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof TimelineChoiceError)) throw error;
+    return error.message.split("\n")[0]!.replace(/:$/, "");
+  }
 }

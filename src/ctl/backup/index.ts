@@ -17,6 +17,13 @@ export const inspectNamedStore = async (
 ): Promise<readonly TimelineReport[]> =>
   (await import("./named-store.ts")).inspectNamedStore(call, settings, clusterId);
 
+/** Returns why a restore from the same backup storage would ask for `--timeline`, if it would. */
+export const planPlainRestore = async (
+  call: Call,
+  peerUrls: readonly string[],
+): Promise<string | undefined> =>
+  (await import("./named-store.ts")).planPlainRestore(call, peerUrls);
+
 /** Reads the selected keys as of `--to`, from the same backup storage and its `--timeline`. */
 export const readNamedStore = async (
   call: Call,

@@ -3,6 +3,7 @@ import {
   inspectStore,
   planRestore,
   pointText,
+  questionOfPlainRestore,
   readKeys,
   relateToCluster,
   Source,
@@ -37,6 +38,15 @@ export const inspectNamedStore = (
     });
   });
 
+/** Returns why a restore to these peer URLs would ask for `--timeline`, if it would. */
+export const planPlainRestore = (
+  call: Call,
+  peerUrls: readonly string[],
+): Promise<string | undefined> =>
+  withWorkspace(call, "restore", ({ archiveWithoutRetries: archive, host }) =>
+    questionOfPlainRestore({ archive, host }, peerUrls),
+  );
+
 export interface StoredMoment {
   readonly timeline: string;
   readonly clusterId: string;
@@ -61,6 +71,7 @@ export const readNamedStore = (
     // The cluster still has the writes that the backup lacks, and a revert would undo them too.
     if (plan.warning !== undefined)
       throw new Error(`${plan.warning}. To go back that far, use --to ${plan.target.revision}`);
+    if (plan.passedOver !== undefined) call.err(`${plan.passedOver}\n`);
     const progress = new ProgressLine();
     const context = { ...workspace, progress: (text: string) => progress.show(text) };
     const read = await readKeys(context, plan, isWanted).finally(() => progress[Symbol.dispose]());

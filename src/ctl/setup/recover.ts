@@ -24,6 +24,7 @@ import { ProgressLine } from "../printing/index.ts";
 import { linesOf, reportingFailure, safeLinesOf } from "./failures.ts";
 
 const sayTo = (call: Call) => (line: string) => call.out(linesOf([line]));
+const remarkTo = (call: Call) => (line: string) => call.err(linesOf([line]));
 
 const commonRequest = ({ flags }: Call): Pick<Request, "nowMs" | "isAgain" | "acceptsLoss"> => ({
   nowMs: Date.now(),
@@ -50,6 +51,7 @@ function recoverWith(
     const host = new LocalHost(member, { nowMs: request.nowMs, withStore, users, say });
     const result = await recover(request, host, {
       say,
+      remark: remarkTo(call),
       advise: (advice) => call.out(safeLinesOf(groupedAdviceLines(advice))),
       confirm: call.flags.bool("yes") ? undefined : () => ask(call),
       isDryRun: call.flags.bool("dry-run"),
@@ -121,6 +123,7 @@ async function restoreOptionsOf(
     timeline: call.flags.string("timeline"),
     withStore: storeOf(call, member),
     say: sayTo(call),
+    remark: remarkTo(call),
   };
 }
 

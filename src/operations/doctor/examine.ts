@@ -28,6 +28,7 @@ import { answering, type Observation, observe } from "./observation.ts";
 import { checkProgress } from "./progress-findings.ts";
 import { type MemberMetrics, readMetrics, releaseOf } from "./pages.ts";
 import { readMembers } from "./readings.ts";
+import { type PlanPlainRestore, plainRestoreFindings } from "./plain-restore-findings.ts";
 import { type CheckName, checkNames, type Report, reportOf } from "./report.ts";
 import { fileFindings, restartOutcome } from "./restart-findings.ts";
 import {
@@ -37,10 +38,15 @@ import {
   type ReadBackupStorage,
 } from "./store-findings.ts";
 
+interface BackupStorage {
+  readonly read: ReadBackupStorage;
+  readonly planRestore: PlanPlainRestore;
+}
+
 export interface ExamineOptions {
   readonly access: ClusterAccess;
   /** Without it, the backup storage is not examined. */
-  readonly readStore?: ReadBackupStorage | undefined;
+  readonly storage?: BackupStorage | undefined;
   readonly skip?: readonly CheckName[];
 }
 
@@ -92,7 +98,7 @@ const isAboutCredentials = (error: unknown): boolean =>
   (credentialCodes.includes(error.code) || error.cause instanceof HandshakeError);
 
 async function checksWithoutCluster(
-  { access, readStore }: ExamineOptions,
+  { access, storage }: ExamineOptions,
   error: unknown,
 ): Promise<Checks> {
   // The metrics need no login, and a login needs a quorum.
@@ -138,7 +144,13 @@ async function checksWithoutCluster(
     "backup-store": async () => ({
       detail: "",
       findings:
-        readStore === undefined ? [finding] : [finding, ...(await describeStore(readStore))],
+        storage === undefined
+          ? [finding]
+          : [
+              finding,
+              ...(await describeStore(storage.read)),
+              ...(await plainRestoreFindings(storage.planRestore, [])),
+            ],
     }),
     repairs: () => ({
       detail: "",
@@ -149,7 +161,7 @@ async function checksWithoutCluster(
 
 async function clusterChecks(
   etcd: Etcd,
-  { access, readStore, skip }: ExamineOptions,
+  { access, storage, skip }: ExamineOptions,
   observation: Observation,
   otherEndpoints: readonly EndpointAnswer[],
 ): Promise<Checks> {
@@ -157,7 +169,7 @@ async function clusterChecks(
   const readings = await readMembers(members, otherEndpoints, access);
   const { pages, missing, silent, causes, repairs, reported, configured, freeSpace, limits } =
     readings;
-  const readsStore = readStore !== undefined && skip?.includes("backup-store") !== true;
+  const readsStore = storage !== undefined && skip?.includes("backup-store") !== true;
   const present = membersText(namesOf(answering(members)));
   const releaseNames = listOf(pages.filter((page) => releaseOf(page) !== undefined));
   const byMetrics = (findings: readonly Finding[]): Outcome => ({
@@ -204,10 +216,14 @@ async function clusterChecks(
         "no member has backup flags",
         byMetrics([...backupFindings(pages), ...(readsStore ? [] : eventFindings(pages))]),
       ),
-    "backup-store": () =>
-      readStore === undefined
-        ? withoutStore(pages)
-        : checkStore(etcd, members, { readStore, timeoutMs: access.commandTimeoutMs }),
+    "backup-store": async () => {
+      if (storage === undefined) return withoutStore(pages);
+      const options = { readStore: storage.read, timeoutMs: access.commandTimeoutMs };
+      const { detail, findings } = await checkStore(etcd, members, options);
+      const peerUrls = members.flatMap(({ member }) => member.peerUrls);
+      const ofRestore = await plainRestoreFindings(storage.planRestore, peerUrls);
+      return { detail, findings: [...findings, ...ofRestore] };
+    },
     deletions: () => checkDeletions(members, access),
     restart: () => restartOutcome(members, pages, restartFindings(readings)),
   };

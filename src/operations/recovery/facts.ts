@@ -133,6 +133,8 @@ export interface Target {
   /** A description for the operator, such as "revision 42 (2026-03-01T14:30:00Z) of timeline …". */
   readonly text: string;
   readonly warning: string | undefined;
+  /** Names the other timelines that the restore could have used. */
+  readonly passedOver?: string | undefined;
   /** Raises the revision above every revision that a client may have seen. */
   readonly bump: number;
   /** What runs at the addresses that this cluster had before, according to the backup. */

@@ -50,6 +50,7 @@ export async function readBackup(
     revision,
     text: momentText(plan),
     warning: plan.warning,
+    passedOver: plan.passedOver,
     // The storage may be a spare one, which has not seen the revisions of an earlier restore.
     bump: chooseBump(stored, revision, request.nowMs, knownRevision(facts)),
     formerPeers: await Promise.all(

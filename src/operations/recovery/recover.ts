@@ -31,6 +31,8 @@ export interface RecoveryHost {
 
 export interface Dialog {
   readonly say: (line: string) => void;
+  /** Writes to standard error. */
+  readonly remark?: (line: string) => void;
   readonly advise: (advice: readonly Advice[]) => void;
   /** Throws unless the operator agrees. Undefined with --yes. */
   readonly confirm: (() => Promise<void>) | undefined;
@@ -64,6 +66,8 @@ export async function recover(
     for (const line of lines) say(`  ${line}`);
   };
   section("Found:", [...factLines(facts), ...(outcome.kind === "run" ? outcome.found : [])]);
+  const target = facts.backup?.state === "known" ? facts.backup.value.target : undefined;
+  if (target?.passedOver !== undefined) dialog.remark?.(target.passedOver);
   if (outcome.kind === "start-member") return outcome.otherwise;
   if (outcome.kind === "refuse") return outcome;
   const finish = (done: Plan): Plan => {

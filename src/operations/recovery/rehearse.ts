@@ -25,6 +25,8 @@ export interface RestoreOptions {
   readonly users: UsersChoice | undefined;
   readonly withStore: WithBackupStorage;
   readonly say: (line: string) => void;
+  /** Writes to standard error. */
+  readonly remark: (line: string) => void;
 }
 
 const name = "rehearsal";
@@ -32,7 +34,7 @@ const url = "http://127.0.0.1:0";
 
 /** `member` is this machine's member, if it has one. */
 export function rehearse(
-  { withStore, at, timeline, users, say }: RestoreOptions,
+  { withStore, at, timeline, users, say, remark }: RestoreOptions,
   { member, isDry }: { member: LocalMember | undefined; isDry: boolean },
 ): Promise<void> {
   return withStore({}, async (store) => {
@@ -47,6 +49,7 @@ export function rehearse(
     say(
       `${isDry ? "would rehearse" : "rehearsing"} ${momentText(plan)}, in ${context.scratchStem}-*`,
     );
+    if (plan.passedOver !== undefined) remark(plan.passedOver);
     if (isDry) return;
     using scratch = new Scratch(context.host.disk, `${context.scratchStem}-${name}`);
     try {

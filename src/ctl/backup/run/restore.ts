@@ -39,6 +39,7 @@ export const restore = (call: Call): Promise<void> =>
       timeline: flags.string("timeline"),
       peerUrls,
     });
+    if (plan.passedOver !== undefined) call.err(`${plan.passedOver}\n`);
     const { revision: last } = plan.target;
     const revisionBump = isAutoBump
       ? chooseBump(stored, last, workspace.host.clock.wallMs())

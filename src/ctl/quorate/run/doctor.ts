@@ -6,7 +6,7 @@ import {
   examine,
   type Finding,
 } from "../../../operations/doctor/index.ts";
-import { inspectNamedStore } from "../../backup/index.ts";
+import { inspectNamedStore, planPlainRestore } from "../../backup/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { withEtcd } from "../cluster.ts";
 import { withConnection } from "../../printing/index.ts";
@@ -16,10 +16,13 @@ const exitCodes = { critical: 2, warning: 1, note: 0 } as const;
 
 export const doctor = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd, access) => {
-    const readStore = namesStore(call)
-      ? (clusterId?: string) => inspectNamedStore(call, access, clusterId)
+    const storage = namesStore(call)
+      ? {
+          read: (clusterId?: string) => inspectNamedStore(call, access, clusterId),
+          planRestore: (peerUrls: readonly string[]) => planPlainRestore(call, peerUrls),
+        }
       : undefined;
-    const report = await examine(etcd, { access, readStore, skip: skippedChecks(call) });
+    const report = await examine(etcd, { access, storage, skip: skippedChecks(call) });
     const { findings, checks } = report;
     if (call.flags.string("write-out") === "json") call.out(`${terminalSafeJson(report)}\n`);
     else if (call.flags.bool("json")) call.out(`${terminalSafeJson(findings)}\n`);
