@@ -39,7 +39,6 @@ export const restore = (call: Call): Promise<void> =>
       timeline: flags.string("timeline"),
       peerUrls,
     });
-    if (plan.passedOver !== undefined) call.err(`${plan.passedOver}\n`);
     const { revision: last } = plan.target;
     const revisionBump = isAutoBump
       ? chooseBump(stored, last, workspace.host.clock.wallMs())
@@ -67,7 +66,7 @@ export const restore = (call: Call): Promise<void> =>
     if (isJson(call)) {
       const { revision, timeMs, warning } = restored;
       const { members } = cluster;
-      return call.out(
+      call.out(
         jsonLine({
           timeline: plan.timeline.id,
           revision,
@@ -77,11 +76,13 @@ export const restore = (call: Call): Promise<void> =>
           bumpRevision: isAutoBump ? revisionBump : undefined,
         }),
       );
+    } else {
+      call.out(`restored ${pointText(restored)} of timeline ${plan.timeline.id}\n`);
+      for (const { name, dataDirectory } of cluster.members)
+        call.out(`member ${name}: ${dataDirectory}\n`);
+      if (isAutoBump) call.out(`${bumpNote(last + revisionBump)}\n`);
     }
-    call.out(`restored ${pointText(restored)} of timeline ${plan.timeline.id}\n`);
-    for (const { name, dataDirectory } of cluster.members)
-      call.out(`member ${name}: ${dataDirectory}\n`);
-    if (isAutoBump) call.out(`${bumpNote(last + revisionBump)}\n`);
+    if (plan.passedOver !== undefined) call.err(`${plan.passedOver}\n`);
   });
 
 function membersOf({ flags }: Call): { initialCluster: string; members: NewMember[] } {
