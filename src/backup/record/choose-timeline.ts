@@ -2,7 +2,7 @@
 // of what observe-timelines.ts has read, and beginning.ts carries the decision out.
 //
 // The rule is that a cluster has lost every timeline whose writes it lacks. `excuseFor` lists the exceptions.
-// Each exception can hide a real loss, so prefer a false alarm to a new one. After a change, run
+// These rules are frozen: docs/internals/backup.md says when they may change. After a change, run
 // `npm run sim -- --backup`, which checks the rule with arbitrary clocks (sim/backup/losses.ts).
 import type { Alarm, Fact, LossRecords } from "../archive/data-loss.ts";
 import { byProgress, endOf } from "../archive/run-ends.ts";
