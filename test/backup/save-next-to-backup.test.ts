@@ -27,6 +27,7 @@ test("after a save next to a running backup, a restore asks only if the doctor h
 
   const before = await doctor();
   assert.doesNotMatch(before.out, /--timeline|could not be planned/);
+  assert.match(before.err, /^versions +ok .*; Node v\d+.*: member "default"$/m);
   const restored = await run("restore", `--data-dir=${site.home}/first`);
   assert.match(restored.out, new RegExp(`^restored revision 4 .* of timeline ${own}\n`));
   assert.doesNotMatch(restored.out, /passed over/);

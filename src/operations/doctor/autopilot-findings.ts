@@ -48,10 +48,11 @@ export async function checkAutopilot(
   return autopilotOf((await Promise.all(read)).filter((page) => typeof page !== "string"));
 }
 
+export const hasAutopilot = ({ metrics }: MemberMetrics): boolean =>
+  metrics.value("quorate_autopilot_changes_total") !== undefined;
+
 export function autopilotOf(pages: readonly MemberMetrics[]): Outcome {
-  const piloted = pages.filter(
-    ({ metrics }) => metrics.value("quorate_autopilot_changes_total") !== undefined,
-  );
+  const piloted = pages.filter(hasAutopilot);
   if (piloted.length === 0) return notApplicable("no member reports that the autopilot is enabled");
   const names = piloted.map(({ name }) => name).toSorted();
   const findings = autopilotFindings(piloted.map(({ metrics }) => metrics));

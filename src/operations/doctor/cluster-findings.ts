@@ -2,6 +2,7 @@
 import { apiVersion } from "../../release/index.ts";
 import type { MemberStatus, RaisedAlarm } from "../../client/index.ts";
 import { type EndpointAnswer, nameOf, type SeenMember } from "../members/index.ts";
+import { hasAutopilot } from "./autopilot-findings.ts";
 import { type Finding, splitAdvice } from "./finding.ts";
 import { answering, followsLeader } from "./observation.ts";
 import { type MemberMetrics, releaseOf } from "./pages.ts";
@@ -10,6 +11,11 @@ const trialName = "quorate-trial";
 export const silenceAdvice =
   "if its machine is up, check the member's log and start the member; " +
   "otherwise replace the member (see docs/recovery.md)";
+const promoteAdvice =
+  "promote it when it has caught up; this is also necessary if it was a voter on etcd 3.5";
+const spareAdvice =
+  "leave it to the autopilot. It is a spare if the cluster has as many voters as --quorate-autopilot-voters allows, " +
+  "and otherwise it is promoted when it has caught up";
 const applyGapMax = 5000;
 const fullShare = 0.95;
 const nearlyFullShare = 0.8;
@@ -21,7 +27,7 @@ export const clusterFindings = (
   members: readonly SeenMember[],
   pages: readonly MemberMetrics[],
 ): Finding[] => [
-  ...memberFindings(members),
+  ...memberFindings(members, new Map(), pages),
   ...leaderFindings(members),
   ...spaceFindings(members),
   ...versionFindings(members, pages),
@@ -31,11 +37,15 @@ export const clusterFindings = (
 export function memberFindings(
   members: readonly SeenMember[],
   causes: ReadonlyMap<bigint, Finding> = new Map(),
+  pages: readonly MemberMetrics[] = [],
 ): Finding[] {
+  // The leader's autopilot promotes the learners that should vote, and refuses to promote a spare.
+  const isPiloted = pages.some((page) => page.isLeader && hasAutopilot(page));
+  const learnerAdvice = isPiloted ? spareAdvice : promoteAdvice;
   const found = members.flatMap((seen) =>
     seen.status === undefined
       ? (causes.get(seen.member.id) ?? silenceFinding(seen))
-      : roleFindings(nameOf(seen.member), seen.status),
+      : roleFindings(nameOf(seen.member), seen.status, learnerAdvice),
   );
   const voters = members.filter(({ member }) => !member.isLearner).length;
   if (voters === 1) {
@@ -51,7 +61,7 @@ export function memberFindings(
       advice: "use an odd number of voters",
     });
   }
-  return [...found, ...demotionFindings(members)];
+  return isPiloted ? found : [...found, ...demotionFindings(members)];
 }
 
 /**
@@ -325,7 +335,7 @@ function sizeFindings(member: string, status: MemberStatus): Finding[] {
   return found;
 }
 
-function roleFindings(member: string, status: MemberStatus): Finding[] {
+function roleFindings(member: string, status: MemberStatus, learnerAdvice: string): Finding[] {
   const found: Finding[] = [];
   const gap = status.raftIndex - status.raftAppliedIndex;
   if (gap > applyGapMax) {
@@ -344,7 +354,7 @@ function roleFindings(member: string, status: MemberStatus): Finding[] {
       advice:
         member === trialName
           ? "do not promote it; `quorate trial` removes it when the trial ends"
-          : "promote it when it has caught up; this is also necessary if it was a voter on etcd 3.5",
+          : learnerAdvice,
     });
   }
   return found;

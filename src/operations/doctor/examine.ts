@@ -26,7 +26,7 @@ import { checkTraffic } from "./traffic-findings.ts";
 import { unusedFindings } from "./unused-findings.ts";
 import { answering, type Observation, observe } from "./observation.ts";
 import { checkProgress } from "./progress-findings.ts";
-import { type MemberMetrics, readMetrics, releaseOf } from "./pages.ts";
+import { type MemberMetrics, nodeVersionTexts, readMetrics, releaseOf } from "./pages.ts";
 import { readMembers } from "./readings.ts";
 import { type PlanPlainRestore, plainRestoreFindings } from "./plain-restore-findings.ts";
 import { type CheckName, checkNames, type Report, reportOf } from "./report.ts";
@@ -179,7 +179,7 @@ async function clusterChecks(
   return {
     members: () => ({
       detail: `${answering(members).length} of ${counted(members.length, "member")} responded`,
-      findings: [...memberFindings(members, causes), ...endpointFindings(otherEndpoints)],
+      findings: [...memberFindings(members, causes, pages), ...endpointFindings(otherEndpoints)],
     }),
     leader: () => ({
       detail: `asked ${present} who the leader is`,
@@ -192,7 +192,10 @@ async function clusterChecks(
       findings: [...spaceFindings(members), ...freeSpace.findings],
     }),
     versions: () => ({
-      detail: `read the etcd version of ${present}, and the Quorate release of ${membersText(releaseNames)}`,
+      detail: [
+        `read the etcd version of ${present}, and the Quorate release of ${membersText(releaseNames)}`,
+        ...nodeVersionTexts(pages),
+      ].join("; "),
       findings: versionFindings(members, pages),
     }),
     certificates: () => checkCertificates(members, { pages, reported }, access),

@@ -5,6 +5,7 @@ import { Metrics } from "../metrics/index.ts";
 import { memberFindings, versionFindings } from "./cluster-findings.ts";
 import { flagFindings, flagsOutcome } from "./flag-findings.ts";
 import { clockFindings, diskFindings, freeSpaceOf } from "./member-findings.ts";
+import { type MemberMetrics, nodeVersionTexts } from "./pages.ts";
 
 const histogram = (name: string, seconds: number, count = 1000): string =>
   `${name}_bucket{le="0.001"} 0\n${name}_bucket{le="${seconds}"} ${count}\n` +
@@ -155,4 +156,38 @@ test("several learners may be voters of etcd 3.5, and the advice has the command
     "Run `etcdctl member promote b` and `etcdctl member promote c`",
   ]);
   assert.deepEqual(adviceFor("b", "quorate-trial", ""), []);
+});
+
+const pageOf = (name: string, text: string): MemberMetrics => ({
+  name,
+  isLeader: name === "a",
+  metrics: new Metrics(text),
+  clockMs: 0,
+  askedMs: 0,
+  answeredMs: 0,
+});
+
+test("nobody is advised to promote a learner that the leader's autopilot manages", () => {
+  const members = ["a", "b", "c"].map((name, at) => {
+    const member = { id: BigInt(at + 10), name, isLearner: at > 0, peerUrls: [], clientUrls: [] };
+    return { member, isLeader: at === 0, status: { isLearner: at > 0 } } as unknown as SeenMember;
+  });
+  const adviceWith = (piloted: string): string =>
+    memberFindings(members, new Map(), [pageOf(piloted, "quorate_autopilot_changes_total 0")])
+      .map(({ advice }) => advice)
+      .join("\n");
+  assert.match(adviceWith("a"), /It is a spare if/);
+  assert.doesNotMatch(adviceWith("a"), /promote it|member promote/);
+  assert.match(adviceWith("b"), /promote it when/);
+});
+
+test("each member's Node version is shown, and Go's version is not", () => {
+  const runtimes = { a: "node v26.1.0", b: "node v20.19.0", c: "go1.26", d: "node v26.1.0" };
+  const pages = Object.entries(runtimes).map(([name, version]) =>
+    pageOf(name, `go_info{version="${version}"} 1`),
+  );
+  assert.deepEqual(nodeVersionTexts(pages), [
+    "Node v26.1.0: members a, d",
+    'Node v20.19.0, which gets no security fixes: member "b"',
+  ]);
 });

@@ -2,6 +2,7 @@
 import { errorText, escapeForTerminal } from "../../base/index.ts";
 import type { ClusterAccess } from "../../connection/index.ts";
 import { fetchMetrics, fetchPage, type MetricsPage, pageOptions, urlOf } from "../metrics/index.ts";
+import { membersText } from "./finding.ts";
 
 export interface MemberMetrics extends MetricsPage {
   readonly name: string;
@@ -35,6 +36,24 @@ export function releaseOf({ metrics }: MemberMetrics): string | undefined {
   const version = metrics.labelsOf("quorate_build_info")[0]?.["version"];
   if (version !== undefined) return `Quorate ${escapeForTerminal(version)}`;
   return metrics.value("quorate_alarms") === undefined ? undefined : "Quorate before 0.3.0";
+}
+
+/** Node's releases with these numbers get no security fixes any more (SECURITY.md). */
+const unsupportedNodePattern = /^v(?:20|21|23|25)\./;
+
+/** Such as `Node v26.1.0: members a, b`, for each version. Go's etcd is left out. */
+export function nodeVersionTexts(pages: readonly MemberMetrics[]): string[] {
+  const namesByVersion = new Map<string, string[]>();
+  for (const { name, metrics } of pages) {
+    const [, version] = /^node (.+)$/.exec(metrics.labelsOf("go_info")[0]?.["version"] ?? "") ?? [];
+    if (version !== undefined)
+      namesByVersion.set(version, [...(namesByVersion.get(version) ?? []), name]);
+  }
+  return Array.from(namesByVersion, ([version, names]) => {
+    const remark = unsupportedNodePattern.test(version) ? ", which gets no security fixes" : "";
+    const members = membersText(names.toSorted().join(", "));
+    return `Node ${escapeForTerminal(version)}${remark}: ${members}`;
+  });
 }
 
 export interface Variables {

@@ -58,7 +58,8 @@ async function readAllMetrics(
     else {
       const what = `does not serve /metrics, so its clock, disk, repairs and backup could not be checked: ${page}`;
       const advice =
-        "check them manually; to skip these checks, pass --skip clocks,disks,flags,repairs,backup,restart";
+        "check them manually; to skip these checks, pass --skip clocks,disks,flags,repairs,backup,restart. " +
+        "A likely cause is --listen-client-http-urls, which moves /metrics to a port that the doctor does not know";
       missing.push({ ...unchecked(what, advice), member: name });
     }
   }
