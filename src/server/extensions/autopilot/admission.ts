@@ -121,7 +121,10 @@ function clusterWait({ self, answers }: EmptyView, reports: readonly Report[]): 
   const running = reports.filter(({ cluster }) => cluster !== undefined);
   if (running.length === 0) return undefined;
   if (running.some(({ cluster }) => cluster!.leaderId !== 0n)) {
-    const advice = "if this persists, check what the leader is waiting for";
+    // The leader waits for nothing, and logs nothing, if it has never reached this member.
+    const advice =
+      `if this persists, check that the members can reach it at ${self.peerUrls.join(", ")}, ` +
+      "and then check what the leader is waiting for";
     return (
       refusalOf(self, running) ??
       wait("admission", `${self.name} has no data and is waiting to be added as a learner`, advice)
