@@ -33,7 +33,7 @@ export class Recorder {
 
   /** Stops the backup, after spending up to `graceMs` on storing what the cluster has acknowledged. */
   async stop(graceMs: number): Promise<void> {
-    const { host, status } = this.#options;
+    const { host, local, log, status } = this.#options;
     const halfGrace = (): Promise<void> => sleep(host.clock, graceMs / 2, this.#stopped.signal);
     this.#stopping.abort();
     await Promise.race([this.#session?.drain().catch(() => {}), halfGrace()]);
@@ -41,6 +41,12 @@ export class Recorder {
     await Promise.race([this.#running, halfGrace()]);
     this.#stopped.abort();
     status.isActive = false;
+    const clusterRevision = local?.revision() ?? 0;
+    if (status.revision < clusterRevision)
+      log.info("backup stopped behind the cluster; the next leader uploads the rest", {
+        "uploaded-revision": status.revision,
+        "cluster-revision": clusterRevision,
+      });
   }
 
   async #run(): Promise<void> {
