@@ -38,10 +38,10 @@ function pauseIn(batch: Batch, next: Batch | undefined): Lag[] {
   return [{ from: { revision, timeMs }, untilMs: following.timeMs }];
 }
 
-export const lagError = ({ from, untilMs, last }: Lag, timeMs: number): Error =>
+export const lagError = ({ from, untilMs, last }: Lag, timeMs: number, momentFlag: string): Error =>
   new Error(
     `the backup was not running at ${timeText(timeMs)}: it had fallen behind, ` +
       `and only read those changes later. The cluster had reached ${pointText(from)}` +
       (last === undefined ? "" : `, and then ${pointText({ revision: last, timeMs: untilMs })}`) +
-      ". Choose a revision with --at",
+      `. Choose a revision with ${momentFlag}`,
   );

@@ -56,7 +56,11 @@ export class TimelineChoiceError extends Error {}
 export interface PlanContext {
   readonly archive: Archive;
   readonly host: { readonly clock: Pick<Clock, "wallMs"> };
+  /** The command's flag for the moment, which refusals name. Default: `--at`. */
+  readonly momentFlag?: string;
 }
+
+const defaultMomentFlag = "--at";
 
 /**
  * Returns the timelines that have a snapshot, or only those that `name` selects: a timeline, a
@@ -155,7 +159,7 @@ async function planAmong(
   timelines: readonly Timeline[],
   at: Moment,
 ): Promise<Plan> {
-  const { archive } = context;
+  const { archive, momentFlag = defaultMomentFlag } = context;
   const plansWithin = async (slackMs: number): Promise<Plan[]> => {
     const plans: Plan[] = [];
     for (const timeline of timelines) {
@@ -204,7 +208,7 @@ async function planAmong(
       `the backup had reached ${pointText(timelines[0]!.end)}`
     : `no backup covers ${at.timeMs === undefined ? `revision ${at.revision}` : timeText(at.timeMs)}`;
   throw new Error(
-    `${problem}. Choose one of these restore points with --at:${await choicesText(archive, timelines)}`,
+    `${problem}. Choose one of these restore points with ${momentFlag}:${await choicesText(archive, timelines)}`,
   );
 }
 
@@ -280,7 +284,7 @@ async function headWarningOf(archive: Archive, { timeline }: Plan): Promise<stri
  * it. A time up to `slackMs` after the last upload is taken to mean the newest revision.
  */
 async function planIn(
-  { archive, host }: PlanContext,
+  { archive, host, momentFlag = defaultMomentFlag }: PlanContext,
   timeline: Timeline,
   at: Moment,
   slackMs: number,
@@ -297,7 +301,12 @@ async function planIn(
   // The absence of later objects may mean an idle cluster, but not if some are known to be lost.
   const hasLostEnd = byPoint(restorable, newest) < 0;
   const { timeMs = Infinity } = at;
-  const query = { timeMs, slackMs: hasLostEnd ? 0 : slackMs, nowMs: host.clock.wallMs() };
+  const query = {
+    timeMs,
+    slackMs: hasLostEnd ? 0 : slackMs,
+    nowMs: host.clock.wallMs(),
+    momentFlag,
+  };
   const found = at.timeMs === undefined ? undefined : await revisionAt(archive, timeline, query);
   const revision = at.timeMs === undefined ? (at.revision ?? newest.revision) : found?.revision;
   if (revision === undefined) return undefined;

@@ -25,6 +25,8 @@ export interface TimeQuery {
   readonly nowMs: number;
   /** How long after the last timestamp the newest revision is assumed to be still current. */
   readonly slackMs: number;
+  /** The flag that a refusal advises for choosing a revision. */
+  readonly momentFlag: string;
 }
 
 export interface Found {
@@ -61,7 +63,7 @@ export async function revisionAt(
     });
     if (next === undefined) continue;
     if (found !== undefined && found.revision < snapshot.revision)
-      throw backwards(query.timeMs, [found.revision, next.revision]);
+      throw backwards(query, [found.revision, next.revision]);
     found = next;
   }
   return found;
@@ -91,11 +93,11 @@ async function revisionIn(
     const found = await revisionIn(archive, timeline, parent, { ...query, slackMs: 0 });
     return found && { ...found, isOvertaken: true };
   }
-  if (outage === undefined) throw lagError(lag!, timeMs);
+  if (outage === undefined) throw lagError(lag!, timeMs, query.momentFlag);
   throw new Error(
     `the backup was not running at ${timeText(timeMs)}. ` +
       `It stopped at ${pointText(pair[0])} and resumed at ` +
-      `${pointText(outage.start)}. Choose a revision with --at`,
+      `${pointText(outage.start)}. Choose a revision with ${query.momentFlag}`,
   );
 }
 
@@ -186,7 +188,8 @@ async function stampsIn(archive: Archive, step: Step, isNeeded: boolean): Promis
  * Finds the two timestamps between which the time lies, ignoring pairs that were caused by a wrong
  * clock.
  */
-function crossingIn(stamps: readonly Point[], { timeMs, nowMs }: TimeQuery): Pair | undefined {
+function crossingIn(stamps: readonly Point[], query: TimeQuery): Pair | undefined {
+  const { timeMs, nowMs } = query;
   const crossings: Pair[] = [];
   const jumpsBack: Pair[] = [];
   let before = stamps[0]!;
@@ -223,14 +226,14 @@ function crossingIn(stamps: readonly Point[], { timeMs, nowMs }: TimeQuery): Pai
   const isOutside = ([from, to]: Pair): boolean =>
     (timeMs < firstMs && firstMs <= to.timeMs) || (from.timeMs <= lastMs && lastMs <= timeMs);
   if (sound.length === 0 && crossings.every(isOutside)) return undefined;
-  throw backwards(timeMs, revisionsOf(crossings));
+  throw backwards(query, revisionsOf(crossings));
 }
 
-const backwards = (timeMs: number, revisions: readonly number[]): Error =>
+const backwards = ({ timeMs, momentFlag }: TimeQuery, revisions: readonly number[]): Error =>
   new Error(
     `the timestamps in the backup run backwards or jump near ${timeText(timeMs)}, ` +
       "because the clock of a backup process was wrong. " +
-      `Choose a revision near ${revisions.slice(0, 10).join(" or ")} with --at`,
+      `Choose a revision near ${revisions.slice(0, 10).join(" or ")} with ${momentFlag}`,
   );
 
 /**

@@ -11,7 +11,6 @@ import {
   type TimelineReport,
   usableTimelines,
 } from "../../backup/index.ts";
-import { errorText } from "../../base/index.ts";
 import type { Call } from "../../io/command-line/index.ts";
 import type { Settings } from "../etcdctl/cluster/index.ts";
 import { ProgressLine } from "../printing/index.ts";
@@ -64,10 +63,7 @@ export const readNamedStore = (
       throw new Error("--to is required: specify the revision or time to revert to");
     const at = momentOf(call, "to");
     const timelines = await usableTimelines(workspace.archive, call.flags.string("timeline"), at);
-    const plan = await planRestore(workspace, timelines, at).catch((error: unknown) => {
-      // The error names the flag of `quorate restore`, so replace it with this command's.
-      throw new Error(errorText(error).replace("with --at", "with --to"), { cause: error });
-    });
+    const plan = await planRestore({ ...workspace, momentFlag: "--to" }, timelines, at);
     // The cluster still has the writes that the backup lacks, and a revert would undo them too.
     if (plan.warning !== undefined)
       throw new Error(`${plan.warning}. To go back that far, use --to ${plan.target.revision}`);
