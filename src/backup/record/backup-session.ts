@@ -94,7 +94,7 @@ export class BackupSession {
       ),
       this.#repeatDespiteFailures(
         () => baseCheckMs,
-        () => this.#snapshots.checkBase().then(() => this.#snapshots.losses.refreshIfDue()),
+        () => this.#snapshots.checkBase().then(() => this.#snapshots.losses.recountAndMarkIfDue()),
       ),
       this.#repeatDespiteFailures(
         () => baseCheckMs,
