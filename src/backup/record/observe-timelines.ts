@@ -1,8 +1,12 @@
-// Compares a starting writer's cluster with the stored timelines. It writes nothing, but it selects what
-// choose-timeline.ts gets to see, so a timeline that is left out here cannot be reported as lost:
-// - `mayMatter` and `findUnderOtherIds` skip those that were replaced or acknowledged, and those of
+// Compares a starting writer's cluster with the stored timelines, for the decision in choose-timeline.ts.
+// A comparison lists a whole timeline, which can take minutes, so most of this file selects the timelines
+// that are worth one. The rules are frozen (docs/internals/backup.md).
+//
+// Nothing here writes, but a timeline that is left out cannot be reported as lost:
+// - `needsComparison` and `findUnderOtherIds` skip those that were replaced or acknowledged, and those of
 //   clusters with other addresses or member names.
 // - `isNewerThanOwn` selects the possible predecessors by their timestamps, for lost-predecessor.ts.
+import { assert } from "../../base/index.ts";
 import { heartbeatMs, type Mark } from "../archive/batch.ts";
 import { type LossRecords, readLossRecords } from "../archive/data-loss.ts";
 import type { KeyError } from "../archive/envelope.ts";
@@ -33,19 +37,24 @@ import type { Members } from "./source.ts";
 /** Once the search for the cluster's own timeline is over, a loss is looked for among this many timelines. */
 const checkedTimelinesMax = 100;
 
+/** The result of comparing one timeline with the cluster. */
 export interface Compared {
   readonly timeline: Timeline;
   readonly manifest: Stored["manifest"];
   readonly verdict: Verdict;
+  /** The cluster's state, which was read after the timeline was listed. */
   readonly live: Mark;
+  /** When `live` was requested. */
   readonly asked: Instant;
 }
 
+/** Returns false for a timeline whose writers have stored only their manifests. */
 export const hasData = ({ objects, manifests }: Timeline): boolean =>
   objects.length > manifests.length;
 
 /**
- * `ids` are all timelines, with the last written one first.
+ * Returns the input of the decision as `seen`, and the details of the timelines with the cluster's own ID as
+ * `comparisons`. `ids` are all timelines, with the last written one first.
  * @throws KeyError if a timeline that cannot be decrypted may be the cluster's current one.
  */
 export async function observeTimelines(
@@ -56,56 +65,80 @@ export async function observeTimelines(
   const { archive, host, source } = context;
   const { clusterId } = await source.position();
   const records = await readLossRecords(archive);
+
+  // Step 1: find the cluster's own timeline among those with its ID. Without a match, the last written one
+  // that has data stands for it.
   const predecessors = new Predecessors(context, members);
   const comparisons = await compareUnderOwnId(context, { ids, clusterId, records }, predecessors);
-  const newest = longestMatch(comparisons) ?? comparisons.find(({ timeline }) => hasData(timeline));
-  const predecessor = await predecessors.find(newest);
-  const lost = predecessor?.isLost === true ? predecessor : undefined;
+  const ownComparison =
+    longestMatch(comparisons) ?? comparisons.find(({ timeline }) => hasData(timeline));
+
+  // Step 2: a new bootstrap can change the ID, so find the cluster whose place this one has taken.
+  const predecessor = await predecessors.find(ownComparison);
+  const lostPredecessor = predecessor?.isLost === true ? predecessor : undefined;
   // Another empty start must not end an alarm, whatever it does to the cluster ID and the address.
   const alarmed = predecessor === undefined ? [] : alarmsOf(predecessor, records);
 
-  // Clusters in separate networks can have the same peer URLs.
-  const neighbours = newest?.verdict.is === "different" ? [] : (newest?.manifest?.beside ?? []);
-  const skipped = new Set([...neighbours, ...comparisons.map(({ timeline }) => timeline.id)]);
-  const underOtherIds = await findUnderOtherIds(
+  // Step 3: compare the timelines that were written from the same address under other IDs. Those that our
+  // writer has seen growing are skipped, because clusters in separate networks can have the same peer URLs.
+  const neighbourIds =
+    ownComparison?.verdict.is === "different" ? [] : (ownComparison?.manifest?.beside ?? []);
+  const skippedIds = new Set([...neighbourIds, ...comparisons.map(({ timeline }) => timeline.id)]);
+  const otherIdTimelines = await findUnderOtherIds(
     context,
-    ids.slice(0, checkedTimelinesMax).filter((id) => !skipped.has(id)),
+    ids.slice(0, checkedTimelinesMax).filter((id) => !skippedIds.has(id)),
     {
       clusterId,
       alarmed,
-      members: [...members.members, ...(lost?.manifest?.members ?? [])],
-      peerUrls: [...members.peerUrls, ...(lost?.manifest?.peerUrls ?? [])],
+      members: [...members.members, ...(lostPredecessor?.manifest?.members ?? [])],
+      peerUrls: [...members.peerUrls, ...(lostPredecessor?.manifest?.peerUrls ?? [])],
     },
     records,
   );
-  // Whoever restores a cluster under a new ID has chosen its data.
-  const isRestored = newest === undefined && lost === undefined;
-  const others = await compareUnderOtherIds(
+  // A cluster with a new ID and no lost predecessor counts as restored. Whoever restored it has chosen its
+  // data, so only the timelines that already have an alarm are compared.
+  const isRestored = ownComparison === undefined && lostPredecessor === undefined;
+  const otherIdComparisons = await compareUnderOtherIds(
     context,
-    underOtherIds.filter(({ id }) => !isRestored || alarmed.includes(id)),
+    otherIdTimelines.filter(({ id }) => !isRestored || alarmed.includes(id)),
   );
-  const all = [...comparisons, ...others].toSorted(
+  const allComparisons = [...comparisons, ...otherIdComparisons].toSorted(
     (a, b) => ids.indexOf(a.timeline.id) - ids.indexOf(b.timeline.id),
   );
-  const different = all.filter(({ verdict }) => verdict.is === "different");
+  assert(
+    otherIdComparisons.every(({ verdict }) => verdict.is !== "same"),
+    "a timeline of another cluster ID is never continued",
+  );
+
+  // Step 4: for the timelines that differ, read what may excuse the difference. An operator may have given
+  // one up at the bootstrap guard.
+  const different = allComparisons.filter(({ verdict }) => verdict.is === "different");
   const givenUp: string[] = [];
-  for (const { timeline } of lost === undefined ? different : [...different, lost])
+  for (const { timeline } of lostPredecessor === undefined
+    ? different
+    : [...different, lostPredecessor])
     if (await isGivenUp(archive, timeline)) givenUp.push(timeline.id);
+  // If a compaction has prevented a comparison, the decision relies on recorded facts instead. For that, it
+  // must know which of the differing timelines have the cluster's history up to the compaction.
   const sharingHistory: string[] = [];
-  if (newest?.verdict.is !== "same" && all.some(({ verdict }) => verdict.is === "unknown"))
+  if (
+    ownComparison?.verdict.is !== "same" &&
+    allComparisons.some(({ verdict }) => verdict.is === "unknown")
+  )
     for (const { timeline, live } of different)
       if (await unlessLocked(context, timeline, sharesCompactedHistory(context, timeline, live)))
         sharingHistory.push(timeline.id);
+
   const seen = {
     clusterId,
     newId: newTimeline(host.clock.wallMs(), host.random),
     ids,
-    compared: all.map((one) => ({
-      ...summaryOf(one),
-      isInPredecessor: comparisons.includes(one) && isInPredecessor(one, lost, records),
+    compared: allComparisons.map((one) => ({
+      ...comparedTimelineOf(one),
+      isInPredecessor: comparisons.includes(one) && isInPredecessor(one, lostPredecessor, records),
     })),
-    lostPredecessor: lost && stateOf(lost.timeline),
-    succeeded: isRestored ? underOtherIds : [],
+    lostPredecessor: lostPredecessor && stateOf(lostPredecessor.timeline),
+    succeeded: isRestored ? otherIdTimelines : [],
     sharingHistory,
     givenUp,
     // The comparisons can take long, and a loss that was acknowledged meanwhile must not be recorded again.
@@ -114,7 +147,10 @@ export async function observeTimelines(
   return { seen, comparisons };
 }
 
-/** The result includes unreadable timelines. Those with other cluster IDs are added to `predecessors`. */
+/**
+ * Compares the timelines in the order of `ids`, and returns those with the cluster's ID and the unreadable
+ * ones. Those with other IDs are added to `predecessors`, if they were written after the cluster's own.
+ */
 async function compareUnderOwnId(
   context: Context,
   { ids, clusterId, records }: Pick<Observation, "ids" | "clusterId" | "records">,
@@ -123,14 +159,15 @@ async function compareUnderOwnId(
   const comparisons: Compared[] = [];
   const refused: { timeline: Timeline; error: KeyError }[] = [];
   for (const [at, id] of ids.entries()) {
+    // A marked timeline is always compared, because the cluster may have its writes again.
     const isMarked = records.markers.some(({ timeline }) => timeline === id);
     if (!isMarked && isSearchOver(comparisons))
       if (
         at >= checkedTimelinesMax ||
-        !(await mayMatter(context, id, { clusterId, records }, longestMatch(comparisons)))
+        !(await needsComparison(context, id, { clusterId, records }, longestMatch(comparisons)))
       )
         continue;
-    const compared = await compareWith(context, id);
+    const compared = await listAndCompare(context, id);
     if (compared === undefined) continue;
     const { timeline, verdict, live } = compared;
     const isNewerThanOwn = !comparisons.some((one) => hasData(one.timeline));
@@ -143,18 +180,20 @@ async function compareUnderOwnId(
       comparisons.push(compared);
     }
   }
+  // Beginning a new timeline would hide a wrong key file, so fail unless the key is another cluster's.
   for (const { timeline, error } of refused)
-    if (!isOfOtherCluster(timeline, comparisons[0])) throw error;
+    if (!isLockedByOtherCluster(timeline, comparisons[0])) throw error;
   return comparisons;
 }
 
+/** Compares only the data, because the IDs are known to differ. A timeline without its key counts as different. */
 async function compareUnderOtherIds(
   context: Context,
   timelines: readonly TimelineState[],
 ): Promise<Compared[]> {
   const comparisons: Compared[] = [];
   for (const { id } of timelines) {
-    const compared = await compareWith(context, id);
+    const compared = await listAndCompare(context, id);
     if (compared?.verdict.is !== "another cluster") continue;
     const comparison = compareAcrossIds(context, compared.verdict.stored, compared.live);
     const verdict = await unlessLocked(context, compared.timeline, comparison);
@@ -163,20 +202,23 @@ async function compareUnderOtherIds(
   return comparisons;
 }
 
+/** A timeline that ends early also matches, so the cluster's own is the match with the highest revision. */
 const longestMatch = (comparisons: readonly Compared[]): Compared | undefined =>
   comparisons
     .filter(({ verdict }) => verdict.is === "same")
     .toSorted((a, b) => b.timeline.newest.revision - a.timeline.newest.revision)[0];
 
+/** Returns true once the cluster's own timeline is found, or is no longer looked for. */
 const isSearchOver = (comparisons: readonly Compared[]): boolean =>
   comparisons.length >= comparedTimelinesMax ||
   comparisons.some(({ verdict }) => verdict.is === "same");
 
 /**
- * Listing a whole timeline can take minutes. Its heads and one manifest show whether it has the cluster's
- * ID, and either may be a longer match or has been written since a writer last judged it.
+ * Decides from a timeline's heads and one manifest whether to compare it after the search is over. That is
+ * needed if it has the cluster's ID, and either may be a longer match than `match`, or has been written
+ * since it was last followed or acknowledged. A timeline without heads is always compared.
  */
-async function mayMatter(
+async function needsComparison(
   context: Context,
   id: string,
   { clusterId, records }: Pick<Observation, "clusterId" | "records">,
@@ -195,7 +237,8 @@ async function mayMatter(
   return (await readOtherManifest(context, heads.at(-1)!.run))?.mark.clusterId === clusterId;
 }
 
-async function compareWith(context: Context, id: string): Promise<Compared | undefined> {
+/** Returns undefined if the timeline has been removed meanwhile. */
+async function listAndCompare(context: Context, id: string): Promise<Compared | undefined> {
   const timeline = await context.archive.recent(id);
   if (timeline === undefined) return undefined;
   // Read the cluster's state after the listing. No other writer of the same history can then have
@@ -209,7 +252,7 @@ async function compareWith(context: Context, id: string): Promise<Compared | und
  * Judges a timeline that cannot be decrypted by the names of its objects. It is another cluster's if it
  * begins ahead of this cluster, or began while this cluster's timeline was still being written.
  */
-function isOfOtherCluster(locked: Timeline, own: Compared | undefined): boolean {
+function isLockedByOtherCluster(locked: Timeline, own: Compared | undefined): boolean {
   if (own === undefined) return false;
   const { timeline, live } = own;
   return (
@@ -218,7 +261,7 @@ function isOfOtherCluster(locked: Timeline, own: Compared | undefined): boolean 
   );
 }
 
-const summaryOf = ({ timeline, manifest, verdict, live }: Compared): ComparedTimeline => ({
+const comparedTimelineOf = ({ timeline, manifest, verdict, live }: Compared): ComparedTimeline => ({
   id: timeline.id,
   is: verdict.is,
   otherClusterId:
@@ -231,6 +274,10 @@ const summaryOf = ({ timeline, manifest, verdict, live }: Compared): ComparedTim
   restorableRevision: timeline.newestRestorable()?.revision ?? 0,
 });
 
+/**
+ * Returns true if the lost predecessor was restored from this timeline. Only the predecessor is then reported,
+ * because it has the later data.
+ */
 function isInPredecessor(
   { timeline, manifest }: Compared,
   predecessor: Stored | undefined,
