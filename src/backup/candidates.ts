@@ -7,6 +7,7 @@
 //
 // For example, production is copied to a staging cluster that backs up into the same folder. Both
 // remain candidates when production dies, and when staging is restored again the next night.
+import { assert } from "../base/index.ts";
 import type { Archive } from "./archive/archive.ts";
 import { jitterMs, pointText, timeText } from "./archive/names.ts";
 import type { Timeline } from "./archive/timeline.ts";
@@ -80,6 +81,7 @@ export function candidatesOf(
         (earlier.clusterId !== undefined && earlier.clusterId === next.clusterId));
     last = [...last.filter((earlier) => !isSucceeded(earlier)), next];
   }
+  assert(last.length > 0 || withKeys.length === 0, "a storage with keys has a candidate");
   const own = last.some((report) => hasPeerUrl(report, peerUrls))
     ? undefined
     : withKeys.findLast((report) => hasPeerUrl(report, peerUrls));

@@ -150,8 +150,10 @@ export function expiredOnDemand(timelines: readonly Timeline[], rules: Rules): S
   const saved = timelines.flatMap(({ snapshots }) =>
     snapshots.filter(({ period }) => period === onDemand),
   );
-  const kept = keptOf(saved.toSorted(byPoint), rules);
+  saved.sort(byPoint);
+  const kept = keptOf(saved, rules);
   if (kept.length === 0 || keepsAll(rules)) return [];
+  assert(kept.at(-1) === saved.at(-1), "retention keeps the newest saved snapshot");
   // Each saved snapshot has a run of its own.
   const keptRuns = new Set(kept.map(({ run }) => run.id));
   const objects = timelines.flatMap((timeline) => timeline.objects);

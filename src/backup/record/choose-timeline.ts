@@ -4,6 +4,7 @@
 // The rule is that a cluster has lost every timeline whose writes it lacks. `excuseFor` lists the exceptions.
 // These rules are frozen: docs/internals/backup.md says when they may change. After a change, run
 // `npm run sim -- --backup`, which checks the rule with arbitrary clocks (sim/backup/losses.ts).
+import { assert } from "../../base/index.ts";
 import type { Alarm, Fact, LossRecords } from "../archive/data-loss.ts";
 import { byProgress, endOf } from "../archive/run-ends.ts";
 import {
@@ -84,6 +85,11 @@ export function chooseTimeline(seen: Observation): Choice {
   const markers = lost.map((timeline) => ({ clusterId, timeline }));
   const alarms = markers.map((marker) => ({ ...marker, owner: own.id }));
   const facts = factsOf(own, lost, seen);
+  assert(!lost.includes(own.id), "a writer does not continue a timeline that it reports as lost");
+  assert(
+    facts.every(({ kind, timeline }) => kind === "lacks" || !lost.includes(timeline)),
+    "a lost timeline is not also recorded as followed or waived",
+  );
   return {
     id: own.id,
     lost,

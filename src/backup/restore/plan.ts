@@ -6,6 +6,7 @@
 // `usableTimelines` narrows the timelines down to those that the operator named. `planIn` finds the
 // paths to the moment within one timeline, and `planAmong` decides between the timelines that have
 // one. The terms are explained in docs/internals/backup.md.
+import { assert } from "../../base/index.ts";
 import type { Clock } from "../../io/host/index.ts";
 import type { Archive } from "../archive/archive.ts";
 import { findFork } from "../archive/forks.ts";
@@ -143,6 +144,21 @@ export async function planRestore(
   const withKeys = timelines.filter((timeline) => !isEmpty(timeline));
   const considered = withKeys.length === 0 || at.revision === 1 ? timelines : withKeys;
   const chosen = await planAmong(context, considered, at);
+  assert(chosen.spans.length > 0, "a plan has a path to its moment");
+  const { revision } = chosen.target;
+  assert(
+    chosen.spans.every(
+      ({ snapshot, end }) => snapshot.revision <= revision && revision <= end.revision,
+    ),
+    "every path of a plan contains its revision",
+    revision,
+  );
+  assert(
+    revision === (at.revision ?? revision),
+    "a plan has the requested revision",
+    revision,
+    at.revision,
+  );
   const others = withKeys.filter((timeline) => timeline !== chosen.timeline);
   const plan = { ...chosen, passedOver: passedOverText(others) };
   if (considered.at(-1) === timelines.at(-1)) return plan;

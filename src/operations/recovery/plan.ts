@@ -1,4 +1,5 @@
 // What the decisions return, and the advice that they share.
+import { assert } from "../../base/index.ts";
 import { type Restore, supersedes } from "../../server/extensions/autopilot/index.ts";
 import {
   type Advice,
@@ -52,7 +53,35 @@ export type Outcome =
   | { readonly kind: "start-member"; readonly otherwise: Refusal };
 
 export function plan(parts: Partial<Omit<Plan, "kind">>): Plan {
-  return { kind: "run", steps: [], found: [], lost: [], notes: [], advice: [], ...parts };
+  const whole: Plan = {
+    kind: "run",
+    steps: [],
+    found: [],
+    lost: [],
+    notes: [],
+    advice: [],
+    ...parts,
+  };
+  assertIsSafe(whole);
+  return whole;
+}
+
+/** Every decision builds its result with `plan`, so a plan that breaks these rules is never shown or run. */
+function assertIsSafe({ steps, lost, record }: Plan): void {
+  const kinds = steps.map(({ kind }) => kind);
+  for (const [at, kind] of kinds.entries()) {
+    const previous = kinds[at - 1];
+    if (kind === "move-aside" || kind === "copy-aside")
+      assert(previous === "stop", "a member is stopped before its files are moved or copied");
+    if (kind === "force")
+      assert(previous === "copy-aside", "a member's files are copied before a force");
+    if (kind === "place")
+      assert(previous === "build", "a restore is built before it replaces any files");
+    if (kind === "force" || kind === "place")
+      assert(record !== undefined, "a force or a restore is recorded for the next run");
+    if (kind === "force" || kind === "place" || kind === "move-aside")
+      assert(lost.length > 0, "a plan that gives up data says what is lost");
+  }
 }
 
 export const commands = {

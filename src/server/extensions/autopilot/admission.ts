@@ -1,6 +1,6 @@
 // Decides what a member without data does: bootstrap a cluster, join one, or wait. It is a pure
 // function.
-import type { Id64 } from "../../../base/index.ts";
+import { assert, type Id64 } from "../../../base/index.ts";
 import type { Member } from "../../../core/membership/index.ts";
 import type { ClusterOrigin } from "../../member/index.ts";
 import { replacerOf, restoreOf } from "./lineage.ts";
@@ -110,6 +110,11 @@ export function decideEmpty(view: EmptyView): EmptyStep {
     const { id, peerUrls } = [self, ...reports].find((one) => one.name === name)!;
     return { id, name, peerUrls, isLearner: false, clientUrls: [] };
   });
+  assert(members[0]?.id === self.id, "the member that proposes a cluster is its first voter");
+  assert(
+    reports.every(({ isEmpty }) => isEmpty),
+    "a cluster is proposed only if no member has reported data",
+  );
   return { kind: "propose", members };
 }
 

@@ -3,7 +3,7 @@
 // The leader calls it after every poll. It compares the membership with the members' reports, and
 // returns at most one change. It keeps no plan from one call to the next, so a new leader simply
 // continues from the state that it finds.
-import { formatDuration, type Id64 } from "../../../base/index.ts";
+import { assert, formatDuration, type Id64, unreachable } from "../../../base/index.ts";
 import { quorumOf } from "../../../core/membership/index.ts";
 import { Lists, refusalOf } from "./lists.ts";
 import { findProblems } from "./problems.ts";
@@ -91,7 +91,34 @@ class Reconciliation {
     ];
     // Two rules may wait for the same thing.
     const waits = [...new Map(all.map((one) => [one.what, one])).values()];
-    return { change: changes.find((change) => change !== undefined), waits };
+    const change = changes.find((one) => one !== undefined);
+    if (change !== undefined) this.#assertIsSafe(change);
+    return { change, waits };
+  }
+
+  /** Checks the rules' result against the view that they were given. It holds whatever the peers report. */
+  #assertIsSafe({ kind, id }: Change): void {
+    const target = this.#members.find(({ member }) => member.id === id);
+    if (kind === "add") return assert(target === undefined, "an added ID is not a member yet", id);
+    assert(target !== undefined, "a change is about a member", id);
+    switch (kind) {
+      case "update":
+        return;
+      case "promote":
+        assert(!isVoter(target), "only a learner is promoted", id);
+        return assert(this.#isHealthy(target), "a promoted learner is healthy", id);
+      case "transfer":
+        assert(isVoter(target), "the leadership goes to a voter", id);
+        return assert(this.#isHealthy(target), "the next leader is healthy", id);
+      case "remove": {
+        if (!isVoter(target)) return;
+        const healthy = this.#voters.filter((one) => one !== target && this.#isHealthy(one)).length;
+        const quorum = quorumOf(this.#voters.length - 1);
+        return assert(healthy >= quorum, "a removal leaves a healthy quorum", healthy, quorum);
+      }
+      default:
+        return unreachable(kind);
+    }
   }
 
   #isHealthy({ member, presence, report }: MemberObservation): boolean {
