@@ -92,6 +92,7 @@ test("a member serves while its store fails, and stores its last write when it s
   );
   const { revision } = await etcd.put("a", "last");
   await server.end("SIGTERM");
+  assert.doesNotMatch(server.log, /backup stopped behind/);
   assert.match(await site.run("backup", "verify"), new RegExp(`restored revision ${revision} `));
 });
 
@@ -109,6 +110,9 @@ test("a member serves and stops while its store hangs", async () => {
   await pipe.write("QBK2");
   assert.equal((await etcd.put("a", "1")).revision, 2);
   assert.equal((await server.end("SIGTERM")).signal, "SIGTERM");
+  await untilTrue("the stop is logged", () =>
+    /backup stopped behind the cluster.*"cluster-revision": ?2/.test(server.log),
+  );
 });
 
 test("a member with a wrong backup flag does not start", async () => {
