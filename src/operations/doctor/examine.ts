@@ -219,17 +219,24 @@ async function clusterChecks(
         "no member has backup flags",
         byMetrics([...backupFindings(pages), ...(readsStore ? [] : eventFindings(pages))]),
       ),
-    "backup-store": async () => {
-      if (storage === undefined) return withoutStore(pages);
-      const options = { readStore: storage.read, timeoutMs: access.commandTimeoutMs };
-      const { detail, findings } = await checkStore(etcd, members, options);
-      const peerUrls = members.flatMap(({ member }) => member.peerUrls);
-      const ofRestore = await plainRestoreFindings(storage.planRestore, peerUrls);
-      return { detail, findings: [...findings, ...ofRestore] };
-    },
+    "backup-store": () =>
+      storage === undefined ? withoutStore(pages) : checkStorage(etcd, members, storage, access),
     deletions: () => checkDeletions(members, access),
     restart: () => restartOutcome(members, pages, restartFindings(readings)),
   };
+}
+
+async function checkStorage(
+  etcd: Etcd,
+  members: Observation["members"],
+  storage: BackupStorage,
+  { commandTimeoutMs }: ClusterAccess,
+): Promise<Outcome> {
+  const options = { readStore: storage.read, timeoutMs: commandTimeoutMs };
+  const { detail, findings } = await checkStore(etcd, members, options);
+  const peerUrls = members.flatMap(({ member }) => member.peerUrls);
+  const ofRestore = await plainRestoreFindings(storage.planRestore, peerUrls);
+  return { detail, findings: [...findings, ...ofRestore] };
 }
 
 const unless = (isAbsent: boolean, reason: string, outcome: Outcome): Outcome =>
