@@ -7,7 +7,7 @@ import type { ChangeSet } from "../../src/console/server/index.ts";
 import { assertAccessible, launchBrowser, openPage, screenshot } from "../browser.ts";
 import { bothKinds, type Kind, ServerProcess } from "../e2e/server-process.ts";
 import { Workspace } from "../operations/render-workspace.ts";
-import { until } from "../until.ts";
+import { until, untilTrue } from "../until.ts";
 import { type Answer, brief, flags, forged, reportOf, reports, startFleet } from "./fleet.ts";
 import { addTeam, makeCertificates, passwordOf, startSharedConsole, Visitor } from "./team.ts";
 import { answers, ask, button, card, confirm, link, press, sees } from "./test-console.ts";
@@ -70,10 +70,14 @@ async function reportsItsState(kind: Kind): Promise<void> {
 
   // Neither other keys nor renders without a change cause a report.
   const quiet = await put("other", "1");
+  const reloadCount = (): number => web.output().split("reload command succeeded").length;
   for (const _ of [1, 2]) {
+    const before = reloadCount();
     rmSync(space.path("web.env"));
     web.child.kill("SIGHUP");
-    await space.becomes("web.env", "A=4\n");
+    // A file that is removed before its reload has begun would rightly cause a report.
+    await untilTrue("the reload", () => reloadCount() > before);
+    assert.equal(space.read("web.env"), "A=4\n");
   }
   assert.equal(await put("other", "2"), quiet + 1);
   assert.deepEqual(brief(await fleet.look(quiet)), ["0 of 0"]);
