@@ -176,6 +176,7 @@ async function needsGrants(kind: Kind): Promise<void> {
   const pointer = "_quorate/canaries/first";
   await using office = await startOffice(kind, {
     releaser: requestingTeam.releaser,
+    deputy: requestingTeam.deputy,
     developer: { ...requestingTeam.developer, [pointer]: "readwrite" },
     app: { "prod/shop/": "read", "_quorate/delivery/app/": "readwrite" },
   });
@@ -214,6 +215,9 @@ async function needsGrants(kind: Kind): Promise<void> {
   await root.auth.allow("app", "read", { prefix: "prod/" });
   await judges("green", "app delivered", "0 unchanged");
   assert.deepEqual(settings.value, { a: 2 });
+  const seen = await (await office.signIn("deputy")).visitor.ask<CanaryView>("canary", { id });
+  assert.deepEqual(briefOf(seen), ["app lingering", "0 unchanged"]);
+  assert.equal(seen.toSee, `read on the key ${pointer}`);
   await root.auth.disallow("app", pointer);
   await judges("not green", "app denied", "0 unchanged");
   assert.deepEqual(settings.value, { a: 1 });

@@ -149,18 +149,18 @@ export function groupsOf(readers: Readers): { group: string; machines: number; d
 }
 
 /**
- * Sorts the running readers outside the groups that have a canary of this request. `revisions` are the
- * request's known revisions, which a machine still reports if it could not go back after a stop.
+ * Sorts the running readers outside the groups that have a canary of this request. `revision` is the
+ * request's, which a machine still reports if it could not go back after a stop.
  */
 export function othersOf(
-  { groups, revisions }: { groups: readonly string[]; revisions: readonly number[] },
+  { groups, revision }: { groups: readonly string[]; revision: number },
   readers: Readers,
 ): { unchanged: number; lingering: CanaryRenderer[] } {
   const others = runningReportsOf(readers).filter(
     ({ report: { canary } }) => canary === undefined || !groups.includes(canary.group),
   );
   const hasRequest = ({ report: { canary } }: Reader): boolean =>
-    canary !== undefined && hasTakenCanary(canary) && revisions.includes(canary.revision);
+    canary !== undefined && hasTakenCanary(canary) && canary.revision === revision;
   return {
     unchanged: groupBy(others, machineIdOf).filter((each) => !each.some(hasRequest)).length,
     lingering: others

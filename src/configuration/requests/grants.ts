@@ -28,6 +28,7 @@ export type Step =
   | "request"
   | "decide"
   | "reason"
+  | { readonly seeCanary: string }
   | { readonly runCanary: string }
   | { readonly takePart: string };
 
@@ -43,6 +44,7 @@ const readwrite = (prefix: Uint8Array): Grant => ({ access: "readwrite", prefix 
 
 function grantsFor(step: Step, target: Uint8Array): Grant[] {
   if (typeof step === "object") {
+    if ("seeCanary" in step) return [{ ...read(canaryKeyOf(step.seeCanary)), isKey: true }];
     if ("runCanary" in step) return [{ ...readwrite(canaryKeyOf(step.runCanary)), isKey: true }];
     return [
       { ...read(canaryKeyOf(step.takePart)), isKey: true },

@@ -34,7 +34,7 @@ export const canaryStates: Record<
     "Its roles do not let it take part, so it has the stored values.",
   ],
   invalid: ["bad", "refused", "It does not understand the canary, so it has the stored values."],
-  lingering: ["warn", "still has it", "It has not gone back to the stored values yet."],
+  lingering: ["warn", "still has it", "Its program has the requested values, or may have them."],
   waiting: ["warn", "waiting", "It has not reported the canary yet."],
   skipped: ["warn", "skipped", "Its --allow keeps all or part of the request out of its file."],
   overridden: ["warn", "overridden", "A later prefix overrides all or part of the request."],

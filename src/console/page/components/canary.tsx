@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 import { errorText } from "../../../base/index.ts";
 import type { CanaryView } from "../../server/index.ts";
 import { type Answer, login, stream } from "../api.ts";
-import { isVisible, refresh, sleep, useTask } from "../loading.ts";
+import { isVisible, refresh, refreshes, sleep, useTask } from "../loading.ts";
 import { Action } from "./action-dialog.tsx";
 import { counted, KeyLink } from "./basics.tsx";
 import { CanaryBadge, CanaryStart } from "./canary-list.tsx";
@@ -47,7 +47,8 @@ function useCanaries(id: string): Answer<"canary"> | undefined {
         await sleep(retryMs);
       }
     },
-    [isVisible.value, login.value],
+    // The server reads the user's grants once, so Refresh must start again.
+    [isVisible.value, login.value, refreshes.value],
   );
   return answer;
 }
@@ -198,6 +199,7 @@ export function Canaries({ mayStart, ...reviewed }: Reviewed & { readonly maySta
             These machines have the requested values, but you can see no canary for their group.
           </p>
           <CanaryRows {...lingering} />
+          {answer.toSee && <p class="muted">To see their canary, you need {answer.toSee}.</p>}
         </section>
       )}
       {runs.length > 0 && <p>{othersText(unchanged)}</p>}

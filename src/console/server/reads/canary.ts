@@ -147,21 +147,26 @@ async function offersOf({ etcd, signal }: Context, facts: Facts, running: readon
 }
 
 async function viewOf(context: Context, facts: Facts) {
-  const { review, readers, pointers, hidesMachines } = facts;
+  const { review, readers, pointers, permissions, hidesMachines } = facts;
   const running = pointers.flatMap(({ pointer, ...stored }): Canary[] =>
     "problem" in pointer || !equalBytes(pointer.id, review.id)
       ? []
       : [{ ...stored, pointer, status: canaryStatusOf(pointer, review) }],
   );
   const { unchanged, lingering } = othersOf(
-    { groups: running.map(({ group }) => group), revisions: [review.revision] },
+    { groups: running.map(({ group }) => group), revision: review.revision },
     readers,
+  );
+  const toSee = lingering.map(({ report }) =>
+    missingGrants({ seeCanary: report.canary!.group }, targetOf(review.id), permissions),
   );
   return {
     runs: await Promise.all(running.map((each) => runOf(context, each, facts))),
     offers: await offersOf(context, facts, running),
     unchanged,
     lingering: await rowsOf(context, lingering, facts),
+    /** The grant for the first of those machines' groups whose pointer the user may not read. */
+    toSee: toSee.find((missing) => missing !== undefined),
     hidesMachines,
   };
 }
