@@ -1,4 +1,5 @@
 // sim: what the playground takes from the simulator. Members run on a simulated clock, disk and network.
+export { SimCall } from "./client/call.ts";
 export { RaftChecks } from "./judge/raft-checks.ts";
 export { callMember } from "./load/calls.ts";
 export type { Request } from "./load/request.ts";

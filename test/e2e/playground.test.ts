@@ -112,6 +112,26 @@ test("a damaged link says so and gives a cluster that plays", async () => {
   await page.goto("about:blank");
 });
 
+test("the console starts with an application, refuses a wrong value, and delivers a right one", async () => {
+  await page.setViewportSize({ width: 1200, height: 760 });
+  await page.goto(url);
+  await page.getByRole("link", { name: "Try the console" }).press("Enter");
+  await shows("article", /3 of 3 machines up to date.*1 request waiting/);
+  await page.getByRole("link", { name: "shop", exact: true }).press("Enter");
+  await press("Change db/pool in staging");
+  const input = page.getByLabel("Value of staging/shop/db/pool");
+  await input.fill("ten");
+  await input.press("Enter");
+  await shows("dialog", "must be an integer from 1 to 100");
+  await press("Cancel");
+  await input.fill("12");
+  await input.press("Enter");
+  await shows("dialog", "1 value fits the schema");
+  await page.locator("dialog .primary:enabled").press("Enter");
+  await shows(".delivery", "1 of 1 machine has this change");
+  await page.goto("about:blank");
+});
+
 test("the command replaces someone else's index.html only with --force", () => {
   const index = join(folder, "index.html");
   writeFileSync(index, "mine");

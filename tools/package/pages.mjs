@@ -6,46 +6,52 @@ import { root } from "../runtime.mjs";
 
 const theme = "src/console/page/styles/theme.css";
 
+const consoleStyles = [
+  theme,
+  "node_modules/uplot/dist/uPlot.min.css",
+  ...["frame", "components", "delivery", "keys", "table", "applications"].map(
+    (name) => `src/console/page/styles/${name}.css`,
+  ),
+];
+
+/** Safari lacks these symbols. The bundler's code for `using` falls back to the same ones. */
+const disposalSymbols =
+  'Symbol.dispose ??= Symbol.for("Symbol.dispose"); Symbol.asyncDispose ??= Symbol.for("Symbol.asyncDispose");';
+
+function standInFor(module) {
+  const name = { "node:crypto": "crypto", "node:path": "path" }[module] ?? "node";
+  return join(root, `src/playground/page/${name}.ts`);
+}
+
 /**
- * Each page gets a `folder` of dist/. Its `script` becomes main.js, its `styles` are joined into style.css,
+ * Each page gets a `folder` of dist/. Its `script` becomes main.js, each list of `styles` is joined into a file,
  * and its `files` are copied. `options` go to the bundler.
  */
 const pages = [
   {
     folder: "console",
     script: "src/console/page/main.tsx",
-    styles: [
-      theme,
-      "node_modules/uplot/dist/uPlot.min.css",
-      ...["frame", "components", "delivery", "keys", "table", "applications"].map(
-        (name) => `src/console/page/styles/${name}.css`,
-      ),
-    ],
+    styles: { "style.css": consoleStyles },
     files: ["src/console/page/index.html", "src/console/page/icon.svg"],
   },
   {
     folder: "console/playground",
     script: "src/playground/page/main.tsx",
-    styles: [
-      theme,
-      ...["layout", "cluster", "panels"].map((name) => `src/playground/page/styles/${name}.css`),
-    ],
-    files: ["src/playground/page/index.html", "src/console/page/icon.svg"],
+    styles: {
+      "style.css": [theme, ...["layout", "cluster", "panels"].map((name) => `src/playground/page/styles/${name}.css`)],
+      "console.css": consoleStyles,
+    },
+    files: ["src/playground/page/index.html", "src/playground/page/console.html", "src/console/page/icon.svg"],
     options: {
       // Browsers load no ES modules from a file: URL.
       format: "iife",
-      resolve: {
-        alias: {
-          "node:crypto": join(root, "src/playground/page/crypto.ts"),
-          "node:path": join(root, "src/playground/page/path.ts"),
-        },
-      },
-      // Only unused code of the offline tools imports this.
-      external: ["node:timers/promises"],
+      plugins: [{ name: "node-stand-ins", resolveId: { filter: { id: /^node:/ }, handler: standInFor } }],
+      shimMissingExports: true,
+      onLog: (level, log, show) => log.code === "SHIMMED_EXPORT" || show(level, log),
       treeshake: { moduleSideEffects: (id) => id.includes("preact") },
       transform: {
         inject: { Buffer: ["buffer", "Buffer"] },
-        define: { "process.platform": '"browser"' },
+        define: { "process.platform": '"browser"', "process.versions": "{}", "process.emitWarning": "console.warn" },
       },
     },
   },
@@ -64,7 +70,7 @@ async function writePage(directory, { folder, script, styles, files, options }) 
   mkdirSync(join(directory, folder), { recursive: true });
   for (const { fileName, code } of chunks) put(fileName, code);
   for (const path of files) put(basename(path), read(path));
-  put("style.css", styles.map(read).join("\n"));
+  for (const [name, paths] of Object.entries(styles)) put(name, paths.map(read).join("\n"));
   return chunks;
 }
 
@@ -81,6 +87,7 @@ async function bundle(script, { format = "esm", ...options } = {}) {
   });
   const { output } = await made.generate({
     format,
+    ...(format === "iife" && { codeSplitting: false, intro: disposalSymbols }),
     chunkFileNames: "part-[name].js",
     minify: true,
   });

@@ -1,6 +1,7 @@
 // Calls to the console's server.
 import { signal } from "@preact/signals";
 import type { Calls, Failure } from "../server/index.ts";
+import { host } from "./host.ts";
 
 export type CallName = keyof Calls;
 export type Arguments<Name extends CallName> =
@@ -22,8 +23,7 @@ async function post(
 ): Promise<Response> {
   const { user = "", token = "" } = (name === "signIn" ? undefined : login.peek()) ?? {};
   const body = JSON.stringify({ args, user, timeZone, isPoll });
-  const response = await fetch(`api/${name}`, {
-    method: "POST",
+  const response = await host.post(`api/${name}`, {
     // Even an empty header would replace the browser's credentials for a proxy with basic authentication.
     headers: token === "" ? {} : { authorization: token },
     body,
@@ -97,9 +97,7 @@ export async function call<Name extends CallName>(
   throw new Error("The console server sent no response.");
 }
 
-export function download(link: string): void {
-  Object.assign(document.createElement("a"), { href: link, download: "" }).click();
-}
+export const download = (link: string): void => host.download(link);
 
 /** The page's user. The token lives in this module's memory and nowhere else. A shared console uses a cookie. */
 export const login = signal<{ readonly user: string; readonly token: string } | undefined>();

@@ -1,6 +1,7 @@
 // The frame around the views.
 import { useEffect, useRef } from "preact/hooks";
 import { type Answer, isReadOnly, login, showsAuthors } from "./api.ts";
+import { host } from "./host.ts";
 import { type Loaded, useCall } from "./loading.ts";
 import { ActionDialog } from "./components/action-dialog.tsx";
 import { counted, Icon, Pending } from "./components/basics.tsx";
@@ -109,6 +110,7 @@ function Frame() {
         <Preferences user={user} />
       </header>
       <main>
+        {host.notice && <p class="notice accent">{host.notice}</p>}
         {cluster.data?.alarms.some(({ alarm }) => alarm === "NOSPACE") === true &&
           name !== "cluster" && (
             <p class="notice bad">
@@ -150,7 +152,7 @@ function Navigation({ current, offered }: { current: string; offered: (typeof vi
           )}
         </a>
       ))}
-      <a href="playground/" target="_blank">
+      <a href={host.playgroundUrl} target="_blank">
         <Icon name="play" />
         Playground
       </a>

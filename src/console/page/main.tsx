@@ -1,6 +1,3 @@
-import { render } from "preact";
-import { App } from "./app.tsx";
-import { onKeyDown } from "./keyboard.ts";
+import { showConsole } from "./index.ts";
 
-addEventListener("keydown", onKeyDown);
-render(<App />, document.querySelector("#console")!);
+showConsole(document.querySelector("#console")!);

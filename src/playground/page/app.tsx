@@ -51,6 +51,7 @@ function Header({ player }: Props) {
           Free play
         </button>
       </nav>
+      <a class="console-link" href="console.html">Try the console</a>
     </header>
   );
 }

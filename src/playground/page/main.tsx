@@ -3,7 +3,8 @@ import { batch } from "@preact/signals";
 import { render } from "preact";
 import { Player } from "../player.ts";
 import { App } from "./app.tsx";
-import { loadSha1 } from "./crypto.ts";
+import { startConsolePlayground } from "./console/index.ts";
+import { loadHashes } from "./crypto.ts";
 
 /** A tab that was hidden goes on where it was. */
 const frameMsMax = 100;
@@ -33,8 +34,7 @@ function followConsoleTheme(): void {
   }
 }
 
-followConsoleTheme();
-void loadSha1().then(() => {
+function startScenes(): void {
   const isAnimated = !matchMedia("(prefers-reduced-motion: reduce)").matches;
   const player = new Player(location.hash.slice(1), { isAnimated });
   addEventListener("hashchange", () => batch(() => player.open(location.hash.slice(1))));
@@ -44,4 +44,15 @@ void loadSha1().then(() => {
   root.replaceChildren();
   render(<App player={player} />, root);
   animate(player);
-});
+}
+
+/** Both pages load this script, because they share the member's code, and a file: URL allows no chunks. */
+async function start(): Promise<void> {
+  followConsoleTheme();
+  await loadHashes();
+  const root = document.querySelector("#console");
+  if (root === null) return startScenes();
+  await startConsolePlayground(root);
+}
+
+void start();

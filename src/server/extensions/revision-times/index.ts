@@ -6,5 +6,5 @@
 // etcd's files, and never delays or stops the member.
 export { HistoryRetention, type RetainedStore } from "./history-retention.ts";
 export { RevisionTimes } from "./revision-times.ts";
-export { isExact, type RevisionTimeline } from "./timeline.ts";
+export { isExact, RevisionTimeline } from "./timeline.ts";
 export { recordSum } from "./anchors.ts";
