@@ -82,9 +82,9 @@ async function overrides({ releaser, state }: Scene): Promise<void> {
 async function promotes({ releaser, developer, write, state }: Scene): Promise<void> {
   await write({ "prod/shop/timeoutMs": "8000", "staging/shop/level": "debug" });
   await press(link(releaser, "Promote"));
-  await press(button(releaser, "Differs on purpose: db/host"));
+  await press(button(releaser, "Mark as on purpose: db/host"));
   await confirm(releaser, "Save");
-  await button(releaser, "Should be the same: db/host").waitFor();
+  await button(releaser, "Remove the mark: db/host").waitFor();
   await press(link(developer, "Promote"));
   await sees(card(developer, "timeoutMs"), "newer in prod/shop/");
   await sees(developer.getByRole("group", { name: "Last change in prod/shop/" }), "by root");

@@ -326,6 +326,12 @@ async function declares({ releaser, write, state }: Scene): Promise<void> {
     confirm(releaser, "declareApplication", { ...args, name: "shop" }),
     /already exists/,
   );
+  const typed = await preview(releaser, "put", newKey("_quorate/applications/mail/schema", "{"));
+  assert.match(typed.warnings!.join(), /^Nothing will be checked for mail/);
+  await write({ [definitionKey]: JSON.stringify(definition, undefined, 2) });
+  const { modRevision } = await call(releaser, "application", { name: "shop" });
+  const unchanged = { ...definition, name: "shop", format: "json", modRevision };
+  assert.equal((await preview(releaser, "declareApplication", unchanged)).count, 0);
   const before = await state();
   const reviewed = await releaser.review("declareApplication", args);
   assert.deepEqual(reviewed.warnings, ["No key begins with prod/mail/"]);

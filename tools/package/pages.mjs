@@ -38,20 +38,38 @@ const pages = [
     folder: "console/playground",
     script: "src/playground/page/main.tsx",
     styles: {
-      "style.css": [theme, ...["layout", "cluster", "panels"].map((name) => `src/playground/page/styles/${name}.css`)],
+      "style.css": [
+        theme,
+        ...["layout", "cluster", "panels"].map((name) => `src/playground/page/styles/${name}.css`),
+      ],
       "console.css": consoleStyles,
     },
-    files: ["src/playground/page/index.html", "src/playground/page/console.html", "src/console/page/icon.svg"],
+    files: [
+      "src/playground/page/index.html",
+      "src/playground/page/console.html",
+      "src/console/page/icon.svg",
+    ],
     options: {
       // Browsers load no ES modules from a file: URL.
       format: "iife",
-      plugins: [{ name: "node-stand-ins", resolveId: { filter: { id: /^node:/ }, handler: standInFor } }],
+      plugins: [
+        { name: "node-stand-ins", resolveId: { filter: { id: /^node:/ }, handler: standInFor } },
+        // Nobody stores Kubernetes objects here, and their field names would add a tenth of a megabyte.
+        {
+          name: "no-kubernetes",
+          load: { filter: { id: /kubernetes-fields\.json$/ }, handler: () => "{}" },
+        },
+      ],
       shimMissingExports: true,
       onLog: (level, log, show) => log.code === "SHIMMED_EXPORT" || show(level, log),
       treeshake: { moduleSideEffects: (id) => id.includes("preact") },
       transform: {
         inject: { Buffer: ["buffer", "Buffer"] },
-        define: { "process.platform": '"browser"', "process.versions": "{}", "process.emitWarning": "console.warn" },
+        define: {
+          "process.platform": '"browser"',
+          "process.versions": "{}",
+          "process.emitWarning": "console.warn",
+        },
       },
     },
   },

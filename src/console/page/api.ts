@@ -23,14 +23,16 @@ async function post(
 ): Promise<Response> {
   const { user = "", token = "" } = (name === "signIn" ? undefined : login.peek()) ?? {};
   const body = JSON.stringify({ args, user, timeZone, isPoll });
-  const response = await host.post(`api/${name}`, {
-    // Even an empty header would replace the browser's credentials for a proxy with basic authentication.
-    headers: token === "" ? {} : { authorization: token },
-    body,
-    signal,
-  }).catch(() => {
-    throw new Error("The console server is not responding. Is it still running?");
-  });
+  const response = await host
+    .post(`api/${name}`, {
+      // Even an empty header would replace the browser's credentials for a proxy with basic authentication.
+      headers: token === "" ? {} : { authorization: token },
+      body,
+      signal,
+    })
+    .catch(() => {
+      throw new Error("The console server is not responding. Is it still running?");
+    });
   if (response.ok) return response;
   // The console sends its errors as plain text, so an HTML page comes from a proxy.
   if (response.headers.get("content-type")?.startsWith("text/html") !== true)

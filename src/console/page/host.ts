@@ -1,6 +1,9 @@
 // What the page needs from its surroundings. The defaults are those of a console on an HTTP server.
 export interface PageHost {
-  post(path: string, request: { headers: Record<string, string>; body: string; signal: AbortSignal | null }): Promise<Response>;
+  post(
+    path: string,
+    request: { headers: Record<string, string>; body: string; signal: AbortSignal | null },
+  ): Promise<Response>;
   download(link: string): void;
   playgroundUrl: string;
   /** Shown above every view. */
@@ -9,7 +12,8 @@ export interface PageHost {
 
 export const host: PageHost = {
   post: (path, request) => fetch(path, { ...request, method: "POST" }),
-  download: (link) => Object.assign(document.createElement("a"), { href: link, download: "" }).click(),
+  download: (link) =>
+    Object.assign(document.createElement("a"), { href: link, download: "" }).click(),
   playgroundUrl: "playground/",
   notice: undefined,
 };

@@ -51,7 +51,9 @@ function Header({ player }: Props) {
           Free play
         </button>
       </nav>
-      <a class="console-link" href="console.html">Try the console</a>
+      <a class="console-link" href="console.html">
+        Try the console
+      </a>
     </header>
   );
 }

@@ -29,7 +29,11 @@ class Hash {
     if (encoding === "hex") return this.#hasher.digest("hex");
     const bytes = this.#hasher.digest("binary");
     if (encoding === undefined) return bytes;
-    return Buffer.from(bytes).toString("base64").replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+    return Buffer.from(bytes)
+      .toString("base64")
+      .replaceAll("+", "-")
+      .replaceAll("/", "_")
+      .replaceAll("=", "");
   }
 }
 
@@ -41,11 +45,14 @@ export function createHash(algorithm: string): Hash {
 }
 
 /** @public */
-export const randomBytes = (length: number): Buffer => Buffer.from(crypto.getRandomValues(new Uint8Array(length)));
+export const randomBytes = (length: number): Buffer =>
+  Buffer.from(crypto.getRandomValues(new Uint8Array(length)));
 
 /** @public A page without TLS has no `crypto.randomUUID`. */
 export const randomUUID = (): string =>
-  randomBytes(16).toString("hex").replace(/(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
+  randomBytes(16)
+    .toString("hex")
+    .replace(/(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
 
 /** @public The code for TLS reads a constant as it loads, but never runs. */
 export const constants = {};

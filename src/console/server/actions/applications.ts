@@ -1,12 +1,16 @@
 // Declaring an application, and remembering the settings that differ on purpose. Both write only its definition.
-import { equalBytes, errorText } from "../../../base/index.ts";
+import { isDeepStrictEqual } from "node:util";
+import { errorText } from "../../../base/index.ts";
 import type { Pair } from "../../../client/index.ts";
 import {
+  applicationsPrefix,
   type Definition,
   definitionKeyOf,
   encodeDefinition,
   type Environment,
   parseDefinition,
+  parseSchema,
+  schemaKeyOf,
   settingNameOf,
   whyInvalidName,
 } from "../../../configuration/applications/index.ts";
@@ -63,9 +67,15 @@ async function readDefinition(
 function planDefinition(
   { etcd }: Context,
   { key, pair, at, permissions }: StoredDefinition,
-  value: Uint8Array,
+  encoded: Uint8Array,
 ): Plan {
-  const isSame = pair !== undefined && equalBytes(pair.bytes, value);
+  const isSame =
+    pair !== undefined && isDeepStrictEqual(parseDefinition(pair.bytes), parseDefinition(encoded));
+  // A definition that somebody has indented stays so, or its difference would show every line.
+  const isIndented = pair?.text.trim().includes("\n") === true;
+  const value = isIndented
+    ? Buffer.from(JSON.stringify(JSON.parse(textOf(encoded)!), undefined, 2))
+    : encoded;
   const changes = isSame ? [] : [{ key, current: currentOf(pair), wanted: { value, lease: 0n } }];
   return {
     ...describeChanges(changes, permissions),
@@ -142,6 +152,16 @@ async function markDifference(context: Context, args: Marking): Promise<Plan> {
       ? "This setting will not count as a difference, and will be promoted only if somebody ticks it."
       : "This setting will count as a difference again, and can be selected together with the others.",
   };
+}
+
+/** Warns of a definition or schema that is typed into the editor, and that could not be used. */
+export function ownKeyWarnings(key: string, value: Uint8Array): string[] {
+  const name = key.slice(applicationsPrefix.length, key.lastIndexOf("/"));
+  if (key !== definitionKeyOf(name) && key !== schemaKeyOf(name)) return [];
+  const parsed = key === schemaKeyOf(name) ? parseSchema(value) : parseDefinition(value);
+  return "problem" in parsed
+    ? [`Nothing will be checked for ${name}, because ${parsed.problem}.`]
+    : [];
 }
 
 export const applicationActions = { declareApplication, markDifference };

@@ -9,6 +9,7 @@ import type { Context } from "../context.ts";
 import { permissionsOf } from "../permissions.ts";
 import { editOfVersions } from "../reads/edit.ts";
 import { writesRecipe } from "../recipes.ts";
+import { ownKeyWarnings } from "./applications.ts";
 import { conflictOf, type OpenedVersion } from "./edit-conflict.ts";
 import { hasConflictMarkers } from "./merge.ts";
 import type { Plan } from "./plan.ts";
@@ -103,7 +104,7 @@ async function put(context: Context, args: Put): Promise<Plan> {
   return {
     recordable:
       ttlSeconds === undefined ? { changes, permissions: await permissionsOf(context) } : undefined,
-    warnings: isUnresolved ? [unresolvedText] : warnings,
+    warnings: isUnresolved ? [unresolvedText] : [...warnings, ...ownKeyWarnings(args.key, value)],
     typeWarnings: typeWarning && [typeWarning],
     isRefused: isUnresolved,
     conflict: conflictOf(key, args, now, { ...args, isWriteOnly: await writeOnlyRuleOf(context) }),

@@ -8,7 +8,7 @@ import { browserClock, LiveMember } from "./member.ts";
 const commandTimeoutMs = 10_000;
 
 const notice =
-  "This is the real console on a cluster in your browser. Try anything: set db/pool of shop to “ten”, or promote staging. A reload starts over.";
+  "This console runs on a cluster in your browser. Try setting db/pool to “ten”, or promoting staging.";
 
 export async function startConsolePlayground(root: Element): Promise<void> {
   const member = new LiveMember();
@@ -16,7 +16,12 @@ export async function startConsolePlayground(root: Element): Promise<void> {
   const downloads = new Downloads(browserClock);
   const clients = new Map<string, Etcd>();
   function clientOf(token: string): Etcd {
-    const options = { endpoints, host: member.clientHost, timeoutMs: commandTimeoutMs, ...(token && { token }) };
+    const options = {
+      endpoints,
+      host: member.clientHost,
+      timeoutMs: commandTimeoutMs,
+      ...(token && { token }),
+    };
     if (!clients.has(token)) clients.set(token, connect(options));
     return clients.get(token)!;
   }
@@ -26,27 +31,46 @@ export async function startConsolePlayground(root: Element): Promise<void> {
     scope: undefined,
     timeZone: "UTC",
     signal: new AbortController().signal,
-    access: { endpoints, tls: undefined, login: { username: "", password: "", token: "" }, commandTimeoutMs },
+    access: {
+      endpoints,
+      tls: undefined,
+      login: { username: "", password: "", token: "" },
+      commandTimeoutMs,
+    },
     downloads,
     clock: browserClock,
   };
   const post: PageHost["post"] = async (path, { headers, body, signal }) => {
-    const { args, ...caller } = JSON.parse(body) as Pick<Context, "user" | "timeZone"> & { args: object };
+    const { args, ...caller } = JSON.parse(body) as Pick<Context, "user" | "timeZone"> & {
+      args: object;
+    };
     const etcd = clientOf(headers["authorization"] ?? "");
     const ended = new AbortController();
     signal?.addEventListener("abort", () => ended.abort(), { signal: ended.signal });
-    const lines = answerLines({ ...context, ...caller, etcd, signal: ended.signal }, path.slice("api/".length), args);
+    const lines = answerLines(
+      { ...context, ...caller, etcd, signal: ended.signal },
+      path.slice("api/".length),
+      args,
+    );
     return new Response(streamOf(lines, ended));
   };
   await addExample(context);
   // Loading the page adds its listeners, which the scenes must not get.
   const { showConsole } = await import("../../../console/page/index.ts");
   root.replaceChildren();
-  showConsole(root, { post, download: (link) => void save(downloads, link), playgroundUrl: "index.html", notice });
+  showConsole(root, {
+    post,
+    download: (link) => void save(downloads, link),
+    playgroundUrl: "index.html",
+    notice,
+  });
 }
 
 /** As over HTTP, the call's signal aborts when its response ends, and an aborted call yields nothing more. */
-function streamOf(lines: AsyncIterable<string>, ended: AbortController): ReadableStream<Uint8Array> {
+function streamOf(
+  lines: AsyncIterable<string>,
+  ended: AbortController,
+): ReadableStream<Uint8Array> {
   return new ReadableStream({
     start(controller) {
       const copy = async (): Promise<void> => {
@@ -66,7 +90,8 @@ function streamOf(lines: AsyncIterable<string>, ended: AbortController): Readabl
 async function save(downloads: Downloads, link: string): Promise<void> {
   const { fileName, contents } = downloads.take(link)!;
   const parts: BlobPart[] = [];
-  for await (const part of contents()) parts.push(typeof part === "string" ? part : Uint8Array.from(part));
+  for await (const part of contents())
+    parts.push(typeof part === "string" ? part : Uint8Array.from(part));
   const href = URL.createObjectURL(new Blob(parts));
   Object.assign(document.createElement("a"), { href, download: fileName }).click();
   URL.revokeObjectURL(href);

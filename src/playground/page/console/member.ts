@@ -6,7 +6,15 @@ import type { Endpoint } from "../../../io/grpc-client/index.ts";
 import type { Clock } from "../../../io/host/index.ts";
 import { RevisionTimeline } from "../../../server/extensions/revision-times/index.ts";
 import { services } from "../../../server/rpc/index.ts";
-import { founderOf, Loop, type MemberScope, RaftChecks, runEvent, SimCall, SimMember } from "../../../../sim/index.ts";
+import {
+  founderOf,
+  Loop,
+  type MemberScope,
+  RaftChecks,
+  runEvent,
+  SimCall,
+  SimMember,
+} from "../../../../sim/index.ts";
 import { nameOf } from "../../engine/actions.ts";
 import { Links } from "../../engine/links.ts";
 import { Recording } from "../../engine/recording.ts";
@@ -30,7 +38,8 @@ export const browserClock: Clock = {
 
 const unimplemented: MethodHandler = {
   kind: "unary",
-  handle: (call) => call.end({ code: Code.Unimplemented, message: "the playground does not have this method" }),
+  handle: (call) =>
+    call.end({ code: Code.Unimplemented, message: "the playground does not have this method" }),
 };
 
 export class LiveMember {
@@ -92,7 +101,7 @@ export class LiveMember {
   #advance(ms: number): void {
     const loop = this.#loop;
     const untilUs = loop.nowUs + Math.round(ms * 1000);
-    for (let event; (event = loop.next(untilUs)); ) runEvent(event);
+    for (let event; (event = loop.next(untilUs));) runEvent(event);
     loop.nowUs = untilUs;
     const revision = this.#member.server?.store.currentRevision;
     if (revision !== undefined) this.#timeline.add(revision, Date.now(), Date.now());

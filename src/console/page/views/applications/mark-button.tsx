@@ -8,7 +8,7 @@ interface MarkProps {
 }
 
 export function MarkButton({ application, setting, differsOnPurpose }: MarkProps) {
-  const label = differsOnPurpose ? "Should be the same" : "Differs on purpose";
+  const label = differsOnPurpose ? "Remove the mark" : "Mark as on purpose";
   return (
     <Action
       action="markDifference"

@@ -2,7 +2,7 @@
 import { useState } from "preact/hooks";
 import type { ShownApplication as Application, ShownTable } from "../../../server/index.ts";
 import { Action } from "../../components/action-dialog.tsx";
-import { Icon, KeyLink, Pending } from "../../components/basics.tsx";
+import { Icon, Pending } from "../../components/basics.tsx";
 import { DeliveryLink } from "../../components/delivery.tsx";
 import { useLastChanges } from "../../components/last-change.tsx";
 import { openOnce, openRow, RowEditor } from "../../components/row-editor.tsx";
@@ -13,6 +13,7 @@ import { announceError } from "../../components/toast.tsx";
 import { WaitingMark } from "../../components/waiting.tsx";
 import { useCall } from "../../loading.ts";
 import { mayWriteOrRequest } from "../../rights.ts";
+import { linkTo } from "../../route.ts";
 import { isEdited, openRows } from "../../row-edits.ts";
 import { MarkButton } from "./mark-button.tsx";
 
@@ -216,9 +217,10 @@ function Details({ application, row }: Omit<RowProps, "failures">) {
         return (
           <td data-label={environment}>
             <div class="edits">
-              <KeyLink name={cell.key} />
+              <span class="key">{breakable(cell.key)}</span>
               {version && showLastChange(version)}
               <div class="row links">
+                <a href={linkTo("keys", { key: cell.key })}>History</a>
                 <DeliveryLink selection={{ key: cell.key }} revision={cell.revision} />
                 {cell.inheritedFrom === undefined && (
                   <Action
