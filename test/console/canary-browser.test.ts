@@ -5,6 +5,7 @@ import type { Page } from "playwright-core";
 import { assertAccessible, launchBrowser, openPage, screenshot } from "../browser.ts";
 import { backingKind } from "../e2e/server-process.ts";
 import { startCanaryFleet } from "./canary-fleet.ts";
+import { definitionKey } from "./shop.ts";
 import { button, confirm, dialog, field, link, press, sees } from "./test-console.ts";
 
 async function inspect(page: Page): Promise<void> {
@@ -52,6 +53,15 @@ test("an edit becomes a request, a canary and then a release", async () => {
   await sees(page.locator(".dot.good"), "2 of 2 machines have the canary.");
   await page.setViewportSize({ width: 360, height: 740 });
   await inspect(page);
+
+  const requestUrl = page.url();
+  const environments = [{ name: "prod", prefixes: ["prod/"] }];
+  await fleet.put(definitionKey, JSON.stringify({ version: 1, environments }));
+  await page.goto(`${url}#applications?name=shop&tab=Machines`);
+  await sees(page.getByRole("region", { name: "Running canaries" }), "prod/first");
+  await sees(page, "1 of 3 machines up to date");
+  await inspect(page);
+  await page.goto(requestUrl);
 
   await fleet.put("prod/pool", "15");
   await sees(page, "The canary is suspended, because prod/pool changed");

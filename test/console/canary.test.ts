@@ -12,6 +12,7 @@ import { sampled } from "../scale.ts";
 import { waitMsMax } from "../wait-limit.ts";
 import { becomes, briefOf, liveReports, putRequest, startCanaryFleet } from "./canary-fleet.ts";
 import { startOffice } from "./office.ts";
+import { definitionKey, schemaKey } from "./shop.ts";
 import { passwordOf, requestingTeam } from "./team.ts";
 import { ask } from "./test-console.ts";
 
@@ -116,6 +117,15 @@ async function namesWhatDoesNotArrive(): Promise<void> {
   await fleet.request(id, { "prod/a": "2", "prod/c": "3" });
   await fleet.start(id);
   await judges(id, "not green", "web skipped prod/c", "app overridden host/a", "0 unchanged");
+
+  // The start has the approval's review, including its schema.
+  await put(
+    definitionKey,
+    JSON.stringify({ version: 1, environments: [{ name: "prod", prefixes: ["prod/"] }] }),
+  );
+  await put(schemaKey, JSON.stringify({ properties: { c: { type: "integer", maximum: 2 } } }));
+  await assert.rejects(fleet.start(id), /the schema of shop says/);
+  await etcd.delete(schemaKey);
 
   // Neither a key outside the target nor a pointer of a later version reaches a machine.
   const revision = await fleet.request(id, { "prod/c": "4", "host/a": "foreign" });

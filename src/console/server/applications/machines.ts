@@ -10,6 +10,7 @@ import {
 import { covers, rangeOf } from "../../../configuration/history/index.ts";
 import {
   hashOfKey,
+  hasTakenCanary,
   isFailing,
   layerKeysMax,
   type Report,
@@ -23,7 +24,7 @@ import { knownApplications } from "./known.ts";
 const listedMachinesMax = 100;
 
 /** Ordered from the most urgent to the least. */
-const states = ["gone", "failing", "waiting", "unknown", "current"] as const;
+const states = ["gone", "failing", "waiting", "unknown", "canary", "current"] as const;
 type State = (typeof states)[number];
 
 interface KeyVersion {
@@ -141,7 +142,7 @@ export class Machines {
       if (count === undefined || report.keyCounts === undefined) return "unknown";
       if (count !== report.keyCounts[index]) return "waiting";
     }
-    return "current";
+    return report.canary !== undefined && hasTakenCanary(report.canary) ? "canary" : "current";
   }
 
   async #countOf(prefix: string): Promise<number | undefined> {

@@ -1,25 +1,13 @@
 // The canaries that are running, for the lists on which a forgotten one must be seen.
 import { encodeUtf8 } from "../../../base/index.ts";
 import { type Canary, canaryOf, readPointers } from "../../../configuration/canaries/index.ts";
-import {
-  intersect,
-  type Permissions,
-  rangeOf,
-  type RangeSet,
-} from "../../../configuration/history/index.ts";
 import { canariesPrefix, targetOf } from "../../../settings/index.ts";
 import { escapeBytes } from "../../../values/index.ts";
 import type { Context } from "../context.ts";
-import { permissionsOf } from "../permissions.ts";
+import { grantedRanges, permissionsOf } from "../permissions.ts";
 
 /** How many pointers are looked at. A group has one at most. */
 export const pointersMax = 1000;
-
-/** Empty if the user may read no pointer. */
-export function pointerRanges(permissions: Permissions | undefined): RangeSet {
-  const range = rangeOf({ prefix: canariesPrefix });
-  return permissions === undefined ? [range] : intersect(permissions.readable, range);
-}
 
 export const summaryOf = ({ group, startedAt, pointer, status }: Canary) => ({
   group,
@@ -40,7 +28,9 @@ export async function canaries(context: Context) {
   const permissions = await permissionsOf(context);
   const items: CanarySummary[] = [];
   let count = 0;
-  for await (const stored of readPointers(etcd, pointerRanges(permissions), { signal })) {
+  for await (const stored of readPointers(etcd, grantedRanges(canariesPrefix, permissions), {
+    signal,
+  })) {
     if (++count > pointersMax) break;
     const canary = await canaryOf(etcd, stored, { permissions, signal });
     if (typeof canary !== "string") items.push(summaryOf(canary));

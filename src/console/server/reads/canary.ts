@@ -29,6 +29,7 @@ import {
   type Review,
 } from "../../../configuration/requests/index.ts";
 import {
+  canariesPrefix,
   canaryStatusOf,
   isReportKey,
   readsPatch,
@@ -40,8 +41,8 @@ import {
 import { escapeBytes, unescaped } from "../../../values/index.ts";
 import { type Context, currentRevision } from "../context.ts";
 import { liveAnswers } from "../live.ts";
-import { mayRead, permissionsOf, readableRanges } from "../permissions.ts";
-import { pointerRanges, pointersMax, summaryOf } from "./canaries.ts";
+import { grantedRanges, mayRead, permissionsOf, readableRanges } from "../permissions.ts";
+import { pointersMax, summaryOf } from "./canaries.ts";
 import { dismissalOf, namedKeysMax, readRecentReports, rowsMax } from "./delivery.ts";
 import { readReview } from "./requests.ts";
 
@@ -186,7 +187,9 @@ async function readFacts(context: Context, followed: Followed): Promise<Facts | 
   const review = (await readReview(context, id, permissions))?.review;
   if (review === undefined) return undefined;
   const pointers: StoredPointer[] = [];
-  for await (const stored of readPointers(etcd, pointerRanges(permissions), { signal }))
+  for await (const stored of readPointers(etcd, grantedRanges(canariesPrefix, permissions), {
+    signal,
+  }))
     if (pointers.push(stored) > pointersMax) break;
   const readers = readersOf(
     review.changes.map(({ key }) => key),
@@ -226,7 +229,7 @@ export async function* canary(
   const ofRequest = [rangeOf(requestKeyOf(id)), rangeOf({ prefix: targetOf(id) })];
   let hasChanged = true;
   const answers = liveAnswers<CanaryView | { isClosed: true }>(context, {
-    ranges: unionOf([...ranges, ...pointerRanges(permissions), ...ofRequest]),
+    ranges: unionOf([...ranges, ...grantedRanges(canariesPrefix, permissions), ...ofRequest]),
     options: { revision: until + 1 },
     needsCluster: true,
     collect(event) {

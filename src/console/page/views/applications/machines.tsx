@@ -11,6 +11,7 @@ const states: Record<State, readonly [tone: string, label: string, text: string]
   failing: ["bad", "failing", "It cannot deliver the current settings."],
   waiting: ["warn", "waiting", "It has not reported the latest change yet."],
   unknown: ["neutral", "unknown", "It reads keys that could not be compared with its report."],
+  canary: ["accent", "canary", "It has a request that is not approved yet."],
   current: ["good", "up to date", ""],
 };
 
