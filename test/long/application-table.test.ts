@@ -66,7 +66,7 @@ test("a table of 2,000 settings in four environments opens quickly, and stays re
     times.set(name, [...(times.get(name) ?? []), Math.round(performance.now() - startMs)]);
   }
   const hasRows = (count: number) =>
-    page.waitForFunction(`document.querySelectorAll("tbody tr").length === ${count}`);
+    page.locator(`tbody tr:nth-child(${count}):last-child`).waitFor();
   for (let round = 0; round < rounds; round++) {
     await measure("load the page and show the table", async () => {
       await page.goto(`${running.url}?${round}#applications?name=large`);
