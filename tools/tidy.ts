@@ -6,6 +6,7 @@ const generated = /^src\/core\/proto\/(messages|descriptors)\.ts$/;
 const found: string[] = [];
 /** Node fires timers over 24.9 days at once. Only these files may set timers; the others use a Clock. */
 const timerFiles: Readonly<Record<string, string>> = {
+  "src/playground/page/clock.ts": "it is the browser's Clock",
   "src/console/page/loading.ts": "constants, in a browser",
   "src/operations/members/poll.ts": "a constant",
   "src/io/node-internals/bad-certificate.ts": "a constant",

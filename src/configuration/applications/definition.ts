@@ -12,7 +12,7 @@ const environmentsMax = 20;
 const prefixesMax = 16;
 const textLengthMax = 1000;
 
-export const definitionFormats = renderFormats;
+const definitionFormats = renderFormats;
 
 export interface Environment {
   readonly name: string;

@@ -7,12 +7,11 @@ export { type Check, checkChanges, type CheckedKey } from "./check/changes.ts";
 export type { Verdict } from "./check/verdict.ts";
 export {
   type Definition,
-  definitionFormats,
   encodeDefinition,
   type Environment,
   parseDefinition,
 } from "./definition.ts";
-export { type Cell, cellOf, type EffectiveSetting, type EffectiveSettings } from "./effective.ts";
+export { type Cell, type EffectiveSetting, type EffectiveSettings } from "./effective.ts";
 export { type AlteredSetting, type EnvironmentEffect, readEffects } from "./effects.ts";
 export type { Invalid } from "./json.ts";
 export { applicationsPrefix, definitionKeyOf, schemaKeyOf, whyInvalidName } from "./keys.ts";
@@ -21,7 +20,6 @@ export {
   type ApplicationPage,
   type InvalidApplication,
   type KnownApplications,
-  listApplications,
   readApplication,
   readApplications,
 } from "./list.ts";

@@ -1,6 +1,7 @@
 // Stands in for the other modules of Node in the browser. It has what the client and the console's server use
 // on a member in the same tab. The bundler makes every other import undefined, such as those for sockets.
 import { textOf } from "../../io/text/index.ts";
+import { browserClock } from "./clock.ts";
 
 const unavailable = (what: string) => (): never => {
   throw new Error(`the playground cannot ${what}`);
@@ -16,7 +17,8 @@ export const isUtf8 = (bytes: Uint8Array): boolean => textOf(bytes) !== undefine
 const withoutSubscribers = () => ({ hasSubscribers: false, publish: (): void => {} });
 export { withoutSubscribers as channel, withoutSubscribers as tracingChannel };
 
-export const setImmediate = (): Promise<void> => new Promise((resolve) => setTimeout(resolve));
+export const setImmediate = (): Promise<void> =>
+  new Promise((resolve) => browserClock.later(resolve));
 
 /** A browser cannot interrupt a script, so a slow pattern in a schema delays the visitor's own tab. */
 export const runInNewContext = (_code: string, { run }: { run: () => void }): void => run();

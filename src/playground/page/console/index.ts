@@ -2,8 +2,9 @@
 import { connect, type Etcd } from "../../../client/index.ts";
 import type { PageHost } from "../../../console/page/index.ts";
 import { answerLines, type Context, Downloads } from "../../../console/server/index.ts";
+import { browserClock } from "../clock.ts";
 import { addExample } from "./example.ts";
-import { browserClock, LiveMember } from "./member.ts";
+import { LiveMember } from "./member.ts";
 
 const commandTimeoutMs = 10_000;
 

@@ -3,7 +3,7 @@ import type { ClientHost, Connection } from "../../../client/wire/index.ts";
 import { Code } from "../../../core/errors/index.ts";
 import type { MethodHandler } from "../../../io/grpc/index.ts";
 import type { Endpoint } from "../../../io/grpc-client/index.ts";
-import type { Clock } from "../../../io/host/index.ts";
+import { every } from "../../../io/host/index.ts";
 import { RevisionTimeline } from "../../../server/extensions/revision-times/index.ts";
 import { services } from "../../../server/rpc/index.ts";
 import {
@@ -19,22 +19,12 @@ import { nameOf } from "../../engine/actions.ts";
 import { Links } from "../../engine/links.ts";
 import { Recording } from "../../engine/recording.ts";
 import { simulatorPlan } from "../../engine/settings.ts";
+import { browserClock } from "../clock.ts";
 import { createHash } from "../crypto.ts";
 
 const tickMs = 50;
 /** The member's time may run this far ahead for a request, so that its response need not wait for a tick. */
 const requestMs = 1;
-
-export const browserClock: Clock = {
-  nowMs: () => performance.now(),
-  wallMs: () => Date.now(),
-  after(ms, fn) {
-    const timer = setTimeout(fn, ms);
-    return () => clearTimeout(timer);
-  },
-  soon: (fn) => queueMicrotask(fn),
-  later: (fn) => void setTimeout(fn),
-};
 
 const unimplemented: MethodHandler = {
   kind: "unary",
@@ -84,11 +74,11 @@ export class LiveMember {
       timeline: this.#timeline,
     }).methods;
     let lastMs = performance.now();
-    setInterval(() => {
+    every(browserClock, tickMs, () => {
       // A hidden tab gets few ticks, and its leases must not expire because of that.
       this.#advance(Math.min(performance.now() - lastMs, 2 * tickMs));
       lastMs = performance.now();
-    }, tickMs);
+    });
   }
 
   readonly clientHost: ClientHost = {
