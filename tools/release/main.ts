@@ -68,7 +68,7 @@ function addFixtures(recorded: string, version: string, commit: string): void {
   edit("test/released/releases.ts", (text) =>
     text.replace(/^\};$/m, `  "${version}": "${commit}",\n};`),
   );
-  edit("test/released/rewordings.json", () => "{}\n");
+  for (const list of ["rewordings", "moves"]) edit(`test/released/${list}.json`, () => "{}\n");
   edit("test/released/exceptions.ts", (text) => text.replace(/(?<=\[\] = )\[[^]*/, "[];\n"));
   node("tools/package/build.mjs", "--types");
   node("--test", "--test-concurrency=1", "--test-reporter=spec", "test/released/*.test.ts");

@@ -57,6 +57,17 @@ function applyRewordings(): void {
   }
 }
 
+/** The release's tests import a few of our modules, whose folders may have moved since. */
+function applyMoves(): void {
+  const list = readFileSync(join(root, "test/released/moves.json"), "utf8");
+  const moves = Object.entries(JSON.parse(list) as Record<string, string>);
+  for (const file of globSync("test/**/*.ts", { cwd: folder })) {
+    let text = readFileSync(join(folder, file), "utf8");
+    for (const [from, to] of moves) text = text.replaceAll(`../${from}`, `../${to}`);
+    writeFileSync(join(folder, file), text);
+  }
+}
+
 function assemble(): void {
   rmSync(folder, { recursive: true, force: true });
   const files = git("ls-files", "-z", "--cached", "--others", "--exclude-standard").split("\0");
@@ -70,6 +81,7 @@ function assemble(): void {
   git("archive", `--output=${archive}`, lastRelease, ...fromRelease);
   execFileSync("tar", ["-xf", archive], { cwd: folder });
   applyRewordings();
+  applyMoves();
   const cached = globSync(".cache/{*.stamp,peers,tools}", { cwd: root });
   for (const path of [...downloaded, ...cached]) symlinkSync(join(root, path), join(folder, path));
   execFileSync(process.execPath, ["tools/package/build.mjs", "--types"], { cwd: folder });
