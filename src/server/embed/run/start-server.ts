@@ -9,12 +9,8 @@ import {
   StarvationMonitor,
 } from "../../../io/host/index.ts";
 import { nodeClock, nodeHost, threadCpuMs, threadWaitMs } from "../../../io/host/node/index.ts";
-import {
-  type EtcdMember,
-  defragmentNearQuota,
-  recoverSpace,
-  watchSpace,
-} from "../../member/index.ts";
+import { defragmentNearQuota, recoverSpace, watchSpace } from "../../extensions/space/index.ts";
+import type { EtcdMember } from "../../member/index.ts";
 import { retainHistory, type RunningRetention } from "../features/history.ts";
 import { monitorLeader, type Services } from "../../rpc/index.ts";
 import { openingFiles, starting } from "../../start/index.ts";

@@ -11,7 +11,7 @@
 // that as needed. It spares the newest history, whose writes took about a twentieth of that room.
 // Otherwise live keys that fill half of the quota by themselves would leave no history at all, and
 // break every watch that resumes. Free pages in the file cost no history:
-// member/upkeep/auto-defrag.ts removes them.
+// server/extensions/space removes them.
 import { formatDuration, type Id64, id64Low } from "../../../base/index.ts";
 import type { Clock, Disk, Log } from "../../../io/host/index.ts";
 import { RunningAges } from "./running-ages.ts";

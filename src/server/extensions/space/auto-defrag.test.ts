@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { ManualClock } from "../../../../test/manual-clock.ts";
 import type { Defragmented } from "../../../io/backend/index.ts";
 import { silentLog } from "../../../io/host/index.ts";
-import type { MemberState } from "../member-state.ts";
+import type { MemberState } from "../../member/index.ts";
 import { AutoDefrag } from "./auto-defrag.ts";
 
 interface Case {

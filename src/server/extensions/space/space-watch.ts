@@ -8,7 +8,7 @@ import {
   makeAlarmRequest,
 } from "../../../core/proto/index.ts";
 import type { Cancel } from "../../../io/host/index.ts";
-import type { MemberState } from "../member-state.ts";
+import type { MemberState } from "../../member/index.ts";
 
 const intervalMs = 1000;
 /** Consecutive polls that must find space, so that a nearly full disk does not make the alarm flap. */

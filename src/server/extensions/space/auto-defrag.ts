@@ -1,7 +1,7 @@
 // Decides when a member defragments automatically, for history retention and for
 // --quorate-recover-space.
 import { logDefragmenting } from "../../../io/backend/index.ts";
-import type { MemberState } from "../member-state.ts";
+import type { MemberState } from "../../member/index.ts";
 
 /**
  * A file above this fraction of the quota is defragmented if its free pages amount to at least

@@ -8,7 +8,7 @@ import {
   makeCompactionRequest,
 } from "../../../core/proto/index.ts";
 import type { Cancel } from "../../../io/host/index.ts";
-import type { MemberState } from "../member-state.ts";
+import type { MemberState } from "../../member/index.ts";
 import { AutoDefrag } from "./auto-defrag.ts";
 
 /** The checks are frequent, because a busy cluster fills a small quota quickly. */

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { leadingServer, testBackendHost, type TestServer } from "../member.fixture.ts";
+import { leadingServer, testBackendHost, type TestServer } from "../../member/member.fixture.ts";
 import { EtcdError, errors } from "../../../core/errors/index.ts";
 import {
   AlarmType,
