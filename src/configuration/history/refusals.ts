@@ -19,10 +19,14 @@ export class RefusedWrite extends OperationError {
   }
 }
 
-export const changedKeysError = (keys: Keys): RefusedWrite =>
-  new RefusedWrite(
-    `somebody changed ${keyList(keys) || "these keys"} in the meantime. Review the change again`,
-  );
+/** Enough for every key of a transaction. The deletion of a range can have more. */
+const changedKeysShownMax = 128;
+
+export function changedKeysError(keys: Keys): RefusedWrite {
+  const isLong = keys.length > changedKeysShownMax;
+  const names = isLong ? keyList(keys) : keys.map(({ key }) => escapeBytes(key)).join(", ");
+  return new RefusedWrite(`somebody changed ${names || "these keys"} in the meantime. Review the change again`);
+}
 
 export const serverLimitError = (cause: Error): RefusedWrite =>
   new RefusedWrite(

@@ -30,7 +30,7 @@ export const mayWrite = (selection: Selection): boolean =>
 export const mayWriteSome = (selection: Selection): boolean =>
   mayWrite(selection) || writable().some((grant) => covers(selection, grant));
 
-/** The prefix that a request for this key needs a grant on. It follows the server's `commonTarget`. */
+/** The prefix that a request for this key needs a grant on. It repeats `commonTarget` of `settings`, which needs Node. */
 function requestsPrefixFor(key: string): string {
   const target = /^.*\//s.exec(key) ?? /^.*[.:]/s.exec(key);
   return `_quorate/requests/${target?.[0] ?? ""}`;

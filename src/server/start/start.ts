@@ -1,16 +1,19 @@
 // The order of a start. Paths without a module are in this one, and run in the simulator too.
 //
-// 1. Listen for peers, and wait for a repair or for admission to a cluster (server/embed/admission).
-// 2. Open the ports for clients, which accept no request yet (server/embed/listen).
-// 3. Lock and check the data directory, and open the database (files/open-files.ts).
-// 4. Ask the peers about the cluster, if the member has no log (join.ts).
-// 5. Open or create the log, and bring the database into line with it (log/recover.ts).
+// 1. Wait for the bootstrap guard and for a repair, listen for peers, and wait for the autopilot's
+//    admission (server/embed/admission). The autopilot locks and reads the data directory for that.
+// 2. Lock and check the data directory, and open the database (files/open-files.ts).
+// 3. Ask the peers about the cluster, if the member has no log (join.ts).
+// 4. Open or create the log, and bring the database into line with it (log/recover.ts).
+// 5. Defragment the database, if a flag asks for that (files/defragment.ts).
 // 6. Build the member, and compare its history and its hashes with those of its peers.
 // 7. Prepare the services, and start Raft.
-// 8. Publish the member to the cluster, which needs a quorum, and then serve clients.
+// 8. Publish the member to the cluster, which needs a quorum.
+// 9. Enable auth if a root password was given, and serve clients. Their ports may have opened
+//    earlier (server/embed/listen/client-ports.ts).
 //
-// `starting` takes the steps from 4 on. Its caller takes the first three, because it decides what
-// to do with the opened files: server/embed/run/start-server.ts for a real member.
+// `starting` takes the steps from 3 to 8. Its caller takes the others, which differ between the
+// simulator and a real member (server/embed/run/start-server.ts).
 import { join } from "node:path";
 import type { Job } from "../../base/index.ts";
 import { calledBack } from "../../io/host/index.ts";
