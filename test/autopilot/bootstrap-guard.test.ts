@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { existsSync, rmSync } from "node:fs";
 import { test } from "node:test";
 import { metricAt, Site } from "../backup/site.ts";
+import { bulkTest, sampleOr } from "../bulk.ts";
 import { quorate } from "../operations/quorate.ts";
 import { untilTrue } from "../until.ts";
 import { Fleet, quick } from "./fleet.ts";
@@ -23,7 +24,7 @@ async function wipe(fleet: Fleet, names: string): Promise<void> {
   await Promise.all(fleet.all(names).map((machine) => machine.wipe()));
 }
 
-for (const hasAutopilot of [true, false])
+for (const hasAutopilot of sampleOr([true], [true, false]))
   test(`after each loss of all disks, members wait for a consent or a restore, autopilot: ${hasAutopilot}`, async () => {
     await using site = new Site();
     await using fleet = await Fleet.of("ab", guarded(site));
@@ -101,23 +102,26 @@ test("without the autopilot, a late founder starts, and a wiped member gets etcd
   assert.deepEqual(fleet.linesOf("abc", /backup guard is preventing/), []);
 });
 
-test("a store or a backup that cannot be read holds members back, and another cluster's does not", async () => {
-  await using site = new Site();
-  await using fleet = await Fleet.of("ab", guarded(site));
-  const [a, b] = [fleet.at("a"), fleet.at("b")];
-  const keyed = (digit: string): string =>
-    `--quorate-backup-encryption-key-file=${site.file(`key${digit}`, digit.repeat(64))}`;
-  site.file("backups", "a file where the folder should be");
-  fleet.start("a", "a", keyed("1"));
-  await a.waitsFor(/reason="backup-unknown".*cannot be read/);
-  assert.equal(await metricAt(a.endpoint, "data_loss"), 0);
-  rmSync(site.folder);
-  await write(fleet, site, "a");
-  await a.stop();
+bulkTest(
+  "a store or a backup that cannot be read holds members back, and another cluster's does not",
+  async () => {
+    await using site = new Site();
+    await using fleet = await Fleet.of("ab", guarded(site));
+    const [a, b] = [fleet.at("a"), fleet.at("b")];
+    const keyed = (digit: string): string =>
+      `--quorate-backup-encryption-key-file=${site.file(`key${digit}`, digit.repeat(64))}`;
+    site.file("backups", "a file where the folder should be");
+    fleet.start("a", "a", keyed("1"));
+    await a.waitsFor(/reason="backup-unknown".*cannot be read/);
+    assert.equal(await metricAt(a.endpoint, "data_loss"), 0);
+    rmSync(site.folder);
+    await write(fleet, site, "a");
+    await a.stop();
 
-  fleet.start("b", "b", keyed("2"));
-  await b.waitsFor(/reason="backup-unknown".*may belong to this cluster/);
-  await b.stop();
-  fleet.start("b", "b", keyed("1"));
-  await b.ready();
-});
+    fleet.start("b", "b", keyed("2"));
+    await b.waitsFor(/reason="backup-unknown".*may belong to this cluster/);
+    await b.stop();
+    fleet.start("b", "b", keyed("1"));
+    await b.ready();
+  },
+);

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { cpSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { bulkTest } from "../bulk.ts";
 import { PutLoad } from "../e2e/put-load.ts";
 import { quorate } from "../operations/quorate.ts";
 import { untilTrue } from "../until.ts";
@@ -76,7 +77,7 @@ test("a clone that lists only itself takes nothing over when its original reboot
   assert.deepEqual(names.toSorted(), ["a", "b", "c"]);
 });
 
-test("clones of all members form no cluster, even while all originals are down", async () => {
+bulkTest("clones of all members form no cluster, even while all originals are down", async () => {
   await using fleet = await Fleet.of("abc");
   await using staging = await Fleet.of("abc");
   await started(fleet, "abc");
@@ -100,20 +101,23 @@ test("clones of all members form no cluster, even while all originals are down",
   assert.deepEqual(staging.linesOf("abc", /ready to serve client requests/), []);
 });
 
-test("a clone that advertises its original's address is refused by the peers, and stops", async () => {
-  await using fleet = await Fleet.of("abc");
-  await using staging = await Fleet.of("a");
-  const copy = staging.at("a");
-  await started(fleet, "abc");
-  await using load = new PutLoad(() => fleet.endpoints("a"), { writers: 2 });
-  await load.more(20);
-  clone(fleet.at("a"), copy);
-  const advertise = `--initial-advertise-peer-urls=${fleet.at("a").peerUrl}`;
-  copy.start("quorate", ["--quorate-autopilot", ...fleet.flagsWith("abc"), advertise]);
-  await copy.waitsFor(/on a machine that does not have that address/);
-  await load.more(20);
-  await load.stop();
-  await load.check(fleet.at("a").endpoint);
-  assert.deepEqual(staging.linesOf("a", /established TCP streaming connection/), []);
-  assert.deepEqual(fleet.changes("abc"), []);
-});
+bulkTest(
+  "a clone that advertises its original's address is refused by the peers, and stops",
+  async () => {
+    await using fleet = await Fleet.of("abc");
+    await using staging = await Fleet.of("a");
+    const copy = staging.at("a");
+    await started(fleet, "abc");
+    await using load = new PutLoad(() => fleet.endpoints("a"), { writers: 2 });
+    await load.more(20);
+    clone(fleet.at("a"), copy);
+    const advertise = `--initial-advertise-peer-urls=${fleet.at("a").peerUrl}`;
+    copy.start("quorate", ["--quorate-autopilot", ...fleet.flagsWith("abc"), advertise]);
+    await copy.waitsFor(/on a machine that does not have that address/);
+    await load.more(20);
+    await load.stop();
+    await load.check(fleet.at("a").endpoint);
+    assert.deepEqual(staging.linesOf("a", /established TCP streaming connection/), []);
+    assert.deepEqual(fleet.changes("abc"), []);
+  },
+);

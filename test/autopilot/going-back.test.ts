@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { cpSync } from "node:fs";
 import { test } from "node:test";
+import { bulkTest } from "../bulk.ts";
 import { quorate } from "../operations/quorate.ts";
 import { untilTrue } from "../until.ts";
 import { Fleet } from "./fleet.ts";
@@ -49,7 +50,7 @@ test("old members keep the writes that a forced member lacks, and a person choos
   assert.equal(await keysOf(fleet, "a"), "old-1,old-2,shared");
 });
 
-test("old copies of removed members keep the writes that they have acknowledged", async () => {
+bulkTest("old copies of removed members keep the writes that they have acknowledged", async () => {
   await using fleet = await Fleet.of("abc");
   fleet.start("abc");
   await fleet.settled("abc");
@@ -78,37 +79,43 @@ test("old copies of removed members keep the writes that they have acknowledged"
   assert.match(out, /members are running, but are not serving/);
 });
 
-test("of two clusters under one list the smaller stops, and no advice names a side", async () => {
-  await using fleet = await Fleet.of("abc");
-  fleet.start("abc");
-  await fleet.settled("abc");
-  await fleet.ctl("a", "put", "old", "1");
-  await stop(fleet, "abc");
-  await fleet.at("a").wipe();
-  fleet.start("a");
-  await fleet.ctl("a", "put", "new", "1");
-  fleet.start("bc", "abc");
-  const line = await fleet
-    .at("a")
-    .waitsFor(/a has stopped serving.* had a \(.*the other side had b, c \(/);
-  assert.match(line, /copy the data of both sides/);
-  assert.equal((await fleet.at("a").get("/readyz")).status, 503);
-  assert.equal(await keysOf(fleet, "b"), "old");
+bulkTest(
+  "of two clusters under one list the smaller stops, and no advice names a side",
+  async () => {
+    await using fleet = await Fleet.of("abc");
+    fleet.start("abc");
+    await fleet.settled("abc");
+    await fleet.ctl("a", "put", "old", "1");
+    await stop(fleet, "abc");
+    await fleet.at("a").wipe();
+    fleet.start("a");
+    await fleet.ctl("a", "put", "new", "1");
+    fleet.start("bc", "abc");
+    const line = await fleet
+      .at("a")
+      .waitsFor(/a has stopped serving.* had a \(.*the other side had b, c \(/);
+    assert.match(line, /copy the data of both sides/);
+    assert.equal((await fleet.at("a").get("/readyz")).status, 503);
+    assert.equal(await keysOf(fleet, "b"), "old");
 
-  // The growth is undone.
-  await stop(fleet, "bc");
-  assert.equal(await keysOf(fleet, "a"), "new");
-});
+    // The growth is undone.
+    await stop(fleet, "bc");
+    assert.equal(await keysOf(fleet, "a"), "new");
+  },
+);
 
-test("surplus members that are stopped first keep the quorum until they are removed", async () => {
-  const flags = ["--quorate-autopilot-rejoin", "--quorate-autopilot-stop-timeout=10m"];
-  await using fleet = await Fleet.of("abc");
-  fleet.start("a", "a", ...flags);
-  await fleet.ctl("a", "put", "key", "1");
-  fleet.start("bc", "abc", ...flags);
-  await fleet.settled("abc");
-  // A rollback of the growth: a has never listed the others.
-  await stop(fleet, "bc", "SIGTERM");
-  await fleet.settled("a");
-  assert.equal(await keysOf(fleet, "a"), "key");
-});
+bulkTest(
+  "surplus members that are stopped first keep the quorum until they are removed",
+  async () => {
+    const flags = ["--quorate-autopilot-rejoin", "--quorate-autopilot-stop-timeout=10m"];
+    await using fleet = await Fleet.of("abc");
+    fleet.start("a", "a", ...flags);
+    await fleet.ctl("a", "put", "key", "1");
+    fleet.start("bc", "abc", ...flags);
+    await fleet.settled("abc");
+    // A rollback of the growth: a has never listed the others.
+    await stop(fleet, "bc", "SIGTERM");
+    await fleet.settled("a");
+    assert.equal(await keysOf(fleet, "a"), "key");
+  },
+);

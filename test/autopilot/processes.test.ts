@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { drainPath } from "../../src/server/extensions/autopilot/index.ts";
+import { bulkTest } from "../bulk.ts";
 import { ask, startTestConsole } from "../console/test-console.ts";
 import { etcdctl } from "../e2e/command.ts";
 import { PutLoad } from "../e2e/put-load.ts";
@@ -82,7 +83,7 @@ test("a cluster grows before its old members know, shrinks, and keeps the surplu
   await fleet.settled("bc");
 });
 
-test("clientv3 notices nothing when a running member is removed", async () => {
+bulkTest("clientv3 notices nothing when a running member is removed", async () => {
   await using fleet = await Fleet.of("abc", ["--unsafe-no-fsync"]);
   fleet.start("abc");
   await fleet.settled("abc");
@@ -102,69 +103,75 @@ test("clientv3 notices nothing when a running member is removed", async () => {
   assert.match(fleet.at("c").log, /autopilot is draining clients/);
 });
 
-test("a member that has drained its clients serves again if its removal does not come", async () => {
-  await using fleet = await Fleet.of("a");
-  fleet.start("a");
-  await fleet.settled("a");
-  const a = fleet.at("a");
-  const [id = ""] = (await fleet.ctl("a", "member", "list")).split(",");
-  const drain = async (to: string): Promise<number> =>
-    (await fetch(a.peerUrl + drainPath, { method: "POST", headers: { "X-Raft-To": to } })).status;
-  assert.deepEqual([await drain("1"), (await a.get("/readyz")).status], [412, 200]);
-  assert.equal(await drain(id), 204);
-  await a.ready();
-  assert.match(a.log, /it was not removed after all/);
-});
+bulkTest(
+  "a member that has drained its clients serves again if its removal does not come",
+  async () => {
+    await using fleet = await Fleet.of("a");
+    fleet.start("a");
+    await fleet.settled("a");
+    const a = fleet.at("a");
+    const [id = ""] = (await fleet.ctl("a", "member", "list")).split(",");
+    const drain = async (to: string): Promise<number> =>
+      (await fetch(a.peerUrl + drainPath, { method: "POST", headers: { "X-Raft-To": to } })).status;
+    assert.deepEqual([await drain("1"), (await a.get("/readyz")).status], [412, 200]);
+    assert.equal(await drain(id), 204);
+    await a.ready();
+    assert.match(a.log, /it was not removed after all/);
+  },
+);
 
-test("with most disks lost nothing is founded, and the advised command brings all back", async () => {
-  await using fleet = await Fleet.of("abc");
-  fleet.start("abc");
-  await fleet.settled("abc");
-  await fleet.ctl("c", "put", "key", "kept");
-  await fleet.at("c").stop("SIGTERM");
-  for (const machine of fleet.all("ab")) await machine.wipe();
-  fleet.start("ab", "abc");
-  await fleet.at("a").waitsFor(/are not responding, and may have data/);
-  fleet.start("c", "abc");
-  for (const machine of fleet.all("abc")) {
-    await machine.waitsFor(/data directory of c, and start it once with --force-new-cluster/);
-    assert.equal((await machine.get("/livez")).status, 200);
-    assert.equal((await machine.get("/readyz")).status, 503);
-  }
-  const endpoints = fleet.endpoints("ab");
-  // The doctor always waits out its timeout here, so that is short. A busy machine can miss it.
-  await untilTrue("the doctor says what the autopilot waits for", async () => {
-    const { status, out } = await quorate({ endpoints }, "doctor", "--command-timeout=5s");
-    assert.equal(status, 2);
-    return /the autopilot is waiting: 2 of 3 voters have lost their data \(a, b\)/.test(out);
-  });
-  await fleet.at("c").stop();
-  fleet.start("c", "abc", "--force-new-cluster");
-  await fleet.settled("abc");
-  assert.equal(await valueOf(fleet, "a"), "kept");
+bulkTest(
+  "with most disks lost nothing is founded, and the advised command brings all back",
+  async () => {
+    await using fleet = await Fleet.of("abc");
+    fleet.start("abc");
+    await fleet.settled("abc");
+    await fleet.ctl("c", "put", "key", "kept");
+    await fleet.at("c").stop("SIGTERM");
+    for (const machine of fleet.all("ab")) await machine.wipe();
+    fleet.start("ab", "abc");
+    await fleet.at("a").waitsFor(/are not responding, and may have data/);
+    fleet.start("c", "abc");
+    for (const machine of fleet.all("abc")) {
+      await machine.waitsFor(/data directory of c, and start it once with --force-new-cluster/);
+      assert.equal((await machine.get("/livez")).status, 200);
+      assert.equal((await machine.get("/readyz")).status, 503);
+    }
+    const endpoints = fleet.endpoints("ab");
+    // The doctor always waits out its timeout here, so that is short. A busy machine can miss it.
+    await untilTrue("the doctor says what the autopilot waits for", async () => {
+      const { status, out } = await quorate({ endpoints }, "doctor", "--command-timeout=5s");
+      assert.equal(status, 2);
+      return /the autopilot is waiting: 2 of 3 voters have lost their data \(a, b\)/.test(out);
+    });
+    await fleet.at("c").stop();
+    fleet.start("c", "abc", "--force-new-cluster");
+    await fleet.settled("abc");
+    assert.equal(await valueOf(fleet, "a"), "kept");
 
-  // The flag is forgotten, and c starts first after it has missed a write.
-  await fleet.at("c").stop();
-  await fleet.ctl("a", "put", "key", "newer");
-  for (const machine of fleet.all("ab")) await machine.stop();
-  fleet.start("c", "abc", "--force-new-cluster");
-  await fleet.at("c").waitsFor(/restart c without its --force-new-cluster/);
-  fleet.start("ab", "abc");
-  await fleet.settled("abc");
-  assert.equal(await valueOf(fleet, "c"), "newer");
-  assert.equal(
-    fleet.linesOf("c", /is ignoring --force-new-cluster.*also set at the previous start/).length,
-    1,
-  );
+    // The flag is forgotten, and c starts first after it has missed a write.
+    await fleet.at("c").stop();
+    await fleet.ctl("a", "put", "key", "newer");
+    for (const machine of fleet.all("ab")) await machine.stop();
+    fleet.start("c", "abc", "--force-new-cluster");
+    await fleet.at("c").waitsFor(/restart c without its --force-new-cluster/);
+    fleet.start("ab", "abc");
+    await fleet.settled("abc");
+    assert.equal(await valueOf(fleet, "c"), "newer");
+    assert.equal(
+      fleet.linesOf("c", /is ignoring --force-new-cluster.*also set at the previous start/).length,
+      1,
+    );
 
-  // The flag is given to a member whose cluster has a quorum.
-  await fleet.at("a").stop();
-  await fleet.ctl("b", "put", "key", "newest");
-  fleet.start("a", "abc", "--force-new-cluster", "--election-timeout=10000");
-  await fleet.settled("abc");
-  assert.equal(await valueOf(fleet, "a"), "newest");
-  assert.equal(fleet.linesOf("a", /is ignoring --force-new-cluster.*has a leader/).length, 1);
-});
+    // The flag is given to a member whose cluster has a quorum.
+    await fleet.at("a").stop();
+    await fleet.ctl("b", "put", "key", "newest");
+    fleet.start("a", "abc", "--force-new-cluster", "--election-timeout=10000");
+    await fleet.settled("abc");
+    assert.equal(await valueOf(fleet, "a"), "newest");
+    assert.equal(fleet.linesOf("a", /is ignoring --force-new-cluster.*has a leader/).length, 1);
+  },
+);
 
 test("a spare replaces a dead voter, which returns as the spare", async () => {
   const spare = ["--quorate-autopilot-voters=3", "--quorate-autopilot-dead-after=3s"];

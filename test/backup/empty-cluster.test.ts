@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { test } from "node:test";
+import { sampleOr } from "../bulk.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { quorate } from "../operations/quorate.ts";
 import { untilTrue } from "../until.ts";
@@ -12,7 +13,7 @@ async function put(server: ServerProcess, count: number, value = "old"): Promise
   for (let at = 0; at < count; at++) await etcd.put(`key${at}`, value);
 }
 
-for (const hasAutopilot of [true, false])
+for (const hasAutopilot of sampleOr([true], [true, false]))
   test(`metric, log, doctor and verify report each loss of all disks, autopilot: ${hasAutopilot}`, async () => {
     await using site = new Site();
     const flags = [
@@ -62,7 +63,7 @@ const successors = [
   { restoredAt: 3, writes: 0, isLoss: false },
 ];
 
-for (const { restoredAt, writes, isLoss } of successors)
+for (const { restoredAt, writes, isLoss } of sampleOr(successors.slice(1, 3), successors))
   test(`a cluster that began at revision ${restoredAt ?? 1} and took ${writes} writes has ${isLoss ? "lost" : "not lost"} data`, async () => {
     await using site = new Site();
     const flags = [...quick, `--quorate-backup-dir=${site.folder}`];

@@ -7,6 +7,7 @@ import { globSync, readFileSync, renameSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { nodeDisk } from "../../src/io/host/node/index.ts";
+import { sampleOr } from "../bulk.ts";
 import { bothKinds, ServerProcess } from "../e2e/server-process.ts";
 import { peer } from "../peers/peers.ts";
 import { projectRoot } from "../project-root.ts";
@@ -40,7 +41,7 @@ async function startDuringRestore(dataDirectory: string, argv: readonly string[]
   return log;
 }
 
-for (const kind of bothKinds)
+for (const kind of sampleOr(bothKinds.slice(0, 1), bothKinds))
   test(`a database that etcdutl of ${kind} has restored starts only on its own log`, async () => {
     await using site = new Site();
     const [wal, snapshot] = [join(site.home, "wal"), join(site.home, "snapshot.db")];

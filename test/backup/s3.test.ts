@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { globSync, mkdirSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
+import { bulkTest } from "../bulk.ts";
 import { backingKind, ServerProcess } from "../e2e/server-process.ts";
 import { untilTrue } from "../until.ts";
 import { type Fault, startGateway } from "./gateway.ts";
@@ -51,7 +52,7 @@ test("a backup behind 1,001 foreign objects survives busy answers, cuts and chan
   assert.deepEqual(globSync("**/snapshot-*", { cwd: gateway.bucket }), []);
 });
 
-test("a backup outlasts a full store, a silent one and expired credentials", async () => {
+bulkTest("a backup outlasts a full store, a silent one and expired credentials", async () => {
   await using gateway = await startGateway();
   await using server = await startServer();
   await using site = new Site(gateway.variables);
@@ -150,25 +151,28 @@ test("a member backs up to a busy store, and every revision across a kill is res
   }
 });
 
-test("an archived timeline is reported, and stops neither a new one nor its verification", async () => {
-  await using gateway = await startGateway();
-  await using site = new Site(gateway.variables);
-  await using server = await ServerProcess.start({ kind: "quorate", flags: quick });
-  await using etcd = clientOf(server);
-  const backUp = async (): Promise<void> => {
-    const writer = site.record(server);
-    await writer.says(/stored a snapshot/);
-    await site.reaches((await etcd.put("key", "value")).revision);
-    await writer.end("SIGTERM");
-  };
-  await backUp();
-  const old = (await site.list())[0]!.timeline;
-  gateway.fault = (request) =>
-    request.startsWith(`GET /bucket/${old}/`) ? [403, "InvalidObjectState"] : undefined;
-  await backUp();
-  const named = new RegExp(`${old}/\\S+ cannot be read: .*InvalidObjectState`);
-  assert.match(await site.run("backup", "list"), named);
-  const verified = await site.run("backup", "verify", `--endpoints=${server.endpoint}`);
-  assert.match(verified, /matches the running cluster/);
-  await site.refuses(named, "restore", `--timeline=${old}`, `--data-dir=${site.home}/old`);
-});
+bulkTest(
+  "an archived timeline is reported, and stops neither a new one nor its verification",
+  async () => {
+    await using gateway = await startGateway();
+    await using site = new Site(gateway.variables);
+    await using server = await ServerProcess.start({ kind: "quorate", flags: quick });
+    await using etcd = clientOf(server);
+    const backUp = async (): Promise<void> => {
+      const writer = site.record(server);
+      await writer.says(/stored a snapshot/);
+      await site.reaches((await etcd.put("key", "value")).revision);
+      await writer.end("SIGTERM");
+    };
+    await backUp();
+    const old = (await site.list())[0]!.timeline;
+    gateway.fault = (request) =>
+      request.startsWith(`GET /bucket/${old}/`) ? [403, "InvalidObjectState"] : undefined;
+    await backUp();
+    const named = new RegExp(`${old}/\\S+ cannot be read: .*InvalidObjectState`);
+    assert.match(await site.run("backup", "list"), named);
+    const verified = await site.run("backup", "verify", `--endpoints=${server.endpoint}`);
+    assert.match(verified, /matches the running cluster/);
+    await site.refuses(named, "restore", `--timeline=${old}`, `--data-dir=${site.home}/old`);
+  },
+);

@@ -1,6 +1,7 @@
 // Calls every method as every kind of user, over many range shapes, on etcd and on Quorate.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { bulkTest } from "../bulk.ts";
 import { run } from "../e2e/command.ts";
 import { ServerProcess, targetKind } from "../e2e/server-process.ts";
 import { waitMsMax } from "../wait-limit.ts";
@@ -25,7 +26,7 @@ test("exactly the callers that etcd permits are permitted, with the same errors"
   assert.equal(done.code, 0, done.stdout + done.stderr);
 });
 
-test("etcd gives the answers that are recorded for the tests without Go", async () => {
+bulkTest("etcd gives the answers that are recorded for the tests without Go", async () => {
   await using etcd = await ServerProcess.start({
     kind: "etcd",
     flags: [...flags, "--auth-token-ttl=36000"],

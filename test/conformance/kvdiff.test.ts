@@ -1,6 +1,7 @@
 // Sends one random history to etcd and to Quorate through Go's clientv3, and compares every response.
 import assert from "node:assert/strict";
 import { test, type TestContext } from "node:test";
+import { bulkTest, sampleOr } from "../bulk.ts";
 import { run } from "../e2e/command.ts";
 import { type Kind, ServerProcess, targetKind } from "../e2e/server-process.ts";
 import { versionsDecided } from "../e2e/progress.ts";
@@ -41,7 +42,7 @@ const silence =
 const historiesMax = 6;
 
 test("every call of a long random history is answered as etcd answers it", async (t) => {
-  const calls = scaled(8000);
+  const calls = scaled(sampleOr(4000, 8000));
   // Allow for a very busy machine, which makes fewer than 100 calls a second.
   const seconds = Math.max(300, Math.ceil(calls / 60));
   const seed = seedOf(t);
@@ -70,7 +71,7 @@ test("the comparison finds a planted fault, and says how to reproduce it", async
   assert.match(planted.stdout, /reproduce: kvdiff .* -seed \d+/);
 });
 
-test("the comparison finds every kind of fault that is planted in it", async (t) => {
+bulkTest("the comparison finds every kind of fault that is planted in it", async (t) => {
   const done = await compare("etcd", [...plantedHistory(t), "-self-test"], 10 * minute);
   t.diagnostic(done.stdout.trim().replaceAll("\n", "; "));
   assert.equal(done.code, 0, done.stdout);

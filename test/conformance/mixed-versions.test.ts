@@ -12,6 +12,7 @@ import {
   type RequestOp,
 } from "../../src/core/proto/index.ts";
 import { mixedRiskOf } from "../../src/release/index.ts";
+import { sampleOr } from "../bulk.ts";
 import { freePorts } from "../e2e/server-process.ts";
 import { fetchedOldVersions, type OldVersion } from "../peers/old-etcd.ts";
 import { sampled, scaled } from "../scale.ts";
@@ -29,7 +30,7 @@ const put = (key: string, more: Partial<PutRequest> = {}): RequestOp => ({
 
 async function sendRandom(t: TestContext, mixed: MixedCluster, known: string[]): Promise<void> {
   const requests = new MixedRequests(seedOf(t), mixed, known);
-  for (let sent = 1; sent <= scaled(500); sent++) {
+  for (let sent = 1; sent <= scaled(sampleOr(250, 500)); sent++) {
     await requests.sendOne();
     await mixed.assertEqual(requests.last, { isThorough: sent % 25 === 0 });
   }

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import type { Page } from "playwright-core";
 import { assertAccessible, launchBrowser, screenshot } from "../browser.ts";
+import { sampleOr } from "../bulk.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { steadyLeader, TestCluster } from "../e2e/test-cluster.ts";
 import { waitMsMax } from "../wait-limit.ts";
@@ -52,7 +53,7 @@ const runs = [
   { kind: "etcd", colorScheme: "dark", width: 400 },
 ] as const;
 
-for (const { kind, colorScheme, width } of runs) {
+for (const { kind, colorScheme, width } of sampleOr(runs.slice(0, 1), [...runs])) {
   test(`the console of ${kind}, ${colorScheme}, ${width} pixels wide`, async (t) => {
     using folder = mkdtempDisposableSync(join(tmpdir(), "quorate-console-"));
     const auditLogs = kind === "quorate" ? [join(folder.path, "audit.log")] : [];

@@ -4,7 +4,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Etcd } from "../../src/client/index.ts";
 import type { ActionName } from "../../src/console/server/index.ts";
-import { bothKinds, freePorts } from "../e2e/server-process.ts";
+import { sampledKinds } from "../bulk.ts";
+import { freePorts } from "../e2e/server-process.ts";
 import { beforeEachTransaction, type Office, startOffice } from "./office.ts";
 
 type Person = Awaited<ReturnType<Office["signIn"]>>;
@@ -298,7 +299,7 @@ const cases = {
   "an action on a user, role, member or lease never changes its replacement": replacedObjects,
 };
 
-for (const kind of bothKinds) {
+for (const kind of sampledKinds) {
   test(`a colleague acts between the steps, on ${kind}`, async (t) => {
     const ann = {
       "staging/": "readwrite",

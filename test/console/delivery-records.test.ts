@@ -5,7 +5,8 @@ import type { Etcd, LeaseOptions } from "../../src/client/index.ts";
 import { Reporter } from "../../src/client/settings/reporter.ts";
 import { nodeClock } from "../../src/io/host/node/index.ts";
 import { recordsPerNameMax } from "../../src/settings/index.ts";
-import { bothKinds, type Kind } from "../e2e/server-process.ts";
+import { sampledKinds } from "../bulk.ts";
+import { type Kind } from "../e2e/server-process.ts";
 import { untilTrue } from "../until.ts";
 import { brief, forged, lookAt, reports, startFleet } from "./fleet.ts";
 import { startTestConsole } from "./test-console.ts";
@@ -131,7 +132,7 @@ async function doubtsOlderRenderers(): Promise<void> {
 
 // These tests mostly wait for a poll.
 describe("records", { concurrency: 2 }, () => {
-  for (const kind of bothKinds)
+  for (const kind of sampledKinds)
     test(`${kind}: a death outlasts a revert, a compaction and a weekend, and a stop leaves nothing`, () =>
       remembersDeaths(kind));
   test("a stop before the response to a grant leaves no lease", stopsDuringGrant);

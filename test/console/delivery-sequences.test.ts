@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { describe, test } from "node:test";
+import { sampleOr } from "../bulk.ts";
 import { backingKind } from "../e2e/server-process.ts";
 import { fc } from "../fast-check.ts";
 import type { Job } from "../operations/render-workspace.ts";
@@ -155,7 +156,7 @@ const forced: readonly (readonly EventKind[])[] = [
 ];
 
 describe("a green count means that every machine has reloaded", { concurrency: 2 }, () => {
-  for (const seed of seedsFrom(1, { count: 2 }))
+  for (const seed of seedsFrom(1, { count: sampleOr(1, 2) }))
     test(`seed ${seed}`, async () => {
       await using fleet = await startFleet(backingKind);
       const sequence = new Sequence(fleet);

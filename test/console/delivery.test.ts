@@ -5,7 +5,8 @@ import { describe, test } from "node:test";
 import { op } from "../../src/client/index.ts";
 import type { ChangeSet } from "../../src/console/server/index.ts";
 import { assertAccessible, launchBrowser, openPage, screenshot } from "../browser.ts";
-import { bothKinds, type Kind, ServerProcess } from "../e2e/server-process.ts";
+import { sampledKinds } from "../bulk.ts";
+import { type Kind, ServerProcess } from "../e2e/server-process.ts";
 import { Workspace } from "../operations/render-workspace.ts";
 import { until, untilTrue } from "../until.ts";
 import { type Answer, brief, flags, forged, reportOf, reports, startFleet } from "./fleet.ts";
@@ -430,7 +431,7 @@ describe("delivery", { concurrency: 4 }, () => {
   test("overrides follow the names and lists of each renderer's format", followsTheRuleOfRender);
   test("an open view notices an override that is created later", () =>
     noticesLaterOverride("quorate"));
-  for (const kind of bothKinds) {
+  for (const kind of sampledKinds) {
     test(`${kind}: a death, a stop, a restart, a lost lease and a compaction`, () =>
       tellsEndsApart(kind));
     test(`${kind}: a renderer reports each state, and only when it changes`, () =>

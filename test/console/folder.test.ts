@@ -3,8 +3,9 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";
 import type { Calls, RowEdit } from "../../src/console/server/index.ts";
+import { sampledKinds } from "../bulk.ts";
 import { longTimeouts, run } from "../e2e/command.ts";
-import { bothKinds, type Kind, ServerProcess } from "../e2e/server-process.ts";
+import { type Kind, ServerProcess } from "../e2e/server-process.ts";
 import { projectRoot } from "../project-root.ts";
 import { scaled } from "../scale.ts";
 import { type Office, startOffice } from "./office.ts";
@@ -273,7 +274,7 @@ const cases = {
   "each row has its author, for those who may read its key": namesAuthors,
 };
 
-for (const kind of bothKinds) {
+for (const kind of sampledKinds) {
   test(`a folder, on ${kind}`, async (t) => {
     await using office = await startOffice(kind, team);
     for (const [name, body] of Object.entries(cases)) {

@@ -4,6 +4,7 @@ import { rmSync } from "node:fs";
 import { test } from "node:test";
 import type { Page } from "playwright-core";
 import { assertAccessible, launchBrowser, openPage, screenshot } from "../browser.ts";
+import { sampleOr } from "../bulk.ts";
 import { Workspace } from "../operations/render-workspace.ts";
 import { type Office, startOffice } from "./office.ts";
 import { passwordOf, requestingTeam } from "./team.ts";
@@ -221,7 +222,7 @@ const runs = [
   { kind: "etcd", width: 400 },
 ] as const;
 
-for (const { kind, width } of runs)
+for (const { kind, width } of sampleOr(runs.slice(1), [...runs]))
   test(`change requests in a browser, on ${kind}`, async (t) => {
     await using office = await startOffice(kind, { ...requestingTeam, shop });
     await office.write({

@@ -12,6 +12,7 @@ import {
   callNames,
   type Calls,
 } from "../../src/console/server/index.ts";
+import { sampledKinds } from "../bulk.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { addTeam, makeCertificates, startSharedConsole, Visitor } from "./team.ts";
 import { allOf } from "./test-console.ts";
@@ -236,7 +237,7 @@ async function fill(root: Etcd) {
   return { revision, table };
 }
 
-for (const kind of ["quorate", "etcd"] as const) {
+for (const kind of sampledKinds) {
   test(`every route of a shared console, on ${kind}`, async (t) => {
     using folder = mkdtempDisposableSync(join(tmpdir(), "quorate-console-"));
     const auditLogs = kind === "quorate" ? [join(folder.path, "audit.log")] : [];

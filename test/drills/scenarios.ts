@@ -2,6 +2,7 @@
 // namespaces, with a folder to work in, the set of drills, flags for `quorate init`, and words that choose drills.
 import assert from "node:assert/strict";
 import { join } from "node:path";
+import { runsBulk, sampleOr } from "../bulk.ts";
 import { untilTrue } from "../until.ts";
 import { releases } from "./archives.ts";
 import { growth, newCa } from "./changes.ts";
@@ -14,7 +15,7 @@ import { replays } from "./replay.ts";
 import { returnAfterRestore, returns } from "./returns.ts";
 import { sequences } from "./sequences.ts";
 import { block, unusedBlocks } from "./shell.ts";
-import { Site } from "./site.ts";
+import { type Drills, Site } from "./site.ts";
 
 const [folder = "", set, initFlags = "", ...words] = process.argv.slice(2);
 const site = new Site(folder);
@@ -89,6 +90,13 @@ async function upgrade(): Promise<void> {
   }
 }
 
+/** CI has one drill for each of the commands that recover. */
+function manualDrills(): Drills {
+  const all = { ...newCa, ...clone, ...losses, ...returnAfterRestore, ...mishaps };
+  const names = ["a lost disk", "a lost quorum", "the loss of all disks", "a bad write"];
+  return sampleOr(Object.fromEntries(names.map((name) => [name, losses[name]!])), all);
+}
+
 try {
   await drill("the setup", setUp);
   const hasAutopilot = !initFlags.includes("autopilot");
@@ -100,13 +108,13 @@ try {
           ...(hasAutopilot && { ...growth, ...moves }),
           ...configFile,
         }
-      : { ...newCa, ...clone, ...losses, ...returnAfterRestore, ...mishaps };
+      : manualDrills();
   for (const [name, loss] of Object.entries(drills)) {
     if (words.length === 0 || words.some((word) => name.includes(word))) await drill(name, loss);
   }
   if (set === "manual" && words.length === 0) {
     await drill("an upgrade", upgrade);
-    assert.deepEqual([...unusedBlocks], [], "every block has run");
+    if (runsBulk) assert.deepEqual([...unusedBlocks], [], "every block has run");
   }
   for (const { journal } of machines) assert.doesNotMatch(journal, /exit status -31/, "no SIGSYS");
 } catch (error) {

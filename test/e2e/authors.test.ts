@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { connect } from "../../src/client/index.ts";
 import { readAuthors } from "../../src/configuration/history/index.ts";
+import { bulkTest } from "../bulk.ts";
 import { damages, repairedLine } from "../healing/damage.ts";
 import { CertificateFolder } from "../integration/tls/certificates.ts";
 import { outputOf } from "../operations/quorate.ts";
@@ -79,7 +80,7 @@ test("authors survive a compaction, defragmentations, a kill and a forced start"
   assert.match(await outputOf(root, "--user=bob:pw", "history", "app/old"), /same {2}by ann\n$/);
 });
 
-test("no name is taken from a history with the same keys, values and revisions", async () => {
+bulkTest("no name is taken from a history with the same keys, values and revisions", async () => {
   await using server = await startAlone();
   const { endpoint } = server;
   const saved = join(server.dataDirectory, "../saved");
@@ -207,61 +208,67 @@ async function leaveBehind(cluster: TestCluster, member: ServerProcess): Promise
 const untilSnapshot = (member: ServerProcess): Promise<void> =>
   untilTrue("a snapshot is installed", () => member.log.includes('"applied snapshot"'));
 
-test("authors survive a round of reboots with snapshots, a repair and a new member", async () => {
-  const flags = [...shortLog, steadyLeader, "--strict-reconfig-check=false"];
-  await using cluster = await TestCluster.start(["quorate", "quorate", "quorate"], { flags });
-  await enableAuth(cluster.endpoints);
-  using _ = etcdctlAsRoot();
-  const changes = [
-    await putAs("ann", cluster.endpoints, "app/k"),
-    await putAs("bob", cluster.endpoints, "app/k"),
-  ];
-  for (const member of cluster.members) {
-    await leaveBehind(cluster, member);
-    await member.restart();
-    await untilSnapshot(member);
-    await untilNames(member.endpoint, changes, "ann,bob");
-  }
+bulkTest(
+  "authors survive a round of reboots with snapshots, a repair and a new member",
+  async () => {
+    const flags = [...shortLog, steadyLeader, "--strict-reconfig-check=false"];
+    await using cluster = await TestCluster.start(["quorate", "quorate", "quorate"], { flags });
+    await enableAuth(cluster.endpoints);
+    using _ = etcdctlAsRoot();
+    const changes = [
+      await putAs("ann", cluster.endpoints, "app/k"),
+      await putAs("bob", cluster.endpoints, "app/k"),
+    ];
+    for (const member of cluster.members) {
+      await leaveBehind(cluster, member);
+      await member.restart();
+      await untilSnapshot(member);
+      await untilNames(member.endpoint, changes, "ann,bob");
+    }
 
-  const damaged = cluster.members[1]!;
-  await damaged.end("SIGTERM");
-  await untilNames(cluster.endpoints, changes, "ann,bob");
-  damages["a lost database"](damaged.dataDirectory);
-  await damaged.restart();
-  await untilTrue("the member is repaired", () => damaged.log.includes(repairedLine));
-  await untilNames(damaged.endpoint, changes, "ann,bob");
-  await damaged.end("SIGTERM");
-  await damaged.restart();
-  await untilNames(damaged.endpoint, changes, "ann,bob");
+    const damaged = cluster.members[1]!;
+    await damaged.end("SIGTERM");
+    await untilNames(cluster.endpoints, changes, "ann,bob");
+    damages["a lost database"](damaged.dataDirectory);
+    await damaged.restart();
+    await untilTrue("the member is repaired", () => damaged.log.includes(repairedLine));
+    await untilNames(damaged.endpoint, changes, "ann,bob");
+    await damaged.end("SIGTERM");
+    await damaged.restart();
+    await untilNames(damaged.endpoint, changes, "ann,bob");
 
-  const added = await cluster.add("quorate", { name: "added" });
-  await untilSnapshot(added);
-  await untilNames(added.endpoint, changes, "ann,bob");
-});
+    const added = await cluster.add("quorate", { name: "added" });
+    await untilSnapshot(added);
+    await untilNames(added.endpoint, changes, "ann,bob");
+  },
+);
 
-test("Go's etcd installs a stamped snapshot, and a leader without the flag passes on no authors", async () => {
-  const flags = [...shortLog, steadyLeader];
-  await using cluster = await TestCluster.start(["etcd", "quorate", "quorate"], { flags });
-  const [go, first, second] = cluster.members as [ServerProcess, ServerProcess, ServerProcess];
-  await enableAuth(first.endpoint);
-  using _ = etcdctlAsRoot();
-  const changes = [await putAs("ann", first.endpoint, "app/k")];
-  await leaveBehind(cluster, go);
-  await go.restart();
-  await untilSnapshot(go);
-  await cluster.sameHash();
+bulkTest(
+  "Go's etcd installs a stamped snapshot, and a leader without the flag passes on no authors",
+  async () => {
+    const flags = [...shortLog, steadyLeader];
+    await using cluster = await TestCluster.start(["etcd", "quorate", "quorate"], { flags });
+    const [go, first, second] = cluster.members as [ServerProcess, ServerProcess, ServerProcess];
+    await enableAuth(first.endpoint);
+    using _ = etcdctlAsRoot();
+    const changes = [await putAs("ann", first.endpoint, "app/k")];
+    await leaveBehind(cluster, go);
+    await go.restart();
+    await untilSnapshot(go);
+    await cluster.sameHash();
 
-  await second.end("SIGTERM");
-  await second.restart("--quorate-record-authors=false");
-  await leaveBehind(cluster, first);
-  await first.restart();
-  await untilSnapshot(first);
-  changes.push(await putAs("bob", first.endpoint, "app/k"));
-  assert.deepEqual(await namesAt(first.endpoint, changes), ["unknown", "bob"]);
-  await second.end("SIGTERM");
-  await second.restart();
-  await untilNames(cluster.endpoints, changes, "ann,bob");
-});
+    await second.end("SIGTERM");
+    await second.restart("--quorate-record-authors=false");
+    await leaveBehind(cluster, first);
+    await first.restart();
+    await untilSnapshot(first);
+    changes.push(await putAs("bob", first.endpoint, "app/k"));
+    assert.deepEqual(await namesAt(first.endpoint, changes), ["unknown", "bob"]);
+    await second.end("SIGTERM");
+    await second.restart();
+    await untilNames(cluster.endpoints, changes, "ann,bob");
+  },
+);
 
 test("members of two histories disagree, so the author is unknown", async () => {
   await using one = await startAlone();

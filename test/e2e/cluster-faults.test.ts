@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
+import { sampleOr } from "../bulk.ts";
 import { CuttingProxy } from "../integration/rafthttp/cutting-proxy.ts";
 import { peer } from "../peers/peers.ts";
 import { type Finished, run } from "./command.ts";
@@ -135,10 +136,12 @@ async function withFaults(kinds: readonly Kind[], note: (line: string) => void):
   }
 }
 
-for (const kinds of [
-  ["quorate", "quorate", "quorate"],
+const layouts: readonly (readonly Kind[])[] = [
   ["quorate", "etcd", "quorate"],
-] as readonly (readonly Kind[])[]) {
+  ["quorate", "quorate", "quorate"],
+];
+
+for (const kinds of sampleOr(layouts.slice(0, 1), layouts)) {
   test(`${kinds.join(", ")}: the clients' history under faults is linearizable`, async (t) => {
     const done = await withFaults(kinds, (line) => t.diagnostic(line));
     t.diagnostic(done.stdout.trim().replaceAll("\n", "; "));

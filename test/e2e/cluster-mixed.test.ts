@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
+import { sampleOr } from "../bulk.ts";
 import { lightWhenIdle, PutLoad } from "./put-load.ts";
 import { type Kind, type ServerProcess } from "./server-process.ts";
 import { steadyLeader, TestCluster } from "./test-cluster.ts";
@@ -60,7 +61,7 @@ const layouts: readonly (readonly Kind[])[] = [
   ["etcd", "etcd", "quorate"],
 ];
 
-for (const kinds of layouts) {
+for (const kinds of sampleOr(layouts.slice(0, 1), layouts)) {
   test(`${kinds.join(", ")}: each leads in turn, and all hold the same`, async () => {
     await using cluster = await TestCluster.start(kinds, { flags });
     await using load = loadOn(cluster);

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { test } from "node:test";
 import { connect } from "../../src/client/index.ts";
+import { bulkTest } from "../bulk.ts";
 import { until } from "../until.ts";
 import { waitMsMax } from "../wait-limit.ts";
 import { etcdctl } from "./command.ts";
@@ -62,32 +63,36 @@ test("three members form a cluster, each serves, and any one can fail", async ()
   for (const member of cluster.members) await load.check(member.endpoint);
 });
 
-test("a member with a large file compacts the database that a snapshot has brought", async () => {
-  // A compaction counts its leaves only in a file above a fifth of the quota.
-  const quota = `--quota-backend-bytes=${32 * 2 ** 20}`;
-  await using cluster = await TestCluster.start(three, { flags: [...flags, quota] });
-  const leader = await cluster.leader();
-  const late = cluster.members.find((member) => member !== leader)!;
-  await using etcd = connect({ endpoints: [leader.endpoint], timeoutMs: waitMsMax });
-  const overwrite = async (): Promise<void> => {
-    for (let count = 0; count < 200; count++) await etcd.put(`key/${count}`, "v".repeat(40_000));
-  };
-  await overwrite();
-  await cluster.sameHash();
-  await late.end("SIGTERM");
-  await overwrite();
-  await late.restart();
-  await cluster.sameHash();
-  assert.match(late.log, /applied snapshot/);
-  const { revision } = await etcd.put("last", "");
-  await cluster.ask(late, "compact", "--physical", String(revision));
-  await cluster.sameHash();
-  const logged = await until(
-    "the compaction is logged",
-    async () => /finished scheduled compaction.*"current-db-size-bytes":(\d+)/.exec(late.log)?.[1],
-  );
-  assert.ok(Number(logged) > 16e6, `${logged} bytes is not the size of the new file`);
-});
+bulkTest(
+  "a member with a large file compacts the database that a snapshot has brought",
+  async () => {
+    // A compaction counts its leaves only in a file above a fifth of the quota.
+    const quota = `--quota-backend-bytes=${32 * 2 ** 20}`;
+    await using cluster = await TestCluster.start(three, { flags: [...flags, quota] });
+    const leader = await cluster.leader();
+    const late = cluster.members.find((member) => member !== leader)!;
+    await using etcd = connect({ endpoints: [leader.endpoint], timeoutMs: waitMsMax });
+    const overwrite = async (): Promise<void> => {
+      for (let count = 0; count < 200; count++) await etcd.put(`key/${count}`, "v".repeat(40_000));
+    };
+    await overwrite();
+    await cluster.sameHash();
+    await late.end("SIGTERM");
+    await overwrite();
+    await late.restart();
+    await cluster.sameHash();
+    assert.match(late.log, /applied snapshot/);
+    const { revision } = await etcd.put("last", "");
+    await cluster.ask(late, "compact", "--physical", String(revision));
+    await cluster.sameHash();
+    const logged = await until(
+      "the compaction is logged",
+      async () =>
+        /finished scheduled compaction.*"current-db-size-bytes":(\d+)/.exec(late.log)?.[1],
+    );
+    assert.ok(Number(logged) > 16e6, `${logged} bytes is not the size of the new file`);
+  },
+);
 
 test("members are added, promoted, moved and removed; the late ones come by snapshot", async () => {
   await using cluster = await TestCluster.start(["quorate"], { flags });

@@ -7,6 +7,7 @@ import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { seededRandom } from "../../src/base/index.ts";
 import { connect, op } from "../../src/client/index.ts";
+import { bulkTest } from "../bulk.ts";
 import { seedOf } from "../seed.ts";
 import { run } from "./command.ts";
 import { walFiles } from "./directory.ts";
@@ -89,7 +90,7 @@ test("a copy that is put back over a directory leaves nothing of the discarded h
   }
 });
 
-test("each file of our own may be older, newer, foreign or missing", async (context) => {
+bulkTest("each file of our own may be older, newer, foreign or missing", async (context) => {
   const random = seededRandom(seedOf(context));
   await using server = await start();
   const member = memberOf(server);

@@ -4,6 +4,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface, type Interface } from "node:readline";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
+import { bulkTest } from "../bulk.ts";
 import { peer } from "../peers/peers.ts";
 import { run } from "./command.ts";
 import { ServerProcess, targetKind } from "./server-process.ts";
@@ -69,7 +70,7 @@ test("what was acknowledged before a kill -9 is there after the restart", async 
   }
 });
 
-test("the crash checker finds faults that are planted in its record", async () => {
+bulkTest("the crash checker finds faults that are planted in its record", async () => {
   for (const fault of ["lost", "changed", "twice", "back", "state"]) {
     // Keys from an earlier round would count as a violation.
     await using server = await ServerProcess.start({ kind: targetKind() });
@@ -106,7 +107,7 @@ test("a concurrent history under kill -9 is linearizable", async (t) => {
   assert.equal(done.code, 0, done.stdout);
 });
 
-test("the linearizability checker finds faults that are planted in its history", async () => {
+bulkTest("the linearizability checker finds faults that are planted in its history", async () => {
   for (const fault of ["stale", "value", "revision"]) {
     // The checker expects an empty store.
     await using server = await ServerProcess.start({ kind: targetKind() });

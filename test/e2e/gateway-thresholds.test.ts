@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { hash } from "node:crypto";
 import { once } from "node:events";
 import { test, type TestContext } from "node:test";
+import { bulkTest } from "../bulk.ts";
 import { follow, output, slowWatchersOn, watchersOn } from "../proxy/proxy-process.ts";
 import { untilTrue } from "../until.ts";
 import { FramedClient, socketTo, transports } from "./framed-client.ts";
@@ -127,7 +128,7 @@ async function transcript(t: TestContext, kind: Kind): Promise<string[]> {
   return [...seen, `a snapshot's first blob: ${result.blob.length}`];
 }
 
-test("each message is one chunk or one frame, and equals etcd's, at every size", async (t) => {
+bulkTest("each message is one chunk or one frame, and equals etcd's, at every size", async (t) => {
   const ours = await transcript(t, "quorate");
   for (const [at, line] of (await transcript(t, "etcd")).entries()) assert.equal(ours[at], line);
 });

@@ -15,6 +15,7 @@ import {
   makeRangeRequest,
 } from "../../src/core/proto/index.ts";
 import { callUnary, GrpcChannel, parseEndpoint } from "../../src/io/grpc-client/index.ts";
+import { bulkTest } from "../bulk.ts";
 import { until } from "../until.ts";
 import { ServerProcess, targetKind } from "./server-process.ts";
 import { scaled } from "../scale.ts";
@@ -88,7 +89,7 @@ async function heldBytes(): Promise<number> {
   return lines.reduce((sum, [, bytes]) => sum + Number(bytes), 0);
 }
 
-test("a very large answer arrives by JSON, even if its client pauses", async (context) => {
+bulkTest("a very large answer arrives by JSON, even if its client pauses", async (context) => {
   const before = await heldBytes();
   const answer = await askByJson();
   assert.equal(answer.statusCode, 200);

@@ -5,6 +5,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
 import type { MigrationReport } from "../../src/operations/migrate/index.ts";
+import { bulkTest } from "../bulk.ts";
 import { AgedCluster, type AgedMember, freePeerUrl, holdFlag } from "../past/aged-cluster.ts";
 import { oldEtcd } from "../peers/old-etcd.ts";
 import { projectRoot } from "../project-root.ts";
@@ -139,38 +140,41 @@ test("v2 keys and a refused flag block the swap, and the check leaves every file
   assert.deepEqual(digestOf(server.dataDirectory), before);
 });
 
-test("members that serve the v2 API may swap one at a time only if v2 writes are given up", async () => {
-  await using cluster = new AgedCluster();
-  await cluster.found("3.5.16", 2);
-  await cluster.reaches("3.5.0");
-  const [ours, old] = cluster.members as [AgedMember, AgedMember];
-  const flags = ["--", `--data-dir=${ours.server.dataDirectory}`];
-  const endpoints = `--endpoints=${old.server.endpoint}`;
-  const serving = await check(endpoints, ...flags);
-  assertWay(serving, "stopped", 1);
-  assert.match(serving.text, /serves the v2 API, and one v2 write would stop/);
-  const discarding = await check(endpoints, ...flags, "--quorate-discard-v2-data");
-  assertWay(discarding, "rolling", 0);
-  assert.doesNotMatch(discarding.text, /has served/);
-  assert.match(discarding.text, /the members other than m0/);
+bulkTest(
+  "members that serve the v2 API may swap one at a time only if v2 writes are given up",
+  async () => {
+    await using cluster = new AgedCluster();
+    await cluster.found("3.5.16", 2);
+    await cluster.reaches("3.5.0");
+    const [ours, old] = cluster.members as [AgedMember, AgedMember];
+    const flags = ["--", `--data-dir=${ours.server.dataDirectory}`];
+    const endpoints = `--endpoints=${old.server.endpoint}`;
+    const serving = await check(endpoints, ...flags);
+    assertWay(serving, "stopped", 1);
+    assert.match(serving.text, /serves the v2 API, and one v2 write would stop/);
+    const discarding = await check(endpoints, ...flags, "--quorate-discard-v2-data");
+    assertWay(discarding, "rolling", 0);
+    assert.doesNotMatch(discarding.text, /has served/);
+    assert.match(discarding.text, /the members other than m0/);
 
-  await cluster.swap([ours], "quorate", holdFlag);
-  const learner = { peerURLs: [await freePeerUrl()], isLearner: true };
-  const { ID } = (await cluster.call<{ member: { ID: string } }>("cluster/member/add", learner))
-    .member;
-  await cluster.call("cluster/member/update", { ID, peerURLs: learner.peerURLs });
-  const doctor = await quorate("doctor", `--endpoints=${ours.server.endpoint}`);
-  assert.match(doctor.stdout, /critical: members list different voters/);
-  // This commits, so that the directory is one that Quorate has served.
-  await cluster.call("maintenance/defragment", {}, ours);
-  const over = new AbortController();
-  const request = { method: "DELETE", signal: over.signal };
-  void fetch(`http://${old.server.endpoint}/v2/keys/x`, request).catch(() => {});
-  await ours.server.exited.finally(() => over.abort());
-  const exited = await check(...flags);
-  assertWay(exited, "blocked", 2);
-  assert.match(exited.text, /exits on every start/);
-});
+    await cluster.swap([ours], "quorate", holdFlag);
+    const learner = { peerURLs: [await freePeerUrl()], isLearner: true };
+    const { ID } = (await cluster.call<{ member: { ID: string } }>("cluster/member/add", learner))
+      .member;
+    await cluster.call("cluster/member/update", { ID, peerURLs: learner.peerURLs });
+    const doctor = await quorate("doctor", `--endpoints=${ours.server.endpoint}`);
+    assert.match(doctor.stdout, /critical: members list different voters/);
+    // This commits, so that the directory is one that Quorate has served.
+    await cluster.call("maintenance/defragment", {}, ours);
+    const over = new AbortController();
+    const request = { method: "DELETE", signal: over.signal };
+    void fetch(`http://${old.server.endpoint}/v2/keys/x`, request).catch(() => {});
+    await ours.server.exited.finally(() => over.abort());
+    const exited = await check(...flags);
+    assertWay(exited, "blocked", 2);
+    assert.match(exited.text, /exits on every start/);
+  },
+);
 
 test("a member of 3.6 is checked from its static pod, and a trial says what its clients will notice", async () => {
   await using server = await ServerProcess.start({ kind: "etcd", program: oldEtcd("3.6.18") });
@@ -242,7 +246,7 @@ test("a forced start and a downgrade under way block the swap", async () => {
   );
 });
 
-test("what cannot be seen is never called safe", async () => {
+bulkTest("what cannot be seen is never called safe", async () => {
   await using server = await ServerProcess.start({ kind: "quorate" });
   await using other = await ServerProcess.start({ kind: "quorate" });
   const endpoints = `--endpoints=${server.endpoint}`;

@@ -7,6 +7,7 @@ import { cpSync, globSync, readFileSync, rmSync, statSync, writeFileSync } from 
 import { test } from "node:test";
 import { nodeDisk } from "../../src/io/host/node/index.ts";
 import { type DirectoryReport, inspectDataDirectory } from "../../src/offline/index.ts";
+import { bulkTest } from "../bulk.ts";
 import {
   AgedCluster,
   type AgedMember,
@@ -120,29 +121,32 @@ test("v2 reads in the log are skipped, and v2 data is refused until a flag disca
   assert.deepEqual(await served(cluster), before);
 });
 
-test("a directory of etcd 3.5 opens without its .snap files, and again when its copy is put back", async () => {
-  await using cluster = new AgedCluster();
-  await cluster.found(old, 1);
-  await cluster.promote(await cluster.add(old, { isLearner: true }));
-  await putKeys(cluster, 20);
-  const before = await served(cluster);
-  await cluster.stop(cluster.members);
-  const files = globSync(`${cluster.members[0]!.server.dataDirectory}/member/snap/*.snap`);
-  assert.notEqual(files.length, 0);
-  for (const path of files) rmSync(path);
-  const directories = cluster.members.map(({ server }) => server.dataDirectory);
-  for (const path of directories) cpSync(path, `${path}.copy`, { recursive: true });
-  await cluster.start(cluster.members, { program: "quorate" });
-  assert.deepEqual(await served(cluster), before);
+bulkTest(
+  "a directory of etcd 3.5 opens without its .snap files, and again when its copy is put back",
+  async () => {
+    await using cluster = new AgedCluster();
+    await cluster.found(old, 1);
+    await cluster.promote(await cluster.add(old, { isLearner: true }));
+    await putKeys(cluster, 20);
+    const before = await served(cluster);
+    await cluster.stop(cluster.members);
+    const files = globSync(`${cluster.members[0]!.server.dataDirectory}/member/snap/*.snap`);
+    assert.notEqual(files.length, 0);
+    for (const path of files) rmSync(path);
+    const directories = cluster.members.map(({ server }) => server.dataDirectory);
+    for (const path of directories) cpSync(path, `${path}.copy`, { recursive: true });
+    await cluster.start(cluster.members, { program: "quorate" });
+    assert.deepEqual(await served(cluster), before);
 
-  // Our own files stay, and describe a longer log.
-  await cluster.stop(cluster.members);
-  for (const path of directories) execFileSync("cp", ["-r", `${path}.copy/.`, path]);
-  await cluster.start(cluster.members);
-  assert.deepEqual(await served(cluster), before);
-});
+    // Our own files stay, and describe a longer log.
+    await cluster.stop(cluster.members);
+    for (const path of directories) execFileSync("cp", ["-r", `${path}.copy/.`, path]);
+    await cluster.start(cluster.members);
+    assert.deepEqual(await served(cluster), before);
+  },
+);
 
-test("a learner that etcd 3.5 lists as a voter is refused, until it is removed", async () => {
+bulkTest("a learner that etcd 3.5 lists as a voter is refused, until it is removed", async () => {
   await using cluster = new AgedCluster();
   await cluster.found(old, 1);
   const member = cluster.members[0]!;

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
+import { bulkTest, sampleOr } from "../bulk.ts";
 import {
   AgedCluster,
   type AgedMember,
@@ -94,25 +95,31 @@ test("a member that was behind, a healed one and a new one get what the old etcd
   await assertAllHaveKey(cluster);
 });
 
-test("an unapplied transaction stops the first start only if patch releases disagree on it", async () => {
-  await using cluster = new AgedCluster(10_000);
-  await found(cluster, old, 1);
-  const ours = { program: "quorate", flags: [holdFlag] } as const;
-  await logOnly(cluster, async () => {
-    assert.equal(await putInTxn(cluster, { key, lease: 5 }), 200);
-  });
-  const before = readFileSync(databaseOf(cluster.members[0]!));
-  await assert.rejects(cluster.start(cluster.members, ours), /stopped before it applied entry \d+/);
-  assert.ok(before.equals(readFileSync(databaseOf(cluster.members[0]!))));
+bulkTest(
+  "an unapplied transaction stops the first start only if patch releases disagree on it",
+  async () => {
+    await using cluster = new AgedCluster(10_000);
+    await found(cluster, old, 1);
+    const ours = { program: "quorate", flags: [holdFlag] } as const;
+    await logOnly(cluster, async () => {
+      assert.equal(await putInTxn(cluster, { key, lease: 5 }), 200);
+    });
+    const before = readFileSync(databaseOf(cluster.members[0]!));
+    await assert.rejects(
+      cluster.start(cluster.members, ours),
+      /stopped before it applied entry \d+/,
+    );
+    assert.ok(before.equals(readFileSync(databaseOf(cluster.members[0]!))));
 
-  await cluster.start(cluster.members, { program: old, flags: [] });
-  await logOnly(cluster, async () => {
-    assert.equal(await putInTxn(cluster, { key: base64("w/b"), lease: 6, prev_kv: true }), 200);
-    assert.equal(await putInTxn(cluster, { key: base64("other"), lease: 5 }), 403);
-  });
-  await cluster.start(cluster.members, ours);
-  await assertAllHaveKey(cluster);
-});
+    await cluster.start(cluster.members, { program: old, flags: [] });
+    await logOnly(cluster, async () => {
+      assert.equal(await putInTxn(cluster, { key: base64("w/b"), lease: 6, prev_kv: true }), 200);
+      assert.equal(await putInTxn(cluster, { key: base64("other"), lease: 5 }), 403);
+    });
+    await cluster.start(cluster.members, ours);
+    await assertAllHaveKey(cluster);
+  },
+);
 
 test("a transaction that the old etcd refused just before a clean stop does not stop the start", async () => {
   await using cluster = new AgedCluster(10_000);
@@ -122,7 +129,7 @@ test("a transaction that the old etcd refused just before a clean stop does not 
   await cluster.reaches("3.7.0");
 });
 
-for (const snapshotCount of [5, 10_000]) {
+for (const snapshotCount of sampleOr([5], [5, 10_000])) {
   test(`old entries are withheld after the cluster version has risen, with a snapshot every ${snapshotCount} entries`, async () => {
     await using cluster = new AgedCluster(snapshotCount);
     await found(cluster, "3.6.18", 1);

@@ -2,6 +2,7 @@
 // such stories from seeds.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { bulkTest } from "../bulk.ts";
 import { AgedCluster, type AgedMember, holdFlag } from "../past/aged-cluster.ts";
 import { quorate, tell } from "../past/story.ts";
 import { seedOr } from "../seed.ts";
@@ -20,7 +21,7 @@ test("a restored and grown cluster of 3.5 rolls over, changes its members, and r
     end: "back",
   }));
 
-test("a forced cluster of 3.6 is swapped while it is stopped, grows, and returns", () =>
+bulkTest("a forced cluster of 3.6 is swapped while it is stopped, grows, and returns", () =>
   tell({
     seed: seedOr(2),
     version: "3.6.18",
@@ -31,7 +32,8 @@ test("a forced cluster of 3.6 is swapped while it is stopped, grows, and returns
     mixed: [],
     held: ["grow", "write"],
     end: "back",
-  }));
+  }),
+);
 
 test("a leader without the flag keeps the hold, and migrate confirm ends it", async () => {
   await using cluster = new AgedCluster();

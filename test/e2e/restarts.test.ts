@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { after, before, test } from "node:test";
 import { decodeHealthCheckResponse, ServingStatus } from "../../src/core/proto/index.ts";
+import { sampleOr } from "../bulk.ts";
 import { startProxy } from "../proxy/proxy-process.ts";
 import { untilTrue } from "../until.ts";
 import { waitMsMax } from "../wait-limit.ts";
@@ -145,7 +146,7 @@ test("through the proxy, a waiter hears Unavailable and leaves no key behind", a
   assert.deepEqual(await versionsIn(member, "proxied"), holders);
 });
 
-for (const way of ["directly", "through the proxy"]) {
+for (const way of sampleOr(["directly"], ["directly", "through the proxy"])) {
   test(`clientv3 notices no rolling restart and no transfer, ${way}`, async (t) => {
     const { endpoints, members } = cluster;
     const target =

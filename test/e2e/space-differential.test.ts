@@ -5,6 +5,7 @@ import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { seededRandom } from "../../src/base/index.ts";
 import { connect, type MemberStatus } from "../../src/client/index.ts";
+import { bulkTest, sampledKinds, sampleOr } from "../bulk.ts";
 import { peer } from "../peers/peers.ts";
 import { scaled } from "../scale.ts";
 import { seedOr } from "../seed.ts";
@@ -12,7 +13,7 @@ import { untilTrue } from "../until.ts";
 import { waitMsMax as timeoutMs } from "../wait-limit.ts";
 import { longTimeouts, run } from "./command.ts";
 import { databaseOf } from "./directory.ts";
-import { bothKinds, executable, ServerProcess } from "./server-process.ts";
+import { executable, ServerProcess } from "./server-process.ts";
 import { lifeOf, live, phases, writing } from "./store-life.ts";
 
 const MiB = 1024 * 1024;
@@ -53,8 +54,8 @@ function assertNear(what: string, bytes: number, goBytes: number): void {
   assert.ok(bytes <= 1.1 * goBytes + MiB, `${what} leaves ${bytes} bytes, and Go ${goBytes}`);
 }
 
-for (const seed of seeds(2)) {
-  for (const kind of bothKinds) {
+for (const seed of seeds(sampleOr(1, 2))) {
+  for (const kind of sampledKinds) {
     test(`a file that ${kind} wrote becomes about as small as in Go (QUORATE_SEED=${seed})`, async (t) => {
       await using server = await ServerProcess.start({ kind });
       await live(server, [...lifeOf(seed, 12 * MiB), { kind: "compact" }]);
@@ -98,7 +99,7 @@ test("large values after many small gaps do not stop the writes of a member near
   assertNear("the member", after, (await defragmentCopy(server, peer("etcdutl"))).bytes);
 });
 
-for (const kind of bothKinds) {
+for (const kind of sampledKinds) {
   test(`a compaction of a file at 94 % of its quota does not stop writes (${kind})`, async () => {
     await using server = await ServerProcess.start({ kind: "etcd", flags: ["--unsafe-no-fsync"] });
     const random = seededRandom(seedOr(1));
@@ -115,7 +116,7 @@ for (const kind of bothKinds) {
   });
 }
 
-test("a compaction of small records between large ones does not stop writes", async () => {
+bulkTest("a compaction of small records between large ones does not stop writes", async () => {
   await using server = await ServerProcess.start({ kind: "etcd", flags: ["--unsafe-no-fsync"] });
   await using filler = clientOf(server);
   for (let count = 0; count < 300; count++) {
@@ -179,21 +180,24 @@ for (const seed of seeds(1)) {
   });
 }
 
-test("history retention defragments a mostly free file of Go's, and keeps its history", async () => {
-  await using server = await ServerProcess.start({ kind: "etcd" });
-  const random = seededRandom(seedOr(1));
-  await live(server, [
-    ...writing(phases.growingValue(random), 100 * MiB),
-    { kind: "compact" },
-    ...writing(phases.lastingAmongShortLived(random, "small/"), 20 * MiB),
-  ]);
-  await using etcd = clientOf(server);
-  const oldest = await etcd.maintenance.oldestRevision();
-  const quota = Math.round((await statusOf(server)).databaseBytes / 0.88);
-  await server.end("SIGTERM");
-  server.kind = "quorate";
-  await server.restart(`--quota-backend-bytes=${quota}`, "--quorate-history-retention=720h");
-  await untilTrue("it has acted", () => /finished defragmenting|history early/.test(server.log));
-  assert.equal(await etcd.maintenance.oldestRevision(), oldest);
-  assert.ok((await statusOf(server)).databaseBytes < quota / 2);
-});
+bulkTest(
+  "history retention defragments a mostly free file of Go's, and keeps its history",
+  async () => {
+    await using server = await ServerProcess.start({ kind: "etcd" });
+    const random = seededRandom(seedOr(1));
+    await live(server, [
+      ...writing(phases.growingValue(random), 100 * MiB),
+      { kind: "compact" },
+      ...writing(phases.lastingAmongShortLived(random, "small/"), 20 * MiB),
+    ]);
+    await using etcd = clientOf(server);
+    const oldest = await etcd.maintenance.oldestRevision();
+    const quota = Math.round((await statusOf(server)).databaseBytes / 0.88);
+    await server.end("SIGTERM");
+    server.kind = "quorate";
+    await server.restart(`--quota-backend-bytes=${quota}`, "--quorate-history-retention=720h");
+    await untilTrue("it has acted", () => /finished defragmenting|history early/.test(server.log));
+    assert.equal(await etcd.maintenance.oldestRevision(), oldest);
+    assert.ok((await statusOf(server)).databaseBytes < quota / 2);
+  },
+);

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { globSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { sampleOr } from "../bulk.ts";
 import { run } from "../e2e/command.ts";
 import { targets } from "./targets.ts";
 import { scaled } from "../scale.ts";
@@ -11,10 +12,11 @@ const root = join(import.meta.dirname, "../..");
 
 /** An input of these is a whole connection or file. */
 const slowTargets = new Set(["http2-connection", "http2-client", "bbolt-file", "yaml"]);
+const executionsMax = sampleOr(2500, 10_000);
 
 for (const name of targets.keys()) {
   test(`no input makes ${name} crash, hang, grow, or lose what it read`, async (t) => {
-    const executions = scaled(slowTargets.has(name) ? 2000 : 10_000);
+    const executions = scaled(slowTargets.has(name) ? executionsMax / 5 : executionsMax);
     const args = [
       join(import.meta.dirname, "main.ts"),
       `--target=${name}`,

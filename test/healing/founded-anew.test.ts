@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { bulkTest, sampledKinds, sampleOr } from "../bulk.ts";
 import { etcdctl } from "../e2e/command.ts";
 import { databaseOf } from "../e2e/directory.ts";
 import type { Kind, ServerProcess } from "../e2e/server-process.ts";
@@ -29,7 +30,7 @@ async function foundAnew(cluster: TestCluster): Promise<ServerProcess> {
 const start = (peers: Kind): Promise<TestCluster> =>
   TestCluster.start(["quorate", peers, peers], { flags });
 
-for (const peers of ["quorate", "etcd"] as const) {
+for (const peers of sampledKinds) {
   test(`the last true member refuses to join, and its advice brings the data back (${peers})`, async () => {
     await using cluster = await start(peers);
     const survivor = await foundAnew(cluster);
@@ -42,7 +43,7 @@ for (const peers of ["quorate", "etcd"] as const) {
 
 // The peers post their Raft messages to a member that has no streams yet. Go's leader panics if that
 // member responds with an index beyond the leader's own log.
-for (const role of ["leader", "follower"]) {
+for (const role of sampleOr(["leader"], ["leader", "follower"])) {
   test(`a member stays out of Raft among such peers while their ${role} is paused`, async () => {
     await using cluster = await start("etcd");
     const survivor = await foundAnew(cluster);
@@ -61,21 +62,24 @@ for (const role of ["leader", "follower"]) {
   });
 }
 
-test("a member joins its only running peer, which stopped before it learned of that member", async () => {
-  await using cluster = await start("etcd");
-  const [ours, behind, third] = cluster.members as [ServerProcess, ServerProcess, ServerProcess];
-  await Promise.all(cluster.members.map((member) => member.kill()));
-  for (const { dataDirectory } of cluster.members) rmSync(dataDirectory, { recursive: true });
-  await Promise.all([behind.restart(), third.restart()]);
-  await behind.end("SIGTERM");
-  await ours.restart();
-  await cluster.ask(ours, "put", "key", "value");
-  await Promise.all([ours.end("SIGTERM"), third.kill()]);
-  const campaigns = nextLine(behind, "is starting a new election");
-  await Promise.all([behind.restart(), campaigns.then(() => ours.restart())]);
-  assert.match(ours.log, /to elect a leader/);
-  assert.equal(await cluster.ask(behind, "get", "key"), "key\nvalue\n");
-});
+bulkTest(
+  "a member joins its only running peer, which stopped before it learned of that member",
+  async () => {
+    await using cluster = await start("etcd");
+    const [ours, behind, third] = cluster.members as [ServerProcess, ServerProcess, ServerProcess];
+    await Promise.all(cluster.members.map((member) => member.kill()));
+    for (const { dataDirectory } of cluster.members) rmSync(dataDirectory, { recursive: true });
+    await Promise.all([behind.restart(), third.restart()]);
+    await behind.end("SIGTERM");
+    await ours.restart();
+    await cluster.ask(ours, "put", "key", "value");
+    await Promise.all([ours.end("SIGTERM"), third.kill()]);
+    const campaigns = nextLine(behind, "is starting a new election");
+    await Promise.all([behind.restart(), campaigns.then(() => ours.restart())]);
+    assert.match(ours.log, /to elect a leader/);
+    assert.equal(await cluster.ask(behind, "get", "key"), "key\nvalue\n");
+  },
+);
 
 test("a damaged member is not repaired from peers that bootstrapped a new cluster", async () => {
   await using cluster = await start("etcd");
@@ -87,29 +91,32 @@ test("a damaged member is not repaired from peers that bootstrapped a new cluste
   assert.ok(readFileSync(databaseOf(survivor.dataDirectory)).includes("old"));
 });
 
-test("a member that starts before such peers stops when they come, and again at its next start", async () => {
-  await using cluster = await start("etcd");
-  const others = cluster.members.slice(1);
-  const termOf = async (): Promise<number> =>
-    (await until("a status", () => cluster.statuses(others)))[0]!.term;
-  const oldTerm = await termOf();
-  const survivor = await foundAnew(cluster);
-  // With the newer log the survivor would be elected, and no read could be confirmed.
-  while ((await termOf()) <= oldTerm + 1) {
-    const leader = await cluster.leader(others);
-    const next = await cluster.idOf(others.find((member) => member !== leader)!);
-    await etcdctl(leader.endpoint, ["move-leader", next.toString(16)]);
-  }
-  await until(
-    "a write",
-    async () =>
-      (await etcdctl(others[0]!.endpoint, ["put", "new", "data"])).code === 0 || undefined,
-  );
-  await Promise.all(others.map((member) => member.kill()));
-  const campaigns = nextLine(survivor, "is starting a new election");
-  const refused = assert.rejects(survivor.restart(), refusal);
-  await campaigns;
-  await Promise.all([refused, ...others.map((member) => member.restart())]);
-  await cluster.leader(others);
-  await assert.rejects(survivor.restart(), refusal);
-});
+bulkTest(
+  "a member that starts before such peers stops when they come, and again at its next start",
+  async () => {
+    await using cluster = await start("etcd");
+    const others = cluster.members.slice(1);
+    const termOf = async (): Promise<number> =>
+      (await until("a status", () => cluster.statuses(others)))[0]!.term;
+    const oldTerm = await termOf();
+    const survivor = await foundAnew(cluster);
+    // With the newer log the survivor would be elected, and no read could be confirmed.
+    while ((await termOf()) <= oldTerm + 1) {
+      const leader = await cluster.leader(others);
+      const next = await cluster.idOf(others.find((member) => member !== leader)!);
+      await etcdctl(leader.endpoint, ["move-leader", next.toString(16)]);
+    }
+    await until(
+      "a write",
+      async () =>
+        (await etcdctl(others[0]!.endpoint, ["put", "new", "data"])).code === 0 || undefined,
+    );
+    await Promise.all(others.map((member) => member.kill()));
+    const campaigns = nextLine(survivor, "is starting a new election");
+    const refused = assert.rejects(survivor.restart(), refusal);
+    await campaigns;
+    await Promise.all([refused, ...others.map((member) => member.restart())]);
+    await cluster.leader(others);
+    await assert.rejects(survivor.restart(), refusal);
+  },
+);

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { cpSync, existsSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe, test } from "node:test";
+import { bulkTest, sampleOr } from "../bulk.ts";
 import { etcdctl, run } from "../e2e/command.ts";
 import { databaseOf } from "../e2e/directory.ts";
 import { lightWhenIdle, PutLoad } from "../e2e/put-load.ts";
@@ -15,7 +16,7 @@ import { until } from "../until.ts";
 import { damages, linesWith, marker, nextLine, repairedLine } from "./damage.ts";
 import { scaled } from "../scale.ts";
 
-const rounds = scaled(2);
+const rounds = scaled(sampleOr(1, 2));
 const quick = ["--heartbeat-interval=50", "--election-timeout=500"];
 const bySnapshot = [...quick, "--snapshot-count=5", "--snapshot-catchup-entries=2"];
 const withGo = ["quorate", "etcd", "etcd"] as const;
@@ -266,10 +267,13 @@ async function alone(): Promise<void> {
 describe("a damaged member", { concurrency: 2 }, () => {
   test("is repaired by a Go leader under load, and Go's etcd starts on the result", underGoLeader);
   test("that leads and serves is repaired inside its process, and can lead again", whileServing);
-  test("with a new disk is repaired while auth and peer certificates are required", withAuthAndTls);
+  bulkTest(
+    "with a new disk is repaired while auth and peer certificates are required",
+    withAuthAndTls,
+  );
   test("touches no file without a quorum, and its repair survives kills", withoutQuorum);
   test("that raised CORRUPT against a sound one repairs itself and disarms the alarm", afterAlarm);
   test("whose whole directory is an older copy comes back with the newest write", fromOlderCopy);
-  test("that is a learner is repaired by the only voter; an empty twin is refused", asLearner);
+  bulkTest("that is a learner is repaired by the only voter; an empty twin is refused", asLearner);
   test("without peers says what is lost, and the command that it names works", alone);
 });

@@ -2,6 +2,7 @@
 // The seed decides the history and the sample. Where the commits fall also depends on timing.
 import assert from "node:assert/strict";
 import { test, type TestContext } from "node:test";
+import { sampleOr } from "../bulk.ts";
 import { seedOf } from "../seed.ts";
 import type { GoVersion } from "./members.ts";
 import { Recording, type Step, type Taken, type Work } from "./recording.ts";
@@ -11,7 +12,7 @@ import { works } from "./works.ts";
 /** Without `stepsMax`, every step is tested. */
 export function testTakeovers(origin: GoVersion, stepsMax?: Readonly<Record<Taken, number>>): void {
   for (const [name, work] of Object.entries(works)) {
-    for (const taken of ["directories", "snapshots"] as const) {
+    for (const taken of sampleOr<Taken[]>(["directories"], ["directories", "snapshots"])) {
       // A member that waits for a snapshot serves none. Its peer sends one to each server that takes over.
       if (taken === "snapshots" && work.hasPeers === true) continue;
       void test(`etcd ${origin} and Quorate continue alike from ${taken} taken during ${name}`, async (t) => {

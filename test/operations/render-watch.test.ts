@@ -3,8 +3,9 @@ import assert from "node:assert/strict";
 import { chmodSync, readdirSync, rmSync, statSync } from "node:fs";
 import { describe, test } from "node:test";
 import { connect, type Etcd, op } from "../../src/client/index.ts";
+import { sampledKinds } from "../bulk.ts";
 import { etcdctl } from "../e2e/command.ts";
-import { bothKinds, type Kind, ServerProcess } from "../e2e/server-process.ts";
+import { type Kind, ServerProcess } from "../e2e/server-process.ts";
 import { untilTrue } from "../until.ts";
 import { waitMsMax } from "../wait-limit.ts";
 import { Workspace } from "./render-workspace.ts";
@@ -313,7 +314,7 @@ describe("render --watch", { concurrency: true }, () => {
     "content that has passed the same check is not checked again after a restart",
     checksOwnFileOnce,
   );
-  for (const kind of bothKinds) {
+  for (const kind of sampledKinds) {
     test(`${kind}: transactions arrive whole, and bad settings keep the last good file`, () =>
       followsChanges(kind));
     test(`${kind}: the file catches up after outages, restores and a compaction`, () =>

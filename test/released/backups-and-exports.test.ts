@@ -16,7 +16,7 @@ import {
   releasesSince,
   startOn,
   unpack,
-  withAutopilot,
+  openedReleases,
   withFirstBackups,
 } from "./released-data.ts";
 
@@ -80,7 +80,7 @@ test("an encrypted backup of f5d0398 restores its last moment, and an earlier re
   assert.equal(await allKeys(earlier), keysOf(withFirstBackups.text("at-20.keys.json")));
 });
 
-for (const release of withAutopilot) {
+for (const release of openedReleases) {
   test(`a directory of ${release.commit} under the autopilot keeps its history, users, repairs and limits`, async () => {
     const [client = 0, peer = 0] = await freePorts(2);
     await using server = await ServerProcess.start({

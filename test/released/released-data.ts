@@ -2,10 +2,11 @@
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { sampleOr } from "../bulk.ts";
 import { etcdctl, run } from "../e2e/command.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { projectRoot } from "../project-root.ts";
-import { folderOf, releases } from "./releases.ts";
+import { folderOf, lastRelease, releases } from "./releases.ts";
 
 /** The files that one release wrote. */
 export class Release {
@@ -33,6 +34,12 @@ export const withFirstBackups = new Release("f5d0398");
 /** The releases with the autopilot, limits and backups of format 2. Their folders have the same files. */
 export const withAutopilot = [...Object.values(releases), "602dc4df", "b9a033df", "0952a31b"].map(
   (commit) => new Release(folderOf(commit)),
+);
+
+/** The releases whose data a server or a command opens. CI takes the first and the last. */
+export const openedReleases = sampleOr(
+  [releases["0.2.0"], lastRelease].map((commit) => new Release(folderOf(commit))),
+  withAutopilot,
 );
 
 export const releasesSince = (first: string): Release[] =>

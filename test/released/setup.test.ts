@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { test, type TestContext } from "node:test";
 import type { Shell } from "../drills/shell.ts";
 import { projectRoot } from "../project-root.ts";
-import { unpack, withAutopilot } from "./released-data.ts";
+import { unpack, openedReleases } from "./released-data.ts";
 import { lacksNamespaces as skip, scratchMachine } from "./scratch-machine.ts";
 
 /** The commands run one day after the recording, so that its certificates never expire. */
@@ -31,7 +31,7 @@ const renew = (folder: string): string =>
   `quorate certs renew --all --folder ${folder}; quorate install ${folder}/m1.setup`;
 const hasRetention = (age: string): string => `grep RETENTION_AGE=${age} /etc/etcd/etcd.conf`;
 
-for (const release of withAutopilot) {
+for (const release of openedReleases) {
   const { commit } = release;
   const archive = release.path("setup.tar.gz");
   if (commit !== "602dc4df" && !existsSync(archive)) continue;

@@ -5,6 +5,7 @@ import { runAuthorsCluster, runAuthorsReboots } from "../../sim/authors/clusters
 import { runAuthorsSeed } from "../../sim/authors/scenario.ts";
 import { hunt } from "../../sim/mutants/hunt.ts";
 import { mutantNamed } from "../../sim/mutants/mutant-hook.ts";
+import { bulkTest, sampleOr } from "../bulk.ts";
 import { scaled } from "../scale.ts";
 
 test("an author is right or unknown through crashes, copies, forced starts and other programs", () => {
@@ -22,7 +23,7 @@ test("an author is right or unknown through crashes, copies, forced starts and o
 
 test("the members of a cluster record what the oracle knows", () => {
   let compared = 0;
-  for (let seed = 1; seed <= scaled(4); seed++) {
+  for (let seed = 1; seed <= scaled(sampleOr(1, 4)); seed++) {
     const { violation, counts } = runAuthorsCluster(seed, 3);
     const how = `npm run sim -- --authors --members 3 --seed ${seed}`;
     assert.ifError(violation && new Error(`${how}: ${violation.message}`));
@@ -42,7 +43,7 @@ test("a member that needs a snapshot after a reboot gets all authors that the se
 });
 
 for (const name of ["authors-of-any-run", "authors-without-stamp"]) {
-  test(`the planted bug ${name} is caught`, () => {
+  bulkTest(`the planted bug ${name} is caught`, () => {
     assert.equal(hunt(mutantNamed(name), 20).invariant, "an author is right or unknown");
   });
 }

@@ -3,13 +3,14 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { runPlan } from "../../sim/run.ts";
 import { scaledPlanFrom } from "../../sim/thresholds.ts";
+import { sampleOr } from "../bulk.ts";
 import { seedsFrom } from "../seed.ts";
 
 const plans = seedsFrom(5, { count: 12 }).map((seed) =>
   scaledPlanFrom({ seed, members: seed % 4 === 0 ? 5 : 3, distance: true }),
 );
 
-for (const plan of plans) {
+for (const plan of sampleOr(plans.slice(0, 4), plans)) {
   test(`seed ${plan.seed} violates no invariant: ${plan.features.slice(0, 2).join(", ")}`, () => {
     assert.ifError(runPlan(plan).violation);
   });

@@ -4,6 +4,7 @@ import { writingPaths } from "../../sim/impatient/methods.ts";
 import { runImpatientSeed } from "../../sim/impatient/scenario.ts";
 import { hunt } from "../../sim/mutants/hunt.ts";
 import { cancellationMutants } from "../../sim/mutants/mutants-cancellation.ts";
+import { bulkTest } from "../bulk.ts";
 import { scaled } from "../scale.ts";
 
 test("clients that give up on every writing method cause no late write, and no second holder that etcd would not", () => {
@@ -22,7 +23,7 @@ test("clients that give up on every writing method cause no late write, and no s
 });
 
 for (const mutant of cancellationMutants) {
-  test(`the planted bug ${mutant.name} is caught within 20 seeds`, () => {
+  bulkTest(`the planted bug ${mutant.name} is caught within 20 seeds`, () => {
     assert.match(hunt(mutant, 20).invariant, /a write ends with its call|a lock has one holder/);
   });
 }

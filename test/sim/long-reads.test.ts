@@ -13,6 +13,7 @@ import { Store } from "../../src/core/mvcc/index.ts";
 import * as proto from "../../src/core/proto/index.ts";
 import { FileBackend } from "../../src/io/backend/index.ts";
 import { hashAt } from "../../src/server/member/index.ts";
+import { sampleOr } from "../bulk.ts";
 import { scaled } from "../scale.ts";
 import { seedOr } from "../seed.ts";
 
@@ -159,7 +160,7 @@ class Run {
   }
 }
 
-for (let count = 0; count < 2 * scaled(4); count++) {
+for (let count = 0; count < 2 * scaled(sampleOr(2, 4)); count++) {
   const seed = seedOr(1) + Math.floor(count / 2);
   // A defragmentation moves pages only while no client copies the file.
   const copyCount = count % 2;

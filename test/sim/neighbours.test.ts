@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { runNeighbourSeed } from "../../sim/neighbours/scenario.ts";
+import { sampleOr } from "../bulk.ts";
 import { scaled } from "../scale.ts";
 
 // Sixteen seeds in a row have every kind of neighbour.
-for (let seed = 1; seed <= scaled(8, 160); seed++) {
+for (let seed = 1; seed <= scaled(sampleOr(4, 8), 160); seed++) {
   test(`a member keeps its promises beside the neighbours of seed ${seed}`, () => {
     const { violation, plan } = runNeighbourSeed(seed);
     assert.equal(violation?.message, undefined, JSON.stringify(plan));

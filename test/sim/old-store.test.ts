@@ -21,6 +21,7 @@ import {
 import { Store } from "../../src/core/mvcc/index.ts";
 import { decodeKeyValue } from "../../src/core/proto/index.ts";
 import { openBackend } from "../../src/offline/index.ts";
+import { bulkTest } from "../bulk.ts";
 import { type History, oldStore, startMs, timeline } from "./old-store.ts";
 import { scaled } from "../scale.ts";
 
@@ -106,41 +107,47 @@ test("a writer's share of a timeline does not grow with its runs and snapshots",
   assert.deepEqual([recent.newestRestorable()!.revision, recent.holes()], [6001, []]);
 });
 
-test(`of ${days} days of hourly saves the newest is restored, and the count is kept`, async () => {
-  const context = restoreContext({ keys: [] }, memoryStore());
-  const { archive } = context;
-  const [hours, random] = [days * 24, repeatableRandom(1)];
-  for (let hour = 1; hour <= hours; hour++) {
-    const point = { revision: 10 * hour, timeMs: startMs + (hour * dayMs) / 24, sequence: 0 };
-    const run = {
-      ...point,
-      timeline: newTimeline(point.timeMs, random),
-      id: hour.toString(16),
-      parent: "0",
-    };
-    const snapshot = { ...point, run, period: 0, parts: 0 };
-    await archive.write(snapshotName(snapshot), [Buffer.from('{"clusterId":"1"}')]);
-  }
-  const { target, timeline: newest } = await planOf(context);
-  assert.equal(target.revision, 10 * hours);
-  await pruneSaved(archive, newest.id, { count: 5, nowMs: startMs + days * dayMs });
-  assert.deepEqual(
-    (await archive.timelines()).map((each) => hours - each.newest.revision / 10),
-    [4, 3, 2, 1, 0],
-  );
-});
+bulkTest(
+  `of ${days} days of hourly saves the newest is restored, and the count is kept`,
+  async () => {
+    const context = restoreContext({ keys: [] }, memoryStore());
+    const { archive } = context;
+    const [hours, random] = [days * 24, repeatableRandom(1)];
+    for (let hour = 1; hour <= hours; hour++) {
+      const point = { revision: 10 * hour, timeMs: startMs + (hour * dayMs) / 24, sequence: 0 };
+      const run = {
+        ...point,
+        timeline: newTimeline(point.timeMs, random),
+        id: hour.toString(16),
+        parent: "0",
+      };
+      const snapshot = { ...point, run, period: 0, parts: 0 };
+      await archive.write(snapshotName(snapshot), [Buffer.from('{"clusterId":"1"}')]);
+    }
+    const { target, timeline: newest } = await planOf(context);
+    assert.equal(target.revision, 10 * hours);
+    await pruneSaved(archive, newest.id, { count: 5, nowMs: startMs + days * dayMs });
+    assert.deepEqual(
+      (await archive.timelines()).map((each) => hours - each.newest.revision / 10),
+      [4, 3, 2, 1, 0],
+    );
+  },
+);
 
 const churn: History = { ...year, batches: 240, batchesPerSnapshot: 240, valueBytes: MiB };
 
-test("a restore needs room for its result, even if the cluster compacted only at the end", async () => {
-  const { store } = await oldStore({ ...churn, compactsAt: (sequence) => sequence === 237 });
-  const context = restoreContext({ keys: [] }, store);
-  assert.deepEqual(await restored(context, {}, 200 * MiB), {
-    revision: 241,
-    compacted: 239,
-    version: 240,
-  });
-});
+bulkTest(
+  "a restore needs room for its result, even if the cluster compacted only at the end",
+  async () => {
+    const { store } = await oldStore({ ...churn, compactsAt: (sequence) => sequence === 237 });
+    const context = restoreContext({ keys: [] }, store);
+    assert.deepEqual(await restored(context, {}, 200 * MiB), {
+      revision: 241,
+      compacted: 239,
+      version: 240,
+    });
+  },
+);
 
 test("a restore that cannot fit says how much room is missing, before it reads the snapshot", async () => {
   const { store } = await oldStore({ ...churn, batches: 40 });
@@ -158,16 +165,19 @@ test("a restore that cannot fit says how much room is missing, before it reads t
   );
 });
 
-test("verify compares a recorded hash before it compacts the history that the hash covers", async () => {
-  const history = { ...churn, batches: 100, compactsAt: (sequence: number) => sequence === 97 };
-  // No database has this hash.
-  const hash = { revision: 1, compactRevision: -1, hash: 1 };
-  const context = restoreContext(
-    { keys: [] },
-    (await oldStore({ ...history, snapshotHash: hash })).store,
-  );
-  await assert.rejects(
-    verifyBackup(context, await planOf(context)),
-    /HashKV at revision 1 is \d+ in the backup, but 1/,
-  );
-});
+bulkTest(
+  "verify compares a recorded hash before it compacts the history that the hash covers",
+  async () => {
+    const history = { ...churn, batches: 100, compactsAt: (sequence: number) => sequence === 97 };
+    // No database has this hash.
+    const hash = { revision: 1, compactRevision: -1, hash: 1 };
+    const context = restoreContext(
+      { keys: [] },
+      (await oldStore({ ...history, snapshotHash: hash })).store,
+    );
+    await assert.rejects(
+      verifyBackup(context, await planOf(context)),
+      /HashKV at revision 1 is \d+ in the backup, but 1/,
+    );
+  },
+);

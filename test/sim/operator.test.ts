@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { runOperatorSeed } from "../../sim/operator/scenario.ts";
+import { sampleOr } from "../bulk.ts";
 import { seedsFrom } from "../seed.ts";
 
 async function holds(seed: number): Promise<void> {
@@ -10,7 +11,7 @@ async function holds(seed: number): Promise<void> {
 }
 
 test("mishaps and careless commands lose no data silently, and the advice leads to a healthy cluster", async () => {
-  for (const seed of seedsFrom(1, { count: 3000 })) await holds(seed);
+  for (const seed of seedsFrom(1, { count: sampleOr(500, 3000) })) await holds(seed);
 });
 
 for (const [seed, what] of [

@@ -4,10 +4,11 @@ import { test } from "node:test";
 import { runPlan } from "../../sim/run.ts";
 import { planFrom } from "../../sim/swarm.ts";
 import { scaledPlanFrom } from "../../sim/thresholds.ts";
+import { sampleOr } from "../bulk.ts";
 import { scaled } from "../scale.ts";
 import { seedsFrom } from "../seed.ts";
 
-for (const seed of seedsFrom(3, { count: 3 })) {
+for (const seed of seedsFrom(3, { count: sampleOr(1, 3) })) {
   test(`seed ${seed} violates no invariant over byte streams`, () => {
     const plan = scaledPlanFrom({ seed, seconds: scaled(40, 100), transport: "rafthttp" });
     assert.ifError(runPlan(plan).violation);

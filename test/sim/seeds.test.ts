@@ -5,6 +5,7 @@ import type { Damage, Fault, Plan, PlannedAction, PlannedOp } from "../../sim/pl
 import { type RunResult, runPlan } from "../../sim/run.ts";
 import { planFrom } from "../../sim/swarm.ts";
 import { scaledPlanFrom } from "../../sim/thresholds.ts";
+import { runsBulk, sampleOr } from "../bulk.ts";
 import { seedOr, seedsFrom } from "../seed.ts";
 
 /** A new kind does not compile until it is listed here. */
@@ -40,8 +41,8 @@ const kinds: Readonly<Record<Fault["kind"] | PlannedAction["kind"], true>> = {
 
 /** Damage, and a history of single keys, are options that few or no seeds draw by themselves. */
 const searches = [
-  ...seedsFrom(1, { count: 50 }).map((seed) => ({ seed })),
-  ...seedsFrom(1, { count: 3 }).map((seed) => ({ seed, damage: true })),
+  ...seedsFrom(1, { count: sampleOr(16, 50) }).map((seed) => ({ seed })),
+  ...seedsFrom(1, { count: sampleOr(1, 3) }).map((seed) => ({ seed, damage: true })),
   ...seedsFrom(100, { count: 1 }).map((seed) => ({ seed, registers: true })),
 ];
 
@@ -96,9 +97,11 @@ test("the seeds violate no invariant, and together meet every kind of fault and 
   for (const options of searches)
     await check(JSON.stringify(options), () => scaledPlanFrom(options));
   for (const [what, planOf] of Object.entries(forcing)) {
-    for (const seed of [0, 1, 2].map((at) => seedOr(1) + at))
+    for (const seed of sampleOr([0], [0, 1, 2]).map((at) => seedOr(1) + at))
       await check(`${what}, seed ${seed}`, () => planOf(seed));
   }
+  // Only all seeds together meet every kind.
+  if (!runsBulk) return;
   // The counts show effects, such as watch events, installed snapshots and repairs.
   const met = [...Object.keys(kinds), ...Object.keys(runs[0]!.counts)].map((name) => ({
     name,

@@ -37,8 +37,28 @@ const chosen: Readonly<Record<string, readonly string[]>> = {
     "src/",
   ],
   "no-internals": ["src/", "test/"],
-  // CI already runs the tests of TLS, auth and sockets on Node 20.
-  "node-20": ["test/e2e/process.", "test/e2e/stop.", "test/backup/hung-folder.", "test/package/"],
+  // CI repeats a few more tests of TLS, auth and sockets on Node 20.
+  "node-20": [
+    "test/attacks/",
+    "test/backup/hung-folder.",
+    "test/conformance/auth-matrix.",
+    "test/e2e/auth-cost.",
+    "test/e2e/authors.",
+    "test/e2e/ctl/access.",
+    "test/e2e/gateway-",
+    "test/e2e/http-surface.",
+    "test/e2e/process.",
+    "test/e2e/stop.",
+    "test/e2e/tls-listeners.",
+    "test/e2e/wildcard.",
+    "test/integration/http2/go-differential.",
+    "test/integration/tls/ports.",
+    "test/integration/tls/short-keys.",
+    "test/integration/tls/verdicts.",
+    "test/operations/authors.",
+    "test/package/",
+    "test/proxy/auth.",
+  ],
   "node-22": tlsAndPackage,
   "node-24": tlsAndPackage,
   "node-26": tlsAndPackage,
@@ -54,7 +74,15 @@ function stagesMatching(label: string, path: string): Stage[] {
   return found.map((stage) => withEnvironment(stage, { QUORATE_SCALE: `${gateScale}` }));
 }
 
-export const gateStages: readonly Stage[] = Object.entries(chosen)
-  .flatMap(([label, paths]) => paths.flatMap((path) => stagesMatching(label, path)))
+const listed = Object.entries(chosen).flatMap(([label, paths]) =>
+  paths.flatMap((path) => stagesMatching(label, path)),
+);
+
+/** The files whose bulk CI leaves out. A scaled stage has already run its file whole. */
+const whole = stagesMatching("whole", "").filter(
+  ({ name }) => !listed.some((stage) => stage.name === name.replace("whole", "scaled")),
+);
+
+export const gateStages: readonly Stage[] = [...listed, ...whole]
   // With CI set, the runner of the last release's tests refuses a skipped test too.
   .map((stage) => ({ ...withEnvironment(stage, { CI: "true" }), maySkip: false }));

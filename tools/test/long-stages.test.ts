@@ -4,9 +4,10 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { parse } from "yaml";
 import { gateStages } from "./gate-stages.ts";
+import { dependentsOf, projectImports } from "./import-graph.ts";
 import { longStages } from "./long-stages.ts";
 import { root } from "./stages.ts";
-import { selected } from "./test-files.ts";
+import { basicTests, e2eTests, selected } from "./test-files.ts";
 
 interface Job {
   readonly strategy: { readonly matrix: { readonly stages: readonly string[] } };
@@ -30,4 +31,14 @@ test("the gate has no stage twice, and runs the last release's tests and etcd's 
   assert.equal(byName.size, gateStages.length);
   assert.equal(byName.get("tools/test/released.ts")?.runsAlone, true);
   assert.equal(byName.get("test/long/etcd-suites/suites.test.ts")?.runsAlone, true);
+});
+
+test("the gate runs every file whole whose bulk CI leaves out", () => {
+  const names = new Set(gateStages.map(({ name }) => name));
+  const users = dependentsOf(["test/bulk.ts"], projectImports());
+  const files = [...basicTests(), ...e2eTests()].filter((file) => users.has(file));
+  for (const file of [...files, "test/drills/drills.test.ts"])
+    assert.ok(names.has(`whole ${file}`) || names.has(`scaled ${file}`), file);
+  for (const { name, environment } of gateStages)
+    assert.equal(environment?.["QUORATE_BULK"], undefined, name);
 });

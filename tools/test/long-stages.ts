@@ -1,9 +1,10 @@
-// The stages of the long tier: test/long, and the other tiers at a larger scale and on each Node.
+// The stages of the long tier: test/long, and the other tiers with their bulk, at a larger scale and on each Node.
 import { nodeVersions } from "../../test/package/nodes.ts";
 import { dependentsOf, projectImports } from "./import-graph.ts";
 import type { Stage } from "./stages.ts";
 import {
   basicTests,
+  e2eStage,
   e2eTests,
   longTests,
   onNode,
@@ -44,7 +45,10 @@ const socketTests =
   /^(src\/io\/http\/|test\/integration\/(tls|http2\/grpc-interop)|test\/e2e\/(tls|gateway)\.)/;
 
 const files = [...basicTests(), ...e2eTests()];
-const searches = dependentsOf(["test/scale.ts", "test/e2e/etcd-verdicts.ts"], projectImports());
+const imports = projectImports();
+const searches = dependentsOf(["test/scale.ts", "test/e2e/etcd-verdicts.ts"], imports);
+/** The drills start their scenarios as a program, so no import shows that they have bulk. */
+const withBulk = dependentsOf(["test/bulk.ts", "test/drills/run.ts"], imports);
 for (const file of Object.keys(scales)) {
   if (!searches.has(file)) throw new Error(`${file} has a scale, but is not a test that uses one`);
 }
@@ -69,6 +73,9 @@ export const longStages: readonly Stage[] = [
         QUORATE_RECORD: "check",
       }),
     ),
+  ...files
+    .filter((file) => withBulk.has(file))
+    .map((file) => ({ ...e2eStage(file), name: `whole ${file}` })),
   ...files
     .filter((file) => socketTests.test(file))
     .map((file) => again("no-internals", file, { QUORATE_NODE_INTERNALS: "off" })),

@@ -39,7 +39,8 @@ export interface Outcome {
   readonly seconds: number;
 }
 
-const concurrencyMax = 8;
+/** The cores that a run uses. With more, memory and ports would become the limit. */
+export const coreCount: number = Math.min(availableParallelism(), 8);
 const linesKeptMax = 2000;
 const linesRepeatedMax = 30;
 /** A failed test can leave a server open, which would keep its process alive. */
@@ -168,10 +169,10 @@ export async function runStage(stage: Stage, signal?: AbortSignal): Promise<Outc
   return { name, hasPassed, skips, unjudged, seconds, output, failures };
 }
 
-/** Starts the stages in their order, one on each core. With `bails`, none begins after a failure. */
+/** Starts the stages in their order, by default one on each core. With `bails`, none begins after a failure. */
 export async function runStages(
   stages: readonly Stage[],
-  { concurrency = Math.min(availableParallelism(), concurrencyMax), bails = false } = {},
+  { concurrency = coreCount, bails = false } = {},
 ): Promise<Outcome[]> {
   const waiting = stages.values();
   const outcomes: Outcome[] = [];

@@ -17,7 +17,7 @@ const basicFolders = [
 ];
 
 /** The beginnings of the paths of long searches, large inputs and older releases' files. */
-const bulk = [
+const slow = [
   "test/sim/",
   "test/fuzz/",
   "test/bbolt/",
@@ -29,8 +29,8 @@ const bulk = [
 ];
 
 /** Returns true if a test runs in the second tier although it needs only Node. One simulation stays in the first. */
-export const isBulk = (file: string): boolean =>
-  file !== "test/sim/smoke.test.ts" && bulk.some((start) => file.startsWith(start));
+export const isSlow = (file: string): boolean =>
+  file !== "test/sim/smoke.test.ts" && slow.some((start) => file.startsWith(start));
 
 export const unitTests = (): string[] => filesMatching("{src,sim,tools,bench}/**/*.test.ts");
 export const basicTests = (): string[] => [

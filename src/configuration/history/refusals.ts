@@ -25,7 +25,9 @@ const changedKeysShownMax = 128;
 export function changedKeysError(keys: Keys): RefusedWrite {
   const isLong = keys.length > changedKeysShownMax;
   const names = isLong ? keyList(keys) : keys.map(({ key }) => escapeBytes(key)).join(", ");
-  return new RefusedWrite(`somebody changed ${names || "these keys"} in the meantime. Review the change again`);
+  return new RefusedWrite(
+    `somebody changed ${names || "these keys"} in the meantime. Review the change again`,
+  );
 }
 
 export const serverLimitError = (cause: Error): RefusedWrite =>

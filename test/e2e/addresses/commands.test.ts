@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { inspect } from "node:util";
 import { connect } from "../../../src/client/index.ts";
+import { bulkTest } from "../../bulk.ts";
 import { projectRoot } from "../../project-root.ts";
 import { until, untilTrue } from "../../until.ts";
 import { etcdctl, type Finished, run } from "../command.ts";
@@ -114,7 +115,7 @@ test("no error, log line or hint of etcdctl repeats a password", async () => {
   }
 });
 
-test("make-mirror accepts the destinations that Go's accepts", async () => {
+bulkTest("make-mirror accepts the destinations that Go's accepts", async () => {
   let copies = 0;
   const attempt: typeof get = async (kind, spelling, isFailureExpected) => {
     const key = `copy-${copies++}`;
@@ -154,7 +155,7 @@ test("member add accepts the peer URLs that Go's accepts", async () => {
   await compare(add, { accepted: ["http://:PORT", " HTTP://localhost:PORT?a"], generated });
 });
 
-test("snapshot restore accepts the peer URLs that Go's accepts", async () => {
+bulkTest("snapshot restore accepts the peer URLs that Go's accepts", async () => {
   const snapshot = join(folder, "snapshot.db");
   await etcdctl(server.endpoint, ["snapshot", "save", snapshot]);
   let restores = 0;

@@ -5,6 +5,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { bulkTest } from "../../bulk.ts";
 import { freePorts } from "../../free-ports.ts";
 import { etcdctl } from "../command.ts";
 import { type Kind, ServerProcess } from "../server-process.ts";
@@ -58,7 +59,7 @@ test("the gRPC proxy accepts the endpoints that Go's accepts", async () => {
   await compare(proxyWith("grpc-proxy", "endpoints", "member", "/health"), { accepted, generated });
 });
 
-test("the gRPC proxy accepts the advertised URLs that Go's accepts", async () => {
+bulkTest("the gRPC proxy accepts the advertised URLs that Go's accepts", async () => {
   const flag = "advertise-client-url";
   await compare(proxyWith("grpc-proxy", flag, "proxy", "/proxy/health"), {
     accepted: [":PORT", withLogin],
@@ -82,7 +83,7 @@ test("the gRPC proxy accepts the advertised URLs that Go's accepts", async () =>
 const withHost = (spellings: readonly string[]): string[] =>
   spellings.filter((spelling) => /localhost|\[|127/i.test(spelling));
 
-test("the gRPC proxy listens on the addresses that Go's listens on", async () => {
+bulkTest("the gRPC proxy listens on the addresses that Go's listens on", async () => {
   await compare(proxyWith("grpc-proxy", "metrics-addr", "metrics", "/metrics"), {
     accepted: [withLogin, "tcp://localhost:PORT"],
     generated: withHost(addresses(3)),
@@ -124,7 +125,7 @@ async function startMember(
   return { member, port };
 }
 
-test("discovery accepts the endpoints that Go's accepts", async () => {
+bulkTest("discovery accepts the endpoints that Go's accepts", async () => {
   let tokens = 0;
   const discover: Try = async (kind, spelling, isFailureExpected) => {
     const token = `token-${tokens++}`;
@@ -142,7 +143,7 @@ test("discovery accepts the endpoints that Go's accepts", async () => {
   });
 });
 
-test("tracing accepts the addresses that Go's accepts", async () => {
+bulkTest("tracing accepts the addresses that Go's accepts", async () => {
   const trace: Try = async (kind, spelling, isFailureExpected) => {
     let isConnected = false;
     await using collector = createServer((socket) => {

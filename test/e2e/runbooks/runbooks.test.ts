@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { shellLine } from "../../../src/base/index.ts";
+import { sampleOr } from "../../bulk.ts";
 import { sampled } from "../../scale.ts";
 import { waitMsMax } from "../../wait-limit.ts";
 import { programOf } from "../addresses/background.ts";
@@ -63,7 +64,7 @@ async function follow(
 }
 
 // Changes of the membership mostly wait for the cluster, so they run only at a larger scale.
-const runbooks = ["maintenance.sh", "keys.sh"];
+const runbooks = sampleOr(["maintenance.sh"], ["maintenance.sh", "keys.sh"]);
 
 for (const runbook of sampled(runbooks, [...runbooks, "cluster.sh"])) {
   test(

@@ -15,6 +15,7 @@ import { after, before, test } from "node:test";
 import { gzipSync } from "node:zlib";
 import { runProgram } from "../../../src/io/command-line/index.ts";
 import { program } from "../../../src/ctl/etcdutl/program.ts";
+import { bulkTest } from "../../bulk.ts";
 import { peer } from "../../peers/peers.ts";
 import { run } from "../command.ts";
 import { makeSamples } from "./samples.ts";
@@ -201,23 +202,26 @@ test("a migrated database is the same, step by step, and so is what the log says
   }
 });
 
-test("a defragmented database holds the same, and is at most a tenth larger than Go's", async () => {
-  // We leave a few free pages on purpose. In the small samples those alone can be a fifth of the file.
-  const large = join(folder, "go/large");
-  mkdirSync(large);
-  for (const kind of bothKinds) await makeSamples(kind, large, { operations: 8000, kept: 2000 });
-  cpSync(large, join(folder, "ours/large"), { recursive: true });
-  for (const kind of bothKinds) {
-    const database = `large/${kind}/member/snap/db`;
-    const status = async (of: typeof ours): Promise<{ hash: number; totalSize: number }> =>
-      JSON.parse((await of(["snapshot", "status", "-w", "json", database])).out);
-    const before = await status(ours);
-    await same(`defrag --data-dir large/${kind}`);
-    const [expected, found] = [await status(theirs), await status(ours)];
-    assert.equal(found.hash, before.hash);
-    assert.ok(
-      found.totalSize <= 1.1 * expected.totalSize,
-      `${found.totalSize} of ${expected.totalSize}`,
-    );
-  }
-});
+bulkTest(
+  "a defragmented database holds the same, and is at most a tenth larger than Go's",
+  async () => {
+    // We leave a few free pages on purpose. In the small samples those alone can be a fifth of the file.
+    const large = join(folder, "go/large");
+    mkdirSync(large);
+    for (const kind of bothKinds) await makeSamples(kind, large, { operations: 8000, kept: 2000 });
+    cpSync(large, join(folder, "ours/large"), { recursive: true });
+    for (const kind of bothKinds) {
+      const database = `large/${kind}/member/snap/db`;
+      const status = async (of: typeof ours): Promise<{ hash: number; totalSize: number }> =>
+        JSON.parse((await of(["snapshot", "status", "-w", "json", database])).out);
+      const before = await status(ours);
+      await same(`defrag --data-dir large/${kind}`);
+      const [expected, found] = [await status(theirs), await status(ours)];
+      assert.equal(found.hash, before.hash);
+      assert.ok(
+        found.totalSize <= 1.1 * expected.totalSize,
+        `${found.totalSize} of ${expected.totalSize}`,
+      );
+    }
+  },
+);

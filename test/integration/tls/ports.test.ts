@@ -7,7 +7,8 @@ import { after, before, test } from "node:test";
 import { configFrom, parseFlags } from "../../../src/server/embed/index.ts";
 import { silentLog } from "../../../src/io/host/index.ts";
 import { Mux, ServerTls } from "../../../src/io/http/index.ts";
-import { bothKinds, freePorts, type Kind, ServerProcess } from "../../e2e/server-process.ts";
+import { sampledKinds } from "../../bulk.ts";
+import { freePorts, type Kind, ServerProcess } from "../../e2e/server-process.ts";
 import { type Client, type PortCase, portCases } from "./cases.ts";
 import { type TestCertificates, makeTestCertificates } from "./test-certificates.ts";
 import { CertificateFolder } from "./certificates.ts";
@@ -106,7 +107,7 @@ test("every port accepts exactly the clients that it should", async (context) =>
 });
 
 // Go's etcd proves the table. Our own process can run on another Node than this test.
-for (const kind of bothKinds)
+for (const kind of sampledKinds)
   test(`a member accepts and refuses the same clients (${kind})`, async () => {
     const all = portCases(certs);
     const clients = all.filter(({ port, etcdDies }) => port !== "peer" && etcdDies !== true);

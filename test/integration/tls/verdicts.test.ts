@@ -22,6 +22,7 @@ import {
   pemOf,
   revocationList,
 } from "../../../src/io/x509/chains.fixture.ts";
+import { sampledKinds } from "../../bulk.ts";
 import { executable, freePorts, type Kind, ServerProcess } from "../../e2e/server-process.ts";
 import { peer } from "../../peers/peers.ts";
 import { startProxy } from "../../proxy/proxy-process.ts";
@@ -98,7 +99,7 @@ async function assertVerdicts(
   assert.deepEqual(wrong, []);
 }
 
-for (const kind of ["etcd", "quorate"] as const) {
+for (const kind of sampledKinds) {
   test(`the client port, the peer port and the proxy of ${kind}`, async (t) => {
     const revoke = (serials: readonly string[]): string =>
       folder.write("crl", revocationList(serials));
