@@ -11,6 +11,17 @@ import { reportOf, reports, startFleet } from "./fleet.ts";
 const schema = z.object({ a: z.number().max(100) });
 const onInvalid = (): void => {};
 
+/** The client is closed as soon as the call rejects, so it sends no more than a process that exits. */
+async function failsToStart(
+  { server }: Awaited<ReturnType<typeof startFleet>>,
+  prefixes: readonly string[],
+  report: string,
+  reason: RegExp,
+): Promise<void> {
+  await using client = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
+  await assert.rejects(client.settings(prefixes, { schema, report }), reason);
+}
+
 async function countsWithRenderers(kind: Kind): Promise<void> {
   await using fleet = await startFleet(kind);
   const { etcd } = fleet;
@@ -29,7 +40,8 @@ async function countsWithRenderers(kind: Kind): Promise<void> {
   await fleet.shows(refused, "2 of 3", "shop invalid-settings");
   for (const { text } of await etcd.list(reports).all())
     assert.doesNotMatch(text, /secret|prod\/a/);
-  await assert.rejects(etcd.settings("prod/", { schema, report: "starter" }), /refuses/);
+  await failsToStart(fleet, ["prod/"], "starter", /refuses/);
+  assert.equal(await etcd.count({ prefix: `${reports.prefix}starter/` }), 1);
   await fleet.shows(refused, "2 of 4", "starter gone", "shop invalid-settings");
 
   await using _starter = await etcd.settings("prod/", { report: "starter" });

@@ -143,7 +143,9 @@ export class Subscription<Value> {
     } catch (error) {
       const closed = this.close({ isOrderly: false });
       // The program will probably exit, so wait for the report of a refusal. An outage has none.
-      if (!waiting.signal.aborted) await closed;
+      // The reporter limits this wait.
+      const { failure } = this.loader;
+      if (failure !== undefined && failure.outcome !== "unreachable") await closed;
       throw this.crash ?? error;
     }
     await this.#cacheWritten();
