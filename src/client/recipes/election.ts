@@ -78,7 +78,7 @@ export class Election {
    * When `options.signal` aborts or the client is closed, it resolves with undefined, unless the
    * work returns a result or throws something other than the abort.
    * @throws {EtcdError} If the cluster rejects the first campaign, as for a missing permission.
-   * @example await election.run(hostname(), (signal) => schedule(signal), { signal: shutdown });
+   * @example await election.run("10.0.0.1:80", (signal) => runJob({ signal }), { ttlSeconds: 10 });
    */
   async run<Result>(
     value: Bytes,
