@@ -55,6 +55,16 @@ export const hasData = ({ objects, manifests }: Timeline): boolean =>
 /**
  * Returns the input of the decision as `seen`, and the details of the timelines with the cluster's own ID as
  * `comparisons`. `ids` are all timelines, with the last written one first.
+ *
+ * 1. Finds the cluster's own timeline among those with its ID. Without a match, the last written one that has
+ *    data stands for it.
+ * 2. Finds the predecessor, whose place this cluster has taken, because a new bootstrap can change the ID.
+ * 3. Compares the timelines that were written from the same address under other IDs. It skips those that our
+ *    writer has seen growing, because clusters in separate networks can have the same peer URLs.
+ * 4. Reads what may excuse each timeline that differs. An operator may have given one up at the bootstrap
+ *    guard. If a compaction has prevented a comparison, the decision relies on recorded facts instead. For
+ *    that, it must know which of these timelines have the cluster's history up to the compaction.
+ *
  * @throws KeyError if a timeline that cannot be decrypted may be the cluster's current one.
  */
 export async function observeTimelines(
@@ -65,22 +75,14 @@ export async function observeTimelines(
   const { archive, host, source } = context;
   const { clusterId } = await source.position();
   const records = await readLossRecords(archive);
-
-  // Step 1: find the cluster's own timeline among those with its ID. Without a match, the last written one
-  // that has data stands for it.
   const predecessors = new Predecessors(context, members);
   const comparisons = await compareUnderOwnId(context, { ids, clusterId, records }, predecessors);
   const ownComparison =
     longestMatch(comparisons) ?? comparisons.find(({ timeline }) => hasData(timeline));
-
-  // Step 2: a new bootstrap can change the ID, so find the cluster whose place this one has taken.
   const predecessor = await predecessors.find(ownComparison);
   const lostPredecessor = predecessor?.isLost === true ? predecessor : undefined;
   // Another empty start must not end an alarm, whatever it does to the cluster ID and the address.
   const alarmed = predecessor === undefined ? [] : alarmsOf(predecessor, records);
-
-  // Step 3: compare the timelines that were written from the same address under other IDs. Those that our
-  // writer has seen growing are skipped, because clusters in separate networks can have the same peer URLs.
   const neighbourIds =
     ownComparison?.verdict.is === "different" ? [] : (ownComparison?.manifest?.beside ?? []);
   const skippedIds = new Set([...neighbourIds, ...comparisons.map(({ timeline }) => timeline.id)]);
@@ -95,8 +97,7 @@ export async function observeTimelines(
     },
     records,
   );
-  // A cluster with a new ID and no lost predecessor counts as restored. Whoever restored it has chosen its
-  // data, so only the timelines that already have an alarm are compared.
+  // Whoever restored a cluster has chosen its data, so only timelines that have an alarm are compared then.
   const isRestored = ownComparison === undefined && lostPredecessor === undefined;
   const otherIdComparisons = await compareUnderOtherIds(
     context,
@@ -105,21 +106,12 @@ export async function observeTimelines(
   const allComparisons = [...comparisons, ...otherIdComparisons].toSorted(
     (a, b) => ids.indexOf(a.timeline.id) - ids.indexOf(b.timeline.id),
   );
-  assert(
-    otherIdComparisons.every(({ verdict }) => verdict.is !== "same"),
-    "a timeline of another cluster ID is never continued",
-  );
-
-  // Step 4: for the timelines that differ, read what may excuse the difference. An operator may have given
-  // one up at the bootstrap guard.
   const different = allComparisons.filter(({ verdict }) => verdict.is === "different");
   const givenUp: string[] = [];
   for (const { timeline } of lostPredecessor === undefined
     ? different
     : [...different, lostPredecessor])
     if (await isGivenUp(archive, timeline)) givenUp.push(timeline.id);
-  // If a compaction has prevented a comparison, the decision relies on recorded facts instead. For that, it
-  // must know which of the differing timelines have the cluster's history up to the compaction.
   const sharingHistory: string[] = [];
   if (
     ownComparison?.verdict.is !== "same" &&
@@ -128,7 +120,6 @@ export async function observeTimelines(
     for (const { timeline, live } of different)
       if (await unlessLocked(context, timeline, sharesCompactedHistory(context, timeline, live)))
         sharingHistory.push(timeline.id);
-
   const seen = {
     clusterId,
     newId: newTimeline(host.clock.wallMs(), host.random),
@@ -197,6 +188,7 @@ async function compareUnderOtherIds(
     if (compared?.verdict.is !== "another cluster") continue;
     const comparison = compareAcrossIds(context, compared.verdict.stored, compared.live);
     const verdict = await unlessLocked(context, compared.timeline, comparison);
+    assert(verdict?.is !== "same", "a timeline of another cluster ID is never continued");
     comparisons.push({ ...compared, verdict: verdict ?? { is: "different" } });
   }
   return comparisons;
