@@ -96,6 +96,11 @@ export class Retries {
     this.#refusedMs = undefined;
   }
 
+  /** Call it if the owner has warned of the current failure, so that there is no second warning. */
+  suppressWarning(): void {
+    this.#refusedMs = Infinity;
+  }
+
   /** The pause after this many failures in a row. */
   pauseMs(failures: number): number {
     return exponentialBackoffMs(failures, backoff, this.#wire.host.random);

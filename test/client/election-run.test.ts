@@ -1,9 +1,19 @@
 // `election.run` campaigns, works while it leads, and campaigns again after a loss.
 import assert from "node:assert/strict";
+import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Code, type Leadership } from "../../src/client/index.ts";
+import { Code, connect, type Leadership } from "../../src/client/index.ts";
+import { nodeHost } from "../../src/client/wire/wire.ts";
 import { untilTrue } from "../until.ts";
-import { aborted, FaultyProxy, testsOnEachServer, warningsOf } from "./servers.ts";
+import { waitMsMax } from "../wait-limit.ts";
+import {
+  aborted,
+  FaultyProxy,
+  kinds,
+  startCounterpart,
+  testsOnEachServer,
+  warningsOf,
+} from "./servers.ts";
 
 const onEach = testsOnEachServer();
 /** So long that only a resignation can let the next candidate lead. */
@@ -83,17 +93,20 @@ onEach("a stopped leader hands over only after its work has ended", async (fixtu
   assert.deepEqual(steps, ["a begins", "a ends while a leads", "c begins", "c ends while c leads"]);
 });
 
-onEach("run reports a failed cleanup, and a queue that can never move", async (fixture) => {
+onEach("run warns of an error after a stop, and rejects a blocked queue", async (fixture) => {
   const etcd = fixture.connect();
+  using warnings = warningsOf("QUORATE_ELECTION");
   const stop = new AbortController();
   const work = (): never => {
     stop.abort();
     throw new Error("the cleanup failed");
   };
   const run = () => etcd.election("failing").run("me", work, { signal: stop.signal });
-  await assert.rejects(run(), /the cleanup failed/);
-  assert.equal(await run(), undefined);
+  assert.deepEqual([await run(), await run()], [undefined, undefined]);
   await etcd.put("failing/data", "1");
+  assert.deepEqual(warnings.messages, [
+    'the candidate for "failing" was stopped, and its work failed: the cleanup failed',
+  ]);
   await assert.rejects(etcd.election("failing").run("me", work), { code: Code.FailedPrecondition });
 });
 
@@ -109,3 +122,54 @@ onEach("run outlasts an outage at its start, and warns of it once", async (fixtu
   assert.equal(await done, "led");
   assert.match(warnings.messages.join("\n"), /^the candidate for "outage" cannot reach [^\n]*$/);
 });
+
+onEach("the work's own release is final", async (fixture) => {
+  const election = fixture.connect().election("released");
+  let terms = 0;
+  const run = (end: () => unknown): Promise<unknown> =>
+    election.run("me", async (_, leadership) => {
+      if (++terms > 2) return "repeated";
+      await leadership.release();
+      return end();
+    });
+  assert.equal(await run(() => "done"), "done");
+  await assert.rejects(
+    run(() => assert.fail("it failed")),
+    /it failed/,
+  );
+});
+
+onEach("work is not repeated if the lease expires during the final check", async (fixture) => {
+  let skippedMs = 0;
+  const node = nodeHost({ dialTimeoutMs: waitMsMax, receiveBytesMax: 1 << 20 });
+  const etcd = fixture.connect({ host: { ...node, nowMs: () => node.nowMs() + skippedMs } });
+  for (const isKeyGone of [false, true]) {
+    let terms = 0;
+    const work = (_: AbortSignal, leadership: Leadership): number => {
+      if (++terms > 1) return terms;
+      if (isKeyGone) etcd.delete(leadership.key).catch(() => {});
+      // This runs after the check has begun, and before its response can arrive.
+      process.nextTick(() => {
+        skippedMs += 2 * ttlSeconds * 1000;
+        assert.equal(leadership.lease.isAlive, false);
+      });
+      return terms;
+    };
+    assert.equal(await etcd.election(`late-${isKeyGone}`).run("me", work, { ttlSeconds }), 1);
+  }
+});
+
+for (const kind of kinds) {
+  test(`run waits while the database is full, and warns of it once (${kind})`, async (t) => {
+    const { endpoint } = await startCounterpart(t, { kind });
+    await using etcd = connect({ endpoints: endpoint, timeoutMs: waitMsMax });
+    using warnings = warningsOf("QUORATE_ELECTION");
+    const body = JSON.stringify({ action: "ACTIVATE", memberID: "1", alarm: "NOSPACE" });
+    await fetch(`http://${endpoint}/v3/maintenance/alarm`, { method: "POST", body });
+    const done = etcd.election("full").run("me", () => "led");
+    await Promise.race([done, untilTrue("it warns", () => warnings.messages.length > 0)]);
+    await etcd.maintenance.disarm((await etcd.maintenance.alarms())[0]!);
+    assert.equal(await done, "led");
+    assert.match(warnings.messages.join("\n"), /^[^\n]* keeps trying: [^\n]*space exceeded$/);
+  });
+}

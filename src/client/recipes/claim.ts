@@ -1,7 +1,9 @@
 // A held lock, permit or leadership.
+import { Code } from "../../core/errors/index.ts";
 import type { Lease } from "../lease/lease.ts";
 import { type CallOptions, callRules, checkArgument, checkOptions, is } from "../options.ts";
 import { type Condition, when } from "../conditions.ts";
+import type { CallError } from "../wire/index.ts";
 import type { Contender } from "./contender.ts";
 
 /**
@@ -81,14 +83,19 @@ export class Claim implements AsyncDisposable {
 /** A held lock. No other client holds it until `lost` aborts. */
 export class Lock extends Claim {}
 
-/** Returns false if the claim was released or lost. It asks the cluster, unless that is known. */
-export async function isStillHeld(claim: Claim): Promise<boolean> {
+/**
+ * Returns true if the claim was held until this call, or until its holder released it. It asks the
+ * cluster, unless the result is known.
+ */
+export async function wasKept(claim: Claim): Promise<boolean> {
+  const { isHeld, lease } = claim;
   try {
     await contenders.get(claim)?.checkTurn(releaseTimeoutMs);
+    return true;
   } catch {
-    return false;
+    // If the lease ran out during the check, a missing key does not show an earlier loss.
+    return isHeld && (lease.lost.reason as CallError | undefined)?.code === Code.DeadlineExceeded;
   }
-  return claim.isHeld;
 }
 
 /** Runs `work` with a claim, and throws if the claim was lost before `work` ended. */

@@ -73,10 +73,11 @@ export class Election {
   /**
    * Campaigns, and runs `work` as the leader. If the leadership is lost, it aborts the work's
    * signal, waits for the work to end, and campaigns again. If the work ends while this candidate
-   * still leads, it resigns, and resolves or rejects as the work did. It waits through outages.
+   * still leads, or after it has released the leadership itself, `run` resigns, and resolves or
+   * rejects as the work did. It waits through outages, and while the database is full.
    *
-   * When `options.signal` aborts or the client is closed, it resolves with undefined, unless the
-   * work returns a result or throws something other than the abort.
+   * When `options.signal` aborts or the client is closed, it resolves, with the work's result if
+   * there is one. An error that the work throws after that causes at most a warning.
    * @throws {EtcdError} If the cluster rejects the first campaign, as for a missing permission.
    * @example await election.run("10.0.0.1:80", (signal) => runJob({ signal }), { ttlSeconds: 10 });
    */

@@ -1,8 +1,9 @@
 // The loop of `Election.run`: campaign, work while leading, and campaign again after a loss.
 import { errorText } from "../../base/index.ts";
+import { errors } from "../../core/errors/index.ts";
 import { Retries } from "../retries.ts";
 import { type CallError, connectionFailureOf, isClosed } from "../wire/index.ts";
-import { type Claim, isStillHeld } from "./claim.ts";
+import { type Claim, wasKept } from "./claim.ts";
 import type { QueueDeps } from "./contender.ts";
 
 export interface LeaderTask<Held extends Claim, Result> {
@@ -14,8 +15,9 @@ export interface LeaderTask<Held extends Claim, Result> {
 
 type Outcome<Result> =
   | { readonly kind: "returned"; readonly result: Result }
-  | { readonly kind: "aborted" }
   | { readonly kind: "failed"; readonly error: unknown };
+
+const isFull = ({ message }: CallError): boolean => message === errors.noSpace().message;
 
 export async function lead<Held extends Claim, Result>(
   { session, name }: QueueDeps,
@@ -24,17 +26,20 @@ export async function lead<Held extends Claim, Result>(
   const { wire } = session;
   const isStopped = (): boolean => stop?.aborted === true || wire.closed.aborted;
   let hasWarned = false;
-  const retries = new Retries(wire, (error) => {
-    if (hasWarned || !wire.isOutage(error)) return;
+  let hasLed = false;
+  const retries: Retries = new Retries(wire, (error) => {
+    if (!isFull(error) && !wire.isOutage(error)) return;
+    if (isFull(error)) retries.suppressWarning();
+    if (hasWarned) return;
     hasWarned = true;
-    warn(
-      name,
-      `cannot reach the cluster, and keeps trying: ${connectionFailureOf(error) ?? error.message}`,
-    );
+    const problem = isFull(error) ? "cannot campaign" : "cannot reach the cluster";
+    warn(name, `${problem}, and keeps trying: ${connectionFailureOf(error) ?? error.message}`);
   });
-  // Until the first term, anything but an outage is likely to be the caller's mistake.
+  // Only `isMistake` decides what is not retried.
+  retries.hasStarted = true;
+  // Until the first term, anything but an outage or a full database is likely to be the caller's mistake.
   const isMistake = (error: CallError): boolean =>
-    !retries.hasStarted && (!wire.isOutage(error) || wire.tlsError !== undefined);
+    !hasLed && !isFull(error) && (!wire.isOutage(error) || wire.tlsError !== undefined);
 
   while (!isStopped()) {
     let won: Held;
@@ -46,29 +51,32 @@ export async function lead<Held extends Claim, Result>(
     }
     // This resigns only after the work has ended, so that an orderly handover has no overlap.
     await using leadership = won;
-    retries.hasStarted = true;
+    hasLed = true;
     hasWarned = false;
     using term = session.abortScope([stop, leadership.lost]);
     if (term.signal.aborted) continue;
-    const outcome = await outcomeOf(() => work(term.signal, leadership), term.signal);
+    const outcome = await outcomeOf(() => work(term.signal, leadership));
+    const wasStopped = isStopped();
     // The work can notice a loss before the watch does, as when a guarded write fails.
-    const isFinal = isStopped() || (await isStillHeld(leadership));
-    if (isFinal && outcome.kind === "failed") throw outcome.error;
-    if (isFinal) return outcome.kind === "returned" ? outcome.result : undefined;
-    if (outcome.kind === "failed")
-      warn(name, `lost the leadership, and its work failed: ${errorText(outcome.error)}`);
+    const isFinal = wasStopped || (await wasKept(leadership));
+    if (outcome.kind === "returned") {
+      if (isFinal) return outcome.result;
+      continue;
+    }
+    if (isFinal && !wasStopped) throw outcome.error;
+    // Each library has its own error for an abort, so an unknown one must not fail a shutdown.
+    if (isAbortOf(term.signal, outcome.error)) continue;
+    const event = wasStopped ? "was stopped" : "lost the leadership";
+    warn(name, `${event}, and its work failed: ${errorText(outcome.error)}`);
   }
   return undefined;
 }
 
-async function outcomeOf<Result>(
-  work: () => Promise<Result> | Result,
-  signal: AbortSignal,
-): Promise<Outcome<Result>> {
+async function outcomeOf<Result>(work: () => Promise<Result> | Result): Promise<Outcome<Result>> {
   try {
     return { kind: "returned", result: await work() };
   } catch (error) {
-    return isAbortOf(signal, error) ? { kind: "aborted" } : { kind: "failed", error };
+    return { kind: "failed", error };
   }
 }
 
