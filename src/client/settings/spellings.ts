@@ -1,6 +1,6 @@
 // Finds settings that a schema has passed over because of their spelling, such as `DB_POOL` for `db/pool`.
 import { escapeForTerminal } from "../../base/index.ts";
-import { quotedKey, valueText } from "../../settings/index.ts";
+import { quotedKey, type Setting, valueText } from "../../settings/index.ts";
 import { isObject } from "../options.ts";
 import type { SettingsDocument } from "./document.ts";
 
@@ -47,6 +47,25 @@ function hasValue({ value }: Field, text: string): boolean {
   }
 }
 
+/** In JSON, `hosts[0]` is a name of its own, and not an item of `hosts`. */
+function itemWarnings(
+  setting: Setting,
+  candidates: ReadonlyMap<string, Field>,
+  separator: string,
+): string[] {
+  const spelling = setting.path.join("/");
+  const index = spelling.search(/\[\d+\]/);
+  const field = index > 0 ? candidates.get(lettersOf([spelling.slice(0, index)])) : undefined;
+  if (field === undefined) return [];
+  // A schema may collect the items on purpose.
+  const items: unknown[] = Array.isArray(field.value) ? field.value : [];
+  if (items.some((value) => hasValue({ ...field, value }, valueText(setting)))) return [];
+  const name = escapeForTerminal(field.path.join(separator));
+  return [
+    `the key ${quotedKey(setting)} does not set "${name}" of the schema. Store the whole list in one key, as JSON`,
+  ];
+}
+
 /** Returns a warning for each such setting. They name keys and no values. */
 export function spellingWarnings(document: SettingsDocument, result: unknown): string[] {
   const fields = fieldsOf(result);
@@ -58,7 +77,8 @@ export function spellingWarnings(document: SettingsDocument, result: unknown): s
   return document.settings.flatMap((setting) => {
     const candidates = kept.has(idOf(setting.path)) ? defaultField : anyField;
     const field = candidates.get(lettersOf(setting.path));
-    if (field === undefined || hasValue(field, valueText(setting))) return [];
+    if (field === undefined) return itemWarnings(setting, candidates, document.separator);
+    if (hasValue(field, valueText(setting))) return [];
     const name = escapeForTerminal(field.path.join(document.separator));
     const spelling = escapeForTerminal(setting.path.join(document.separator));
     return `the key ${quotedKey(setting)} does not set "${name}" of the schema, because it is spelt "${spelling}"`;

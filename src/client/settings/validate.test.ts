@@ -120,6 +120,23 @@ for (const [library, schema] of Object.entries(schemas)) {
   });
 }
 
+test("a key for one item of a list causes a warning, also if it has replaced the list", async () => {
+  const schema = z.object({ hosts: z.array(z.string()).default([]) });
+  const warningsOf = async (...layers: Keys[]): Promise<string[]> => {
+    const document = documentOf(...layers);
+    return spellingWarnings(document, await validate(document, schema));
+  };
+  const warning = (key: string): string =>
+    `the key "${key}" does not set "hosts" of the schema. Store the whole list in one key, as JSON`;
+  assert.deepEqual(await warningsOf({ "hosts[0]": "a", "hosts[1]/name": "b", "ports[0]": "1" }), [
+    warning("0/hosts[0]"),
+    warning("0/hosts[1]/name"),
+  ]);
+  assert.deepEqual(await warningsOf({ hosts: '["a","b"]' }, { "hosts[1]": "c" }), [
+    warning("1/hosts[1]"),
+  ]);
+});
+
 test("a schema that renames a setting on purpose causes no warning", async () => {
   const schema = z
     .object({ DB_POOL: z.number() })
