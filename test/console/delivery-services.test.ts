@@ -75,6 +75,13 @@ async function replacesPredecessor(kind: Kind): Promise<void> {
   await settings.close();
   client.close();
   assert.deepEqual([await etcd.count(reports), await etcd.leases.ids()], [0, []]);
+
+  // A mistyped prefix shows until it is corrected, and leaves no record.
+  await failsToStart(fleet, ["prod/", "lcoal/"], "typo", /lcoal/);
+  await fleet.shows(revision, "0 of 1", "typo gone", "shop stopped");
+  assert.deepEqual([await etcd.count(reports), await etcd.leases.ids()], [0, []]);
+  await using _corrected = await etcd.settings("prod/", { report: "typo" });
+  await fleet.shows(revision, "1 of 1", "shop stopped");
 }
 
 describe("services", { concurrency: true }, () => {

@@ -44,10 +44,12 @@ export class RecordWriter {
   readonly #etcd: ReportClient;
   readonly #name: string;
   readonly #key: string;
+  readonly #mayCreate: () => boolean;
   /** The lease of each key that was written. It is used again, because an unused one would never expire. */
   readonly #leases = new Map<string, bigint>();
 
-  constructor(etcd: ReportClient, renderer: Renderer) {
+  constructor(etcd: ReportClient, renderer: Renderer, mayCreate = (): boolean => true) {
+    this.#mayCreate = mayCreate;
     this.#etcd = etcd;
     this.#name = renderer.name;
     this.#key = recordKeyOf(renderer);
@@ -102,6 +104,7 @@ export class RecordWriter {
   }
 
   async #putsFor({ key, stored }: Target, report: Report, signal: AbortSignal): Promise<Put[]> {
+    if (stored === undefined && !this.#mayCreate()) return [];
     const lease = stored?.pair.lease ?? (await this.#leaseFor(key, signal));
     this.#leases.set(key, lease);
     if (stored !== undefined) {

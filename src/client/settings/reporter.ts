@@ -33,6 +33,8 @@ export interface ReportOptions {
   readonly renderer: Renderer;
   /** True if each report is copied to a record, which outlasts the process. */
   readonly keepsRecord: boolean;
+  /** While this returns false, an existing record is updated, but none is created. */
+  readonly mayCreateRecord?: () => boolean;
 }
 
 export class Reporter {
@@ -49,11 +51,13 @@ export class Reporter {
   #wakeUp = new AbortController();
   #failure: string | undefined;
 
-  constructor({ etcd, renderer, keepsRecord }: ReportOptions, host: ReporterHost) {
+  constructor({ etcd, renderer, keepsRecord, mayCreateRecord }: ReportOptions, host: ReporterHost) {
     this.#etcd = etcd;
     this.#renderer = renderer;
     this.#host = host;
-    this.#record = keepsRecord ? new RecordWriter(etcd, renderer) : new NoRecord(etcd);
+    this.#record = keepsRecord
+      ? new RecordWriter(etcd, renderer, mayCreateRecord)
+      : new NoRecord(etcd);
     this.#key = `${reportsPrefix}${renderer.name}/${randomBytes(6).toString("hex")}`;
   }
 

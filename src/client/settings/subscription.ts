@@ -113,7 +113,14 @@ export class Subscription<Value> {
       watchRetryMs: (watchRetryMsMax * (1 + session.host.random())) / 2,
       isInProgram: true,
       canary,
-      report: renderer && { etcd: reportClientOf(session), renderer, keepsRecord: record },
+      report: renderer && {
+        etcd: reportClientOf(session),
+        renderer,
+        keepsRecord: record,
+        // The prefixes are part of a record's identity, so nothing would replace that of a mistyped one.
+        mayCreateRecord: () =>
+          this.loader.loaded !== undefined || this.loader.failure?.outcome === "invalid-settings",
+      },
       host: {
         nowMs: () => session.host.nowMs(),
         pause: (ms, signal) => session.sleep(ms, signal),
