@@ -8,6 +8,7 @@ import * as proto from "../../core/proto/index.ts";
 import type { CallEvents, CallStatus } from "../../io/grpc-client/index.ts";
 import { connect } from "../etcd.ts";
 import { type ClientHost, methods } from "./index.ts";
+import { LagCheck } from "./lag-check.ts";
 
 const ok = { code: Code.OK, message: "" };
 const nothing = (): void => {};
@@ -126,4 +127,20 @@ test("a rejected check counts as a response, and an expired token is sent only o
     token === undefined ? errors.userEmpty() : errors.invalidAuthToken(),
   );
   assert.deepEqual([await passUntil(30_000), tokens], [[], ["t", undefined, undefined]]);
+});
+
+test("a timer that fires slightly early does not skip a check", () => {
+  let nowMs = 0;
+  const askedMs: number[] = [];
+  const check = new LagCheck({
+    host: { nowMs: () => nowMs, after: () => nothing, random: () => 0 },
+    metadata: () => ({}),
+    ask: () => {
+      askedMs.push(nowMs);
+      return nothing;
+    },
+    onLate: nothing,
+  });
+  for (; nowMs < 20_000; nowMs += 4999) check.start();
+  assert.deepEqual(askedMs, [0, 9998, 19_996]);
 });

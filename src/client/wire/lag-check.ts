@@ -10,8 +10,10 @@ import { isInterrupted, isStaleToken } from "./retry.ts";
 
 type Metadata = Readonly<Record<string, string>>;
 
-/** The shortest time between two checks on one connection. */
+/** The time between two checks on one connection. */
 const intervalMs = 10_000;
+/** The timers that start a check can fire slightly early, which must not postpone it by a round. */
+const slackMs = 500;
 /** With etcd's default timeouts, this is how long a member keeps its watches without a leader. */
 const lagMsMax = 3000;
 
@@ -40,7 +42,7 @@ export class LagCheck {
   /** Starts a check, unless the last one is recent. */
   start(): void {
     const { host, ask, onLate } = this.#deps;
-    if (host.nowMs() - this.#startedMs < intervalMs) return;
+    if (host.nowMs() - this.#startedMs < intervalMs - slackMs) return;
     this.#startedMs = host.nowMs();
     const expire = (): void => {
       this.stop();
