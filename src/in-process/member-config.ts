@@ -3,7 +3,10 @@ import { isAbsolute, resolve } from "node:path";
 import type { Config } from "../server/config/index.ts";
 import { embeddedConfig } from "../server/embed/index.ts";
 
-const pathFlags = /-(?:dir|file)$|^quorate-audit-log$/;
+/** Not every flag that ends in `-key` is a path: those for S3 hold the keys themselves. */
+const pathFlags =
+  /-(?:dir|file|cert|cacert|ca)$|^(?:discovery|quorate-console(?:-https)?)-key$|^quorate-audit-log$/;
+const tokenKeyPaths = /(?<=,(?:pub|priv)-key=)[^,]+/g;
 const namedLogOutputs = /^(?:default|stderr|stdout|systemd\/journal|file:\/\/.*)$/;
 
 /** Makes the paths absolute, because the program may change its working directory later. */
@@ -13,7 +16,10 @@ export async function memberConfig(flags: Parameters<typeof embeddedConfig>[0]):
   const config = await embeddedConfig(flags, {
     name: "startServer",
     defaults: { "log-level": "error" },
-    rewrite: (name, value) => (pathFlags.test(name) ? absolute(value) : value),
+    rewrite: (name, value) => {
+      if (name === "auth-token") return value.replaceAll(tokenKeyPaths, absolute);
+      return pathFlags.test(name) ? absolute(value) : value;
+    },
   });
   const logOutputs = config.logOutputs.map((output) =>
     namedLogOutputs.test(output) ? output : absolute(output),

@@ -75,13 +75,9 @@ export async function startServer(
   options: Omit<ServerOptions, "flags"> & { readonly flags?: Partial<Flags> } = {},
 ): Promise<RunningServer> {
   const config = await memberConfig(options.flags ?? {});
-  const log = nodeLog({
-    level: config.logLevel as LogLevel,
-    format: config.logFormat,
-    outputs: config.logOutputs,
-    rotation: config.logRotation,
-  });
   const { startServer: start } = await loadStart();
+  const logEnd = new AbortController();
+  const log = openLog(config, logEnd.signal);
   const starting = new AbortController();
   let onRemoved = (): void => starting.abort(new Error(removedText));
   const { onFailure = throwUncaught } = options;
@@ -97,7 +93,12 @@ export async function startServer(
       error,
     }),
   );
-  const running = await start(await withMembersByDns(config, log), memberLog, {
+  const failStart = (error: unknown): never => {
+    threads.stop();
+    logEnd.abort();
+    throw error;
+  };
+  const running = await start(await withMembersByDns(config, log).catch(failStart), memberLog, {
     host: { ...nodeHost, disk: nodeDiskOn(threads) },
     backupLog: featureLog,
     fail: (error) => {
@@ -106,10 +107,7 @@ export async function startServer(
     },
     removed: () => onRemoved(),
     signal: AbortSignal.any([starting.signal, options.signal ?? starting.signal]),
-  }).catch((error: unknown) => {
-    threads.stop();
-    throw error;
-  });
+  }).catch(failStart);
   isStarting = false;
   const stopped = Promise.withResolvers<"stopped" | "removed">();
   const served = startConsole(config, featureLog);
@@ -119,6 +117,7 @@ export async function startServer(
       .stop()
       .finally(() => threads.stop())
       .finally(async () => await (await served)?.stop())
+      .finally(() => logEnd.abort())
       .finally(() => stopped.resolve(reason)));
   const stop = (): Promise<void> => stopAs("stopped");
   onRemoved = (): void => {
@@ -137,6 +136,16 @@ export async function startServer(
     stop,
     [Symbol.asyncDispose]: stop,
   };
+}
+
+function openLog(config: Config, closed: AbortSignal): Log {
+  return nodeLog({
+    level: config.logLevel as LogLevel,
+    format: config.logFormat,
+    outputs: config.logOutputs,
+    rotation: config.logRotation,
+    closed,
+  });
 }
 
 /** As in the program `etcd`, a console that cannot start does not stop the member. */

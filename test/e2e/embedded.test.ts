@@ -170,3 +170,17 @@ test("relative paths outlast chdir, and the endpoints are where the member liste
   assert.deepEqual(readdirSync(home).toSorted(), ["etcd.yml", "moved.etcd", "wal"]);
   assert.deepEqual(readdirSync(elsewhere), []);
 });
+
+test("a stop closes the log file, and leaves no exit listener", linuxOnly("/proc"), async () => {
+  const [flags] = await clusterOf("closing");
+  const isLogOpen = (): boolean =>
+    readdirSync("/proc/self/fd")
+      .map((name) => `/proc/self/fd/${name}`)
+      .some((link) => existsSync(link) && readlinkSync(link).endsWith("closing.log"));
+  await (await startServer({ flags: flags! })).stop();
+  const listeners = process.listenerCount("exit");
+  await using server = await startServer({ flags: flags! });
+  assert.equal(isLogOpen(), true);
+  await server.stop();
+  assert.deepEqual([isLogOpen(), process.listenerCount("exit")], [false, listeners]);
+});

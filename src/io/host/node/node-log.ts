@@ -15,6 +15,8 @@ export interface LogOptions {
   readonly outputs: readonly string[];
   /** How log files are rotated. */
   readonly rotation?: RotationOptions | undefined;
+  /** Aborting it closes the log's files. Without it, they stay open until the process exits. */
+  readonly closed?: AbortSignal;
 }
 
 // zap's production sampling, as etcd sets it: the first 100 of a message each second, then every
@@ -141,20 +143,26 @@ function destination(options: LogOptions, onDropped: OnDropped): (text: string) 
   };
 }
 
-function sinkOf(output: string, { rotation }: LogOptions, onDropped: OnDropped): Sink {
+function sinkOf(output: string, { rotation, closed }: LogOptions, onDropped: OnDropped): Sink {
   if (output === "stdout" || output === "stderr") {
     const pipe = logPipe(output);
     return (line) => pipe.write(line, onDropped);
   }
   if (output === "systemd/journal") return journalSink(onDropped);
-  if (rotation === undefined) {
-    const file = openSync(output.startsWith("file://") ? new URL(output) : output, "a");
-    process.on("exit", () => closeSync(file));
-    return (line) => void writeSync(file, line);
-  }
-  const file = new RotatingFile(output, rotation, () => Date.now());
-  process.on("exit", () => file.close());
-  return (line) => file.write(line);
+  const file =
+    rotation === undefined
+      ? plainFile(output)
+      : new RotatingFile(output, rotation, () => Date.now());
+  closed?.addEventListener("abort", () => file.close(), { once: true });
+  return (line) => {
+    // The number of a closed descriptor may already belong to another file.
+    if (closed?.aborted !== true) file.write(line);
+  };
+}
+
+function plainFile(output: string): Pick<RotatingFile, "write" | "close"> {
+  const file = openSync(output.startsWith("file://") ? new URL(output) : output, "a");
+  return { write: (line) => void writeSync(file, line), close: () => closeSync(file) };
 }
 
 const journalSocket = "/run/systemd/journal/socket";
