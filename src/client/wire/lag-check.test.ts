@@ -133,7 +133,7 @@ test("a timer that fires slightly early does not skip a check", () => {
   let nowMs = 0;
   const askedMs: number[] = [];
   const check = new LagCheck({
-    host: { nowMs: () => nowMs, after: () => nothing, random: () => 0 },
+    host: { nowMs: () => nowMs, after: () => nothing, random: () => 0, dial: () => assert.fail() },
     metadata: () => ({}),
     ask: () => {
       askedMs.push(nowMs);
