@@ -99,6 +99,7 @@ async function expiredScheduled(timeline: Timeline, rules: Rules): Promise<Timel
     timeline: timeline.id,
     rules,
     bases: basesInUse(timeline, rules.nowMs),
+    intact: timeline.snapshots.findLast(({ period }) => period !== 0),
   });
   return timeline.objects.filter(({ name }) => !objects.has(name));
 }

@@ -6,6 +6,7 @@ import { tryResolve, tryRestore } from "../../sim/backup/restored-state.ts";
 import { Script } from "../../sim/backup/script.ts";
 import { backedUp } from "../../sim/backup/sequence-steps.ts";
 import type { Cluster } from "../../sim/backup/site.ts";
+import { readDataLosses } from "../../src/backup/index.ts";
 import { listAll } from "../../src/backup/store/object-store.ts";
 
 const periodMs = 40_000;
@@ -105,6 +106,58 @@ test("the timeline of a cluster that has lost its data keeps every snapshot", as
   await withScheduled(script);
   await startWithRetention(script, await script.found(), 1);
   assert.equal((await snapshotsIn(script)).length, 4);
+});
+
+test("a loss is reported on full storage, and outlasts a compaction until there is space", async () => {
+  const script = new Script(1);
+  await withScheduled(script);
+  script.capacityBytes = 0;
+  const cluster = await script.found();
+  await startWithRetention(script, cluster, 1);
+  const [writer] = cluster.writers;
+  assert.equal(writer!.status.dataLosses, 1);
+  assert.match(script.lines.join("\n"), /has lost data[^]*add space without restarting/);
+
+  await script.puts(cluster, 8);
+  await script.compact(cluster);
+  await script.run(90_000);
+  assert.equal((await snapshotsIn(script)).length, 4);
+  assert.doesNotMatch(script.lines.join("\n"), /lower the retention/);
+
+  script.capacityBytes = Infinity;
+  await script.run(40_000);
+  assert.equal((await readDataLosses(restoreContext(script, script.store).archive)).length, 1);
+  assert.equal(writer!.status.dataLosses, 1);
+});
+
+for (const storage of ["full", "not full"])
+  test(`a damaged snapshot is replaced before a lower retention applies, on storage that is ${storage}`, async () => {
+    const script = new Script(1);
+    const cluster = await withScheduled(script, storage === "full" ? 0 : Infinity);
+    const damaged = (await snapshotsIn(script)).at(-1)!;
+    const [part] = await listAll(script.store, `${damaged}.`);
+    await script.store.put(part!, [(await script.store.get(part!))!.toReversed()]);
+    await startWithRetention(script, cluster, 1);
+    assert.equal(script.lines.filter((line) => line.includes("a damaged snapshot")).length, 1);
+    assert.notEqual((await snapshotsIn(script)).at(-1), damaged);
+    assert.equal(await restoredRevision(script), revisionOf(cluster));
+  });
+
+test("a snapshot is read back once, and only if an older one has expired", async () => {
+  const script = new Script(1);
+  const cluster = await withScheduled(script, Infinity);
+  const get = script.store.get.bind(script.store);
+  let reads = 0;
+  script.store.get = (name) => {
+    if (/snapshot.*\.0$/.test(name)) reads++;
+    return get(name);
+  };
+  await startWithRetention(script, cluster, 4);
+  assert.equal(reads, 0);
+  await startWithRetention(script, cluster, 2);
+  await script.run(60_000);
+  assert.equal(reads, 1);
+  assert.equal((await snapshotsIn(script)).length, 2);
 });
 
 for (const kind of ["scheduled", "saved"] as const) {

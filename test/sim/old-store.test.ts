@@ -68,7 +68,8 @@ test(`the store of ${days} days is listed, verified, pruned and restored`, async
   assert.deepEqual([recent.newestRestorable()!.revision, recent.holes()], [last, []]);
 
   const rules = { count: 5, ageMs: 3 * dayMs, nowMs: startMs + days * dayMs };
-  await archive.store.call("prune", { timeline, rules, bases: basesInUse(recent, rules.nowMs) });
+  const bases = basesInUse(recent, rules.nowMs);
+  await archive.store.call("prune", { timeline, rules, bases, intact: recent.snapshots.at(-1) });
   const pruned = (await archive.timeline(timeline))!;
   // Three days before the third newest snapshot.
   assert.equal(pruned.snapshots[0]!.timeMs, startMs + (days - 4.5) * dayMs);

@@ -80,13 +80,22 @@ export interface Pruning {
   readonly rules: Rules;
   /** Snapshots that are kept regardless of the rules. */
   readonly bases: readonly Snapshot[];
+  /** A snapshot that is known to be readable. It is kept, and without it, no complete snapshot is removed. */
+  readonly intact: Snapshot | undefined;
+}
+
+export interface Pruned {
+  readonly listed: number;
+  readonly removed: number;
+  /** Set if a snapshot has expired, but nothing was removed for lack of an intact one. */
+  readonly needsIntact?: true;
 }
 
 /** Removes the scheduled snapshots that the rules do not keep, and the changes before the oldest kept one. */
 export async function prune(
   store: ObjectStore,
-  { timeline, rules, bases }: Pruning,
-): Promise<{ listed: number; removed: number }> {
+  { timeline, rules, bases, intact }: Pruning,
+): Promise<Pruned> {
   const tally = new SnapshotTally();
   for await (const page of storedPages(store, `${timeline}/`))
     for (const object of page)
@@ -94,6 +103,8 @@ export async function prune(
   const all = tally.snapshots();
   const complete = all.filter(({ isComplete }) => isComplete);
   const wanted = new Set([...keptOf(complete, rules), ...bases].map(snapshotName));
+  const intactName = intact && snapshotName(intact);
+  if (intactName !== undefined) wanted.add(intactName);
   const kept = complete.filter(({ name }) => wanted.has(name));
   assert(kept.at(-1) === complete.at(-1), "retention keeps the newest snapshot");
   const [oldest] = kept;
@@ -114,6 +125,8 @@ export async function prune(
         object.last >= sequence && (object.run.id === run.id || object.run.revision >= revision),
     );
   };
+  if (complete.some(isExpired) && !kept.some(({ name }) => name === intactName))
+    return { listed: all.length, removed: 0, needsIntact: true };
   // Remove the marks first, so that an interruption cannot leave a mark whose parts are gone.
   const marks = all.filter((object) => object.ending === "" && isExpired(object));
   await removeEach(store, marks);

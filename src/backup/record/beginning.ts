@@ -5,7 +5,7 @@
 // have the same ID as the old one. A writer therefore continues a timeline only if it can prove
 // that the newest stored state is part of the cluster's history (comparison.ts).
 import { assert } from "../../base/index.ts";
-import { addLossRecords, removeLossRecords } from "../archive/data-loss.ts";
+import { addLossRecords, type LossRecords, removeLossRecords } from "../archive/data-loss.ts";
 import type { Manifest } from "../archive/manifest.ts";
 import { manifestName, noParent, randomId, type Run, type Snapshot } from "../archive/names.ts";
 import { leadsTo, type Timeline } from "../archive/timeline.ts";
@@ -88,7 +88,8 @@ async function chooseBeginning(
   const members = await source.members();
   const { seen, comparisons } = await observeTimelines(context, ids, members);
   const choice = chooseTimeline(seen);
-  await recordLosses(context, choice, comparisons);
+  await reportLosses(context, choice, comparisons);
+  await recordLosses(context, choice, seen.records);
   const losses = { recordsOwners: true, knownCopies: choice.knownCopies, earlier: choice.lost };
   const own = { ...members, ...losses, memberIds, writer, intervalMs, keepsHead: true };
   const run = { id: randomId(host.random), timeline: choice.id, parent: noParent, sequence: 0 };
@@ -149,16 +150,30 @@ async function chooseBeginning(
 }
 
 /** The records come before the manifest, so that no writer can continue the timeline without finding them. */
-async function recordLosses(
-  context: Context,
-  { lost, added, removed }: Choice,
-  comparisons: readonly Compared[],
-): Promise<void> {
-  const { archive, log, source } = context;
+async function recordLosses(context: Context, choice: Choice, stored: LossRecords): Promise<void> {
+  const { archive, status } = context;
+  const { added, removed } = choice;
+  status.hasUnrecordedLoss ||= hasUnmarkedLoss(choice, stored);
   await addLossRecords(archive, added);
+  status.hasUnrecordedLoss = false;
   await removeLossRecords(archive, removed).catch((error: unknown) =>
     reportFailure(context, error),
   );
+}
+
+export const hasUnmarkedLoss = ({ lost }: Choice, { markers }: LossRecords): boolean =>
+  lost.some((id) => !markers.some(({ timeline }) => timeline === id));
+
+/** Raises the gauge and logs each loss. This does not wait for an upload, because the storage may be full. */
+async function reportLosses(
+  { archive, log, source, status }: Context,
+  { lost }: Choice,
+  comparisons: readonly Compared[],
+): Promise<void> {
+  if (lost.length === 0) return;
+  status.dataLosses = lost.length;
+  // The loss must be recorded even if the cluster has stopped responding.
+  const position = await source.position().catch(() => undefined);
   for (const id of lost) {
     const timeline =
       comparisons.find((one) => one.timeline.id === id)?.timeline ?? (await archive.recent(id));
@@ -167,7 +182,7 @@ async function recordLosses(
       {
         timeline: id,
         "backup-revision": timeline?.newest.revision ?? 0,
-        "cluster-revision": (await source.position()).revision,
+        "cluster-revision": position?.revision ?? "unknown",
         advice: `restore that timeline, or run: quorate backup acknowledge ${id}`,
       },
     );

@@ -8,6 +8,7 @@ import type { MemberIds } from "../archive/manifest.ts";
 import type { Retention } from "../archive/retention.ts";
 import type { Scratch } from "../scratch.ts";
 import type { Schedule } from "./schedule.ts";
+import type { SnapshotChecks } from "./snapshot-checks.ts";
 import type { Source } from "./source.ts";
 import type { BackupStatus } from "./status.ts";
 
@@ -72,6 +73,8 @@ export interface BackupOptions {
 export interface Context extends BackupOptions {
   readonly source: Source;
   readonly scratch: Scratch;
+  /** It outlasts the connection, so that a new session need not read a snapshot again. */
+  readonly checks: SnapshotChecks;
   /** Aborts when the session ends. */
   readonly signal?: AbortSignal;
   readonly sizes: typeof defaultSizes;

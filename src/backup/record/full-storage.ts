@@ -3,20 +3,21 @@
 //
 // Nothing here writes to the storage, and every step only removes what the retention no longer keeps.
 // An interruption therefore leaves more restore points than intended, never fewer.
-import { DamagedObjectError, KeyError } from "../archive/envelope.ts";
+import { KeyError } from "../archive/envelope.ts";
 import { findFork } from "../archive/forks.ts";
-import { byPoint, onDemand, partNames, type Snapshot } from "../archive/names.ts";
-import { activeMs, basesInUse, type Retention, type Rules } from "../archive/retention.ts";
+import { byPoint, onDemand, type Snapshot } from "../archive/names.ts";
+import { activeMs, type Retention, type Rules } from "../archive/retention.ts";
 import type { Timeline } from "../archive/timeline.ts";
 import { currentFacts } from "../loss-rules.ts";
-import { chooseTimeline } from "./choose-timeline.ts";
+import { hasUnmarkedLoss } from "./beginning.ts";
+import { type Choice, chooseTimeline, type Observation } from "./choose-timeline.ts";
 import type { Context } from "./context.ts";
-import { yieldToClients } from "./download.ts";
 import { stateOf } from "./lost-predecessor.ts";
 import { observeTimelines } from "./observe-timelines.ts";
-import { pruneSaved, pruneTimelines } from "./pruner.ts";
+import { pruneSaved, pruneScheduled, pruneTimelines } from "./pruner.ts";
 
 const failedPauseMs = 60_000;
+const manual = 'see "Full backup storage" in docs/backup.md';
 
 /** A continuous backup never removes saved snapshots, and `backup save` removes no others. */
 type SnapshotKind = "scheduled" | "saved";
@@ -42,46 +43,63 @@ export class FullStorage {
   };
 
   async #attempt(): Promise<void> {
-    const { host, log, signal } = this.#context;
+    const { archive, host, log, signal, source, status } = this.#context;
     const rules = { ...this.#retention, nowMs: host.clock.wallMs() };
     try {
-      if (await applyRetention(this.#context, rules, this.#kind)) {
+      // A new comparison is not enough, because after a compaction it takes the loss for a gap.
+      if (status.hasUnrecordedLoss) return this.#warnOfLoss();
+      const ids = await archive.store.call("listTimelines");
+      const { seen } = await observeTimelines(this.#context, ids, await source.members());
+      const choice = chooseTimeline(seen);
+      if (hasUnmarkedLoss(choice, seen.records)) return this.#warnOfLoss();
+      const history = ownHistory(this.#context, seen, choice);
+      if (await applyRetention(this.#context, history, rules, this.#kind)) {
         log.info("backup storage was full, so expired backups were removed first");
         return;
       }
       this.#pausedUntilMs = host.clock.nowMs() + activeMs;
       log.warn(`backup storage is full, and the retention removes no ${this.#kind} snapshot`, {
-        advice: 'lower the retention, or add space: see "Full backup storage" in docs/backup.md',
+        advice: `lower the retention, or add space: ${manual}`,
       });
     } catch (error) {
       this.#pausedUntilMs = host.clock.nowMs() + failedPauseMs;
       if (signal?.aborted !== true) log.warn("backup cannot free space in its storage", { error });
     }
   }
+
+  /** Only its marker protects a lost timeline from the retention, so nothing is removed until that is stored. */
+  #warnOfLoss(): void {
+    const { host, log } = this.#context;
+    this.#pausedUntilMs = host.clock.nowMs() + failedPauseMs;
+    log.warn("backup storage is full, so the cluster's loss of data cannot be recorded", {
+      advice: `add space without restarting a member, or the loss may be forgotten: ${manual}`,
+    });
+  }
 }
 
 /** Returns true if anything was removed. */
 async function applyRetention(
   context: Context,
+  history: AsyncIterable<Timeline>,
   rules: Rules,
   kind: SnapshotKind,
 ): Promise<boolean> {
   const { archive } = context;
   const snapshots: Snapshot[] = [];
   let removed = 0;
-  for await (const timeline of ownHistory(context)) {
+  for await (const timeline of history) {
     snapshots.push(...timeline.snapshots);
-    if (kind === "scheduled") removed += await pruneScheduled(context, timeline, rules);
+    if (kind === "scheduled") removed += (await pruneScheduled(context, timeline, rules)).removed;
   }
   snapshots.sort((a, b) => byPoint(b, a));
   const saved = snapshots.filter(({ period }) => period === onDemand);
   if (kind === "saved") {
-    const intact = await firstIntact(context, saved);
+    const intact = await context.checks.firstIntact(context, saved);
     if (intact !== undefined)
       removed += await pruneSaved(archive, saved[0]!.run.timeline, rules, intact);
   }
   if (rules.timelineAgeMs !== undefined) {
-    const intact = await firstIntact(context, snapshots);
+    const intact = await context.checks.firstIntact(context, snapshots);
     if (intact !== undefined)
       removed += (await pruneTimelines(archive, intact.run.timeline, rules)).length;
   }
@@ -93,14 +111,13 @@ async function applyRetention(
  * because a cluster usually compacts while its backup is stuck, and the new timeline has nothing to remove.
  * A timeline is left out if the cluster has lost its writes, or if another cluster may be writing it.
  */
-async function* ownHistory(context: Context): AsyncGenerator<Timeline, void> {
-  const { archive, source } = context;
-  const ids = await archive.store.call("listTimelines");
-  const { seen } = await observeTimelines(context, ids, await source.members());
-  const choice = chooseTimeline(seen);
+async function* ownHistory(
+  context: Context,
+  seen: Observation,
+  choice: Choice,
+): AsyncGenerator<Timeline, void> {
+  const { archive } = context;
   const marked = seen.records.markers.map(({ timeline }) => timeline);
-  // Only its marker protects a lost timeline from the retention, and that could not be stored yet.
-  if (choice.lost.some((id) => !marked.includes(id))) return;
   const allFacts = [...seen.records.facts, ...choice.added.facts];
   const gaps = allFacts.filter(({ kind }) => kind === "follows");
   const matching = [
@@ -131,40 +148,3 @@ const mayHaveForked = ({ archive }: Context, timeline: Timeline): Promise<boolea
       throw error;
     },
   );
-
-/** Returns the number of objects that were removed. */
-async function pruneScheduled(context: Context, timeline: Timeline, rules: Rules): Promise<number> {
-  const farthestFirst = timeline
-    .longestSpans()
-    .filter(({ snapshot }) => snapshot.period !== onDemand)
-    .toReversed()
-    .toSorted((a, b) => byPoint(b.end, a.end))
-    .map(({ snapshot }) => snapshot);
-  const intact = await firstIntact(context, farthestFirst);
-  if (intact === undefined) return 0;
-  const bases = [intact, ...basesInUse(timeline, rules.nowMs)];
-  const pruning = { timeline: timeline.id, rules, bases };
-  return (await context.archive.store.call("prune", pruning)).removed;
-}
-
-/**
- * Returns the first snapshot whose objects can all be read. The ordinary pruning has just stored the snapshot
- * that it keeps, but here the newest one may be old, and the others may be the only usable ones.
- */
-async function firstIntact(
-  context: Context,
-  snapshots: readonly Snapshot[],
-): Promise<Snapshot | undefined> {
-  const { archive } = context;
-  for (const snapshot of snapshots) {
-    try {
-      await archive.readMark(snapshot);
-      for (const name of partNames(snapshot))
-        await yieldToClients(context, (await archive.read(name)).length);
-      return snapshot;
-    } catch (error) {
-      if (!(error instanceof DamagedObjectError || error instanceof KeyError)) throw error;
-    }
-  }
-  return undefined;
-}

@@ -3,13 +3,14 @@
 import { abortable } from "../../client/wire/index.ts";
 import type { Archive } from "../archive/archive.ts";
 import { forgetTimelines } from "../archive/data-loss.ts";
-import type { Snapshot } from "../archive/names.ts";
+import { byPoint, onDemand, type Snapshot } from "../archive/names.ts";
 import {
   activeMs,
   basesInUse,
   expiredOnDemand,
   impliesOtherObjects,
   keepsAll,
+  type Pruned,
   type Retention,
   type Rules,
   trustedNowMs,
@@ -45,7 +46,7 @@ export class Pruner {
    * or a run has been idle for `activeMs`.
    */
   async pruneIfDue(timeline: Timeline | undefined): Promise<void> {
-    const { archive, host, log, signal } = this.#context;
+    const { archive, checks, host, log, signal } = this.#context;
     const [atMs, newest] = [host.clock.nowMs(), timeline?.snapshots.at(-1)];
     if (timeline === undefined || atMs < this.#pausedUntilMs) return;
     if (this.#last?.newest?.timeMs === newest?.timeMs && atMs < (this.#last?.atMs ?? 0) + activeMs)
@@ -53,13 +54,15 @@ export class Pruner {
     // Set the pause first, so that storage that refuses removals is not listed again immediately.
     this.#pausedUntilMs = atMs + activeMs;
     const rules = { ...this.#retention, nowMs: host.clock.wallMs() };
-    const pruning = { timeline: timeline.id, rules, bases: basesInUse(timeline, rules.nowMs) };
     const { listed, removed } = keepsAll(rules)
       ? { listed: 0, removed: 0 }
-      : await abortable(archive.store.call("prune", pruning), signal!);
+      : await abortable(pruneScheduled(this.#context, timeline, rules), signal!);
     if (removed > 0) log.info("backup removed expired objects", { count: removed });
     const listedBefore = archive.listed;
-    for (const id of await abortable(pruneTimelines(archive, timeline.id, rules), signal!))
+    const hasIntact = async (): Promise<boolean> =>
+      (await checks.firstIntact(this.#context, timeline.snapshots.toReversed())) !== undefined;
+    const removal = pruneTimelines(archive, timeline.id, rules, hasIntact);
+    for (const id of await abortable(removal, signal!))
       log.info("backup removed an expired timeline", { timeline: id });
     this.#last = { newest, atMs };
     this.#pausedUntilMs =
@@ -67,14 +70,40 @@ export class Pruner {
   }
 }
 
+/** Applies the retention to one timeline. It reads a snapshot back only if another one has expired. */
+export async function pruneScheduled(
+  context: Context,
+  timeline: Timeline,
+  rules: Rules,
+): Promise<Pruned> {
+  const { archive, checks } = context;
+  const farthestFirst = timeline
+    .longestSpans()
+    .filter(({ snapshot }) => snapshot.period !== onDemand && !checks.isDamaged(snapshot))
+    .toReversed()
+    .toSorted((a, b) => byPoint(b.end, a.end))
+    .map(({ snapshot }) => snapshot);
+  const bases = basesInUse(timeline, rules.nowMs);
+  const pruneKeeping = (intact: Snapshot | undefined): Promise<Pruned> =>
+    archive.store.call("prune", { timeline: timeline.id, rules, bases, intact });
+  const [farthest] = farthestFirst;
+  if (farthest !== undefined && checks.isIntact(farthest)) return await pruneKeeping(farthest);
+  const pruned = await pruneKeeping(undefined);
+  if (pruned.needsIntact !== true) return pruned;
+  const intact = await checks.firstIntact(context, farthestFirst);
+  return intact === undefined ? pruned : await pruneKeeping(intact);
+}
+
 /**
  * Removes the other timelines that nobody has written for `timelineAgeMs`, unless they may hold the only copy
- * of a history. Returns their ids.
+ * of a history. Returns their ids. A caller that has not just stored or read a snapshot of `current` passes
+ * `hasIntact`, which is called only if a timeline has expired.
  */
 export async function pruneTimelines(
   archive: Archive,
   current: string,
   rules: Rules,
+  hasIntact?: () => Promise<boolean>,
 ): Promise<string[]> {
   if (rules.timelineAgeMs === undefined) return [];
   const lastWrittenMs = new Map<string, number>();
@@ -96,6 +125,7 @@ export async function pruneTimelines(
   const expired = [...lastWrittenMs.keys()].filter(
     (id) => id !== current && !spared.has(id) && lastWrittenMs.get(id)! < limitMs,
   );
+  if (expired.length > 0 && (await hasIntact?.()) === false) return [];
   for (const id of expired) await archive.store.call("removeTimeline", id);
   await forgetTimelines(archive, expired);
   return expired;

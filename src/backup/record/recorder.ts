@@ -8,12 +8,14 @@ import { FullStorage } from "./full-storage.ts";
 import { Journal } from "./journal.ts";
 import { type Beginning, findBeginning } from "./beginning.ts";
 import { BackupSession } from "./backup-session.ts";
+import { SnapshotChecks } from "./snapshot-checks.ts";
 import { Source } from "./source.ts";
 import { reportFailure } from "./status.ts";
 
 export class Recorder {
   readonly #options: BackupOptions;
   readonly #policy: Policy;
+  readonly #checks = new SnapshotChecks();
   /** After it aborts, no new session begins. */
   readonly #stopping = new AbortController();
   /** After it aborts, no request goes to the backup storage. */
@@ -77,6 +79,7 @@ export class Recorder {
         ...options,
         source,
         scratch,
+        checks: this.#checks,
         signal: end.signal,
         archive: this.#retryingUntil(options.archive, end.signal),
       };

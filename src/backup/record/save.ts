@@ -6,6 +6,7 @@ import { type BackupOptions, defaultSizes } from "./context.ts";
 import { findBeginning } from "./beginning.ts";
 import { FullStorage } from "./full-storage.ts";
 import { pruneSaved, pruneTimelines } from "./pruner.ts";
+import { SnapshotChecks } from "./snapshot-checks.ts";
 import { finishUpload, prepareUpload, resumeUpload } from "./snapshots.ts";
 import { Source } from "./source.ts";
 
@@ -20,6 +21,7 @@ export async function saveSnapshot(
     sizes: defaultSizes,
     ...options,
     scratch,
+    checks: new SnapshotChecks(),
     source: await Source.open(wire, options.timeoutMs),
   };
   const { freeSpace } = new FullStorage(connected, retention, "saved");
@@ -31,7 +33,7 @@ export async function saveSnapshot(
   await finishUpload(context, upload);
   await archive.write(headName(upload.snapshot), []);
   const rules = { ...retention, nowMs: options.host.clock.wallMs() };
-  await pruneSaved(archive, run.timeline, rules);
+  await pruneSaved(archive, run.timeline, rules, upload.snapshot);
   await pruneTimelines(archive, run.timeline, rules);
   return upload.snapshot;
 }

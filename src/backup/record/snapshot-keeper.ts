@@ -63,7 +63,6 @@ export class SnapshotKeeper {
   #manifest: Manifest;
   /** The snapshots that lead to the journal's end; the newest comes last. */
   #bases: Snapshot[];
-  readonly #damaged = new Set<string>();
   /** Pairs of runs, and objects, that showed no fork and need not be read again. */
   readonly #agreedPairs = new Set<string>();
   #reviewAtMs = 0;
@@ -151,7 +150,7 @@ export class SnapshotKeeper {
     const askedAtMs = host.clock.nowMs();
     const mark = await archive.find(snapshotName(base)).catch((error: unknown) => {
       if (!(error instanceof DamagedObjectError)) throw error;
-      this.#damaged.add(snapshotName(base));
+      this.#context.checks.reportDamage(this.#context, base, error);
     });
     if (base !== this.base) return;
     this.baseSeenAtMs = mark === undefined ? -Infinity : askedAtMs;
@@ -175,11 +174,11 @@ export class SnapshotKeeper {
 
   /** Whether a snapshot is due. It also updates the snapshot times in the status. */
   #isDue(): boolean {
-    const { host, status, sizes } = this.#context;
+    const { checks, host, status, sizes } = this.#context;
     const nowMs = host.clock.wallMs();
     // Ignore snapshots that a wrong clock dated in the future, or they would postpone the next one.
     const last = this.#bases.findLast((base) => !isFromFuture(base, nowMs));
-    if (last === undefined) {
+    if (last === undefined || checks.needsReplacement) {
       status.snapshotDueMs = Math.min(status.snapshotDueMs || nowMs, nowMs);
       return true;
     }
@@ -219,7 +218,7 @@ export class SnapshotKeeper {
     const bases = (timeline?.spans() ?? [])
       .filter((span) => span.run.id === run.id && nextSequence(span) >= storedSequence)
       .map(({ snapshot }) => snapshot)
-      .filter((snapshot) => !this.#damaged.has(snapshotName(snapshot)));
+      .filter((snapshot) => !this.#context.checks.isDamaged(snapshot));
     // A listing may miss objects that are uploaded while it runs, so ignore holes at newer
     // revisions.
     const holes = (timeline?.holes() ?? [])

@@ -65,6 +65,7 @@ export async function finishUpload(
     await yieldToClients(context, written.bytes);
   });
   await archive.write(snapshotName(snapshot), [Buffer.from(JSON.stringify(mark))]);
+  if (missing.length === snapshot.parts) context.checks.addStored(snapshot);
   await removeLocalCopy(context);
   log.info("backup stored a snapshot", {
     revision: snapshot.revision,

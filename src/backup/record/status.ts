@@ -17,6 +17,8 @@ export class BackupStatus {
   intervalMs = 0;
   /** How many timelines hold writes that the cluster has lost, without an acknowledgement. */
   dataLosses = 0;
+  /** True from when a writer finds a loss until the records of that loss are stored. */
+  hasUnrecordedLoss = false;
   /** How many timelines of other clusters are being written in the same folder. */
   otherClusters = 0;
 }

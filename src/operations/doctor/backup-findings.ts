@@ -132,7 +132,18 @@ function writerFindings(writer: MemberMetrics): Finding[] {
     void found.push({ severity, member: writer.name, what, advice });
   const value = (name: string): number => valueOf(writer, name) ?? 0;
   const since = (name: string): number => secondsSince(writer, name);
+  // The check of the storage cannot see a loss whose record the writer has failed to upload.
+  const addLoss = (): void => {
+    if (value("data_loss") === 0 || value("failures_total") === 0) return;
+    add(
+      "critical",
+      "has found that the cluster has lost data, and its backup is failing",
+      "if the backup storage is full, add space. Do not restart a member or lower the retention, " +
+        'or the loss may be forgotten (see "Full backup storage" in docs/backup.md)',
+    );
+  };
   if (value("last_success_timestamp_seconds") === 0) {
+    addLoss();
     if (value("failures_total") > 0)
       add("critical", "is the leader, and its backup has not succeeded yet");
     else
@@ -145,8 +156,10 @@ function writerFindings(writer: MemberMetrics): Finding[] {
   }
   const age = since("last_success");
   const severity = lateness(age, value("interval_seconds"));
-  if (severity !== undefined)
+  if (severity !== undefined) {
+    addLoss();
     add(severity, `has not backed up the changes of the last ${formatDuration(age * 1000)}`);
+  }
   const overdue = value("next_snapshot_timestamp_seconds") > 0 ? since("next_snapshot") : 0;
   if (overdue > snapshotLateSeconds)
     add("warning", `is ${formatDuration(overdue * 1000)} late with its scheduled snapshot`);
