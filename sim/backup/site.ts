@@ -169,8 +169,9 @@ export class Site {
   }
 
   /** Runs `quorate backup save`. */
-  async save(cluster: Cluster, retention: Retention = { count: 0 }): Promise<void> {
-    await this.until(saveSnapshot(this.#machine(cluster, { isCommand: true }).backup, retention));
+  async save(cluster: Cluster, retention: Retention = { count: 0 }, options: WriterOptions = {}): Promise<void> {
+    const { backup } = this.#machine(cluster, { ...options, isCommand: true });
+    await this.until(saveSnapshot(backup, retention));
   }
 
   async storedBytes(): Promise<number> {

@@ -160,6 +160,52 @@ test("a snapshot is read back once, and only if an older one has expired", async
   assert.equal((await snapshotsIn(script)).length, 2);
 });
 
+test("the log names the timeline before a gap, whose removal lets the backup catch up", async () => {
+  const script = new Script(1);
+  const cluster = await withScheduled(script);
+  const [old] = (await snapshotsIn(script))[0]!.split("/");
+  await script.puts(cluster, 2);
+  await script.compact(cluster);
+  await startWithRetention(script, cluster, 2);
+  await script.puts(cluster, 3, periodMs);
+  const named = script.lines.flatMap((line) => /backup delete (\S+)/.exec(line)?.[1] ?? []);
+  assert.deepEqual(named, [old]);
+  await restoreContext(script, script.store).archive.store.call("removeTimeline", old!);
+  await script.puts(cluster, 2, periodMs);
+  assert.equal(await restoredRevision(script), revisionOf(cluster));
+});
+
+for (const compacts of [false, true])
+  test(`an interrupted save blocks others for only an hour, ${compacts ? "with" : "without"} compactions`, async () => {
+    const script = new Script(1);
+    const cluster = await withSaved(script, { compacts });
+    const newest = (await snapshotsIn(script)).at(-1)!;
+    await script.vanish(new RegExp(`${newest}$|head-${newest.split("/")[1]!.split("-")[0]}`));
+    await script.put(cluster);
+    const parts = await listAll(script.store, newest);
+    assert.ok(parts.length > 0);
+    await assert.rejects(script.save(cluster, { count: 3 }), /no space left/);
+    assert.ok(script.lines.some((line) => line.includes(`an hour old ${newest}`)));
+    assert.deepEqual(await listAll(script.store, newest), parts);
+
+    script.capacityBytes += 3000;
+    await script.save(cluster, { count: 3 }, { wallOffsetMs: 3_600_000 });
+    assert.equal((await snapshotsIn(script)).length, 3);
+    assert.equal(await restoredRevision(script), revisionOf(cluster));
+  });
+
+test("a save that does not fit leaves no parts", async () => {
+  const script = new Script(1);
+  const cluster = await script.found();
+  const put = script.store.put.bind(script.store);
+  script.store.put = async (name, pieces) => {
+    await put(name, pieces);
+    if (name.includes("snapshot")) script.capacityBytes = 0;
+  };
+  await assert.rejects(script.save(cluster), /no space left/);
+  assert.equal(await script.vanish(/snapshot/), 0);
+});
+
 for (const kind of ["scheduled", "saved"] as const) {
   /** No upload succeeds, however much is removed. */
   const fill = async (script: Script): Promise<Cluster> => {

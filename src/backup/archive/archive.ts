@@ -20,7 +20,7 @@ import { type StoreMethod, type StoreCalls, storeCalls, localCalls } from "./sto
  * the next snapshot.
  */
 const removalAttemptsMax = 3;
-const removals = new Set<StoreMethod>(["remove", "prune", "removeTimeline"]);
+const removals = new Set<StoreMethod>(["remove", "prune", "removeIncomplete", "removeTimeline"]);
 
 export class Archive {
   readonly store: StoreCalls;

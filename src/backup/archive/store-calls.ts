@@ -1,7 +1,9 @@
 // The operations that an archive performs on the backup storage. Their arguments and results are
 // plain data, so that a writer can run them on another thread.
 import { listAll, type ObjectStore } from "../store/object-store.ts";
+import { listIncomplete, removeIncomplete } from "./incomplete-uploads.ts";
 import { type ListOptions, listRecent, listStored, listTimelines } from "./listing.ts";
+import type { Snapshot } from "./names.ts";
 import { prune, type Pruning, removeTimeline } from "./retention.ts";
 import { type ArchiveOptions, uploadTo } from "./upload.ts";
 
@@ -14,6 +16,8 @@ const callsOf = (store: ObjectStore, options: ArchiveOptions) => ({
   listStored: (prefix: string, how: ListOptions) => listStored(store, prefix, how),
   listTimelines: () => listTimelines(store),
   listRecent: (id: string) => listRecent(store, id),
+  listIncomplete: (id: string) => listIncomplete(store, id),
+  removeIncomplete: (snapshot: Snapshot) => removeIncomplete(store, snapshot),
   prune: (pruning: Pruning) => prune(store, pruning),
   removeTimeline: (id: string) => removeTimeline(store, id),
 });

@@ -1,11 +1,12 @@
 // Applies the retention when the backup storage is full. The ordinary pruning waits for a successful
 // upload, so it would never free the space that this upload needs.
 //
-// Nothing here writes to the storage, and every step only removes what the retention no longer keeps.
+// Nothing here writes to the storage, and every step only removes what the retention no longer keeps,
+// or an abandoned upload.
 // An interruption therefore leaves more restore points than intended, never fewer.
 import { KeyError } from "../archive/envelope.ts";
 import { findFork } from "../archive/forks.ts";
-import { byPoint, onDemand, type Snapshot } from "../archive/names.ts";
+import { byPoint, onDemand, type Snapshot, snapshotName } from "../archive/names.ts";
 import { activeMs, type Retention, type Rules } from "../archive/retention.ts";
 import type { Timeline } from "../archive/timeline.ts";
 import { currentFacts } from "../loss-rules.ts";
@@ -14,9 +15,13 @@ import { type Choice, chooseTimeline, type Observation } from "./choose-timeline
 import type { Context } from "./context.ts";
 import { stateOf } from "./lost-predecessor.ts";
 import { observeTimelines } from "./observe-timelines.ts";
+import { readOtherManifest } from "./other-manifest.ts";
 import { pruneSaved, pruneScheduled, pruneTimelines } from "./pruner.ts";
+import { readUploadRecord } from "./snapshots.ts";
 
 const failedPauseMs = 60_000;
+/** How many timelines, and how many uploads, are named in the log. */
+const namedMax = 5;
 const manual = 'see "Full backup storage" in docs/backup.md';
 
 /** A continuous backup never removes saved snapshots, and `backup save` removes no others. */
@@ -52,19 +57,30 @@ export class FullStorage {
       const { seen } = await observeTimelines(this.#context, ids, await source.members());
       const choice = chooseTimeline(seen);
       if (hasUnmarkedLoss(choice, seen.records)) return this.#warnOfLoss();
+      const uploads = await removeAbandonedUploads(this.#context, seen, rules.nowMs);
       const history = ownHistory(this.#context, seen, choice);
-      if (await applyRetention(this.#context, history, rules, this.#kind)) {
+      const { removed, earlier } = await applyRetention(this.#context, history, rules, this.#kind);
+      if (removed + uploads.removed > 0)
         log.info("backup storage was full, so expired backups were removed first");
-        return;
-      }
-      this.#pausedUntilMs = host.clock.nowMs() + activeMs;
-      log.warn(`backup storage is full, and the retention removes no ${this.#kind} snapshot`, {
-        advice: `lower the retention, or add space: ${manual}`,
-      });
+      else this.#warnOfNoSpace(earlier, uploads.recent);
     } catch (error) {
       this.#pausedUntilMs = host.clock.nowMs() + failedPauseMs;
       if (signal?.aborted !== true) log.warn("backup cannot free space in its storage", { error });
     }
+  }
+
+  #warnOfNoSpace(earlierTimelines: readonly string[], recentUploads: readonly string[]): void {
+    const { host, log } = this.#context;
+    this.#pausedUntilMs = host.clock.nowMs() + activeMs;
+    log.warn(`backup storage is full, and the retention removes no ${this.#kind} snapshot`, {
+      advice: `lower the retention, or add space: ${manual}`,
+    });
+    for (const id of earlierTimelines.slice(0, namedMax))
+      log.warn("backup keeps the snapshots from before a gap in addition to its retention", {
+        advice: `if the cluster has lost no data in the gap, run: quorate backup delete ${id}`,
+      });
+    for (const upload of recentUploads.slice(0, namedMax))
+      log.warn("backup keeps the parts of an incomplete upload until it is an hour old", { upload });
   }
 
   /** Only its marker protects a lost timeline from the retention, so nothing is removed until that is stored. */
@@ -77,13 +93,41 @@ export class FullStorage {
   }
 }
 
-/** Returns true if anything was removed. */
+/**
+ * Removes this cluster's old incomplete uploads. Returns the number of objects that were removed, and the
+ * names of the uploads that may still have a writer.
+ */
+async function removeAbandonedUploads(
+  context: Context,
+  { ids, clusterId }: Observation,
+  nowMs: number,
+): Promise<{ removed: number; recent: string[] }> {
+  const { archive } = context;
+  const own = readUploadRecord(context)?.snapshot;
+  const recent: string[] = [];
+  let removed = 0;
+  for (const id of ids)
+    for (const snapshot of await archive.store.call("listIncomplete", id)) {
+      if (snapshot.run.id === own?.run.id && snapshot.timeMs === own.timeMs) continue;
+      const manifest = await readOtherManifest(context, snapshot.run);
+      if (manifest?.mark.clusterId !== clusterId) continue;
+      if (snapshot.timeMs >= nowMs - activeMs) recent.push(snapshotName(snapshot));
+      else removed += await archive.store.call("removeIncomplete", snapshot);
+    }
+  return { removed, recent };
+}
+
+/**
+ * Returns the number of removals, and the timelines before a gap that still hold scheduled snapshots. Those
+ * are counted for each timeline separately, because a gap can hide a loss, and the timeline before it then
+ * has the only copy of the lost writes.
+ */
 async function applyRetention(
   context: Context,
   history: AsyncIterable<Timeline>,
   rules: Rules,
   kind: SnapshotKind,
-): Promise<boolean> {
+): Promise<{ removed: number; earlier: string[] }> {
   const { archive } = context;
   const snapshots: Snapshot[] = [];
   let removed = 0;
@@ -103,7 +147,9 @@ async function applyRetention(
     if (intact !== undefined)
       removed += (await pruneTimelines(archive, intact.run.timeline, rules)).length;
   }
-  return removed > 0;
+  const scheduled = snapshots.filter(({ period }) => period !== onDemand);
+  const newestFirst = [...new Set(scheduled.map(({ run }) => run.timeline))];
+  return { removed, earlier: newestFirst.slice(1).toReversed() };
 }
 
 /**

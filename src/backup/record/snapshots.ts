@@ -90,7 +90,7 @@ export const hasUnfinishedUpload = (context: Context): boolean =>
   readUploadRecord(context) !== undefined;
 
 /** Returns undefined if there is no record, or if it does not match the local copy. */
-function readUploadRecord(context: Context): Upload | undefined {
+export function readUploadRecord(context: Context): Upload | undefined {
   const { disk } = context.host;
   try {
     const upload = JSON.parse(

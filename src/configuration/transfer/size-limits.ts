@@ -1,11 +1,16 @@
 // The size limits of an import. Each is checked before the memory that it limits is allocated.
-import { humanSize } from "../../base/index.ts";
 import { OperationError } from "../../connection/index.ts";
 import type { ImportFile } from "./import-file.ts";
 import type { Tree } from "./syntax-tree.ts";
 
 /** The size limit for a file, and for a list that becomes one value. It is just below V8's longest string. */
 const fileBytesMax = 500 * 1024 * 1024;
+
+/** The manual gives the limits in binary units. */
+function limitText(bytes: number): string {
+  if (bytes % 2 ** 30 === 0) return `${bytes / 2 ** 30} GiB`;
+  return bytes % 2 ** 20 === 0 ? `${bytes / 2 ** 20} MiB` : `${bytes} bytes`;
+}
 
 /** A reader calls this with the size so far, whenever it has received more. */
 export function checkFileSize(bytes: number): void {
@@ -29,7 +34,7 @@ export function checkExpandedSize(
     if (size > limit)
       file.refuse(
         line,
-        `this needs more than ${humanSize(limit)} when its aliases and nested names are written out. Split the file`,
+        `this needs more than ${limitText(limit)} when its aliases and nested names are written out. Split the file`,
       );
   };
   const visit = (tree: Tree, keyBytes: number): void => {

@@ -57,6 +57,13 @@ test("the doctor judges the leader's backup, and names members without the flags
   assert.match(found("", metricsOf(), ""), /^critical m0 has no backup flags.*\nwarning m2/);
 });
 
+test("a loss that a failing backup may not have recorded is reported first", () => {
+  const loss = { isActive: true, dataLosses: 1, failures: 1 };
+  for (const safeUntilMs of [0, nowMs - 120_000])
+    assert.match(found(metricsOf({ ...loss, safeUntilMs })), /^critical m0 .*lost data.*failing/);
+  assert.doesNotMatch(found(metricsOf(loss)), /failing/);
+});
+
 test("a backup with a long interval is late only after that interval", () => {
   const intervalMs = 120_000;
   assert.equal(found(metricsOf({ intervalMs, safeUntilMs: nowMs - 150_000 })), "");
