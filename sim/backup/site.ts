@@ -169,7 +169,11 @@ export class Site {
   }
 
   /** Runs `quorate backup save`. */
-  async save(cluster: Cluster, retention: Retention = { count: 0 }, options: WriterOptions = {}): Promise<void> {
+  async save(
+    cluster: Cluster,
+    retention: Retention = { count: 0 },
+    options: WriterOptions = {},
+  ): Promise<void> {
     const { backup } = this.#machine(cluster, { ...options, isCommand: true });
     await this.until(saveSnapshot(backup, retention));
   }

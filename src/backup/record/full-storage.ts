@@ -17,6 +17,7 @@ import { stateOf } from "./lost-predecessor.ts";
 import { observeTimelines } from "./observe-timelines.ts";
 import { readOtherManifest } from "./other-manifest.ts";
 import { pruneSaved, pruneScheduled, pruneTimelines } from "./pruner.ts";
+import { firstIntact } from "./read-back.ts";
 import { readUploadRecord } from "./snapshots.ts";
 
 const failedPauseMs = 60_000;
@@ -80,7 +81,9 @@ export class FullStorage {
         advice: `if the cluster has lost no data in the gap, run: quorate backup delete ${id}`,
       });
     for (const upload of recentUploads.slice(0, namedMax))
-      log.warn("backup keeps the parts of an incomplete upload until it is an hour old", { upload });
+      log.warn("backup keeps the parts of an incomplete upload until it is an hour old", {
+        upload,
+      });
   }
 
   /** Only its marker protects a lost timeline from the retention, so nothing is removed until that is stored. */
@@ -138,12 +141,12 @@ async function applyRetention(
   snapshots.sort((a, b) => byPoint(b, a));
   const saved = snapshots.filter(({ period }) => period === onDemand);
   if (kind === "saved") {
-    const intact = await context.checks.firstIntact(context, saved);
+    const intact = await firstIntact(context, saved);
     if (intact !== undefined)
       removed += await pruneSaved(archive, saved[0]!.run.timeline, rules, intact);
   }
   if (rules.timelineAgeMs !== undefined) {
-    const intact = await context.checks.firstIntact(context, snapshots);
+    const intact = await firstIntact(context, snapshots);
     if (intact !== undefined)
       removed += (await pruneTimelines(archive, intact.run.timeline, rules)).length;
   }

@@ -20,6 +20,7 @@ import { irreplaceable } from "../candidates.ts";
 import { follows, inspectTimelines } from "../inspect.ts";
 import { forEachConcurrently, parallelRequests } from "../waiting.ts";
 import type { Context } from "./context.ts";
+import { firstIntact } from "./read-back.ts";
 
 /**
  * A task pauses this long for each object that it has listed. However large the archive is, the
@@ -46,7 +47,7 @@ export class Pruner {
    * or a run has been idle for `activeMs`.
    */
   async pruneIfDue(timeline: Timeline | undefined): Promise<void> {
-    const { archive, checks, host, log, signal } = this.#context;
+    const { archive, host, log, signal } = this.#context;
     const [atMs, newest] = [host.clock.nowMs(), timeline?.snapshots.at(-1)];
     if (timeline === undefined || atMs < this.#pausedUntilMs) return;
     if (this.#last?.newest?.timeMs === newest?.timeMs && atMs < (this.#last?.atMs ?? 0) + activeMs)
@@ -60,7 +61,7 @@ export class Pruner {
     if (removed > 0) log.info("backup removed expired objects", { count: removed });
     const listedBefore = archive.listed;
     const hasIntact = async (): Promise<boolean> =>
-      (await checks.firstIntact(this.#context, timeline.snapshots.toReversed())) !== undefined;
+      (await firstIntact(this.#context, timeline.snapshots.toReversed())) !== undefined;
     const removal = pruneTimelines(archive, timeline.id, rules, hasIntact);
     for (const id of await abortable(removal, signal!))
       log.info("backup removed an expired timeline", { timeline: id });
@@ -90,7 +91,7 @@ export async function pruneScheduled(
   if (farthest !== undefined && checks.isIntact(farthest)) return await pruneKeeping(farthest);
   const pruned = await pruneKeeping(undefined);
   if (pruned.needsIntact !== true) return pruned;
-  const intact = await checks.firstIntact(context, farthestFirst);
+  const intact = await firstIntact(context, farthestFirst);
   return intact === undefined ? pruned : await pruneKeeping(intact);
 }
 

@@ -54,5 +54,7 @@ async function storeSnapshot(context: Context, upload: Upload): Promise<void> {
   // A writer that found the storage full may have taken so slow an upload for an abandoned one.
   const stored = new Set(await archive.store.call("listAll", snapshotName(snapshot)));
   if (!partNames(snapshot).every((name) => stored.has(name)))
-    throw new Error(`parts of the snapshot were removed from ${archive.location} during its upload`);
+    throw new Error(
+      `parts of the snapshot were removed from ${archive.location} during its upload`,
+    );
 }

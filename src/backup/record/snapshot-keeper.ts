@@ -150,7 +150,7 @@ export class SnapshotKeeper {
     const askedAtMs = host.clock.nowMs();
     const mark = await archive.find(snapshotName(base)).catch((error: unknown) => {
       if (!(error instanceof DamagedObjectError)) throw error;
-      this.#context.checks.reportDamage(this.#context, base, error);
+      this.#context.checks.reportDamage(this.#context.log, base, error);
     });
     if (base !== this.base) return;
     this.baseSeenAtMs = mark === undefined ? -Infinity : askedAtMs;
