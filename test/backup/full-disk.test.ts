@@ -5,6 +5,7 @@ import { randomBytes } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { etcdctl } from "../e2e/command.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { untilTrue } from "../until.ts";
 import { clientOf, metricAt, quick, Site } from "./site.ts";
@@ -72,7 +73,6 @@ test("a save that has filled its disk succeeds with a lower retention", { skip }
     await site.run(...save);
     await writeAndCompact();
   }
-  // This save is interrupted by the full disk, and the next one first finishes its upload.
   await site.refuses(/no space left on device/, ...save);
   assert.equal(await snapshotCount(site), 3);
   fillUp(site);
@@ -83,3 +83,26 @@ test("a save that has filled its disk succeeds with a lower retention", { skip }
   const restored = await site.run("restore", `--data-dir=${site.home}/restored`);
   assert.match(restored, new RegExp(`restored revision ${revision} `));
 });
+
+test(
+  "a save that did not fit does not block the save of a smaller database",
+  { skip },
+  async () => {
+    await using site = new Site();
+    using _ = mountSmallDisk(site);
+    await using server = await ServerProcess.start({ kind: "quorate", flags: quick });
+    await using etcd = clientOf(server);
+    for (let count = 0; count < 5; count++) await etcd.put(`large/${count}`, largeValue());
+    const save = ["backup", "save", `--endpoints=${server.endpoint}`];
+    await site.refuses(/no space left on device/, ...save);
+
+    const { revision } = await etcd.delete({ prefix: "large/" });
+    assert.equal(
+      (await etcdctl(server.endpoint, ["compact", "--physical", `${revision}`])).code,
+      0,
+    );
+    assert.equal((await etcdctl(server.endpoint, ["defrag"])).code, 0);
+    await site.run(...save);
+    assert.equal(await snapshotCount(site), 1);
+  },
+);

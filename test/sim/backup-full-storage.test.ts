@@ -206,6 +206,24 @@ test("a save that does not fit leaves no parts", async () => {
   assert.equal(await script.vanish(/snapshot/), 0);
 });
 
+test("a writer stores its parts again if another has removed them during a slow upload", async () => {
+  const script = new Script(1);
+  const cluster = await script.found();
+  const put = script.store.put.bind(script.store);
+  const { clock } = script.startWriter(cluster);
+  let slowMark: string | undefined;
+  script.store.put = async (name, pieces) => {
+    if (slowMark === undefined && /snapshot[^.]*$/.test(name)) {
+      slowMark = name;
+      await script.store.remove(`${name}.0`);
+      clock.jumpWall(3_600_000);
+    }
+    await put(name, pieces);
+  };
+  await script.run(5000);
+  assert.ok((await listAll(script.store, slowMark!)).includes(`${slowMark}.0`));
+});
+
 for (const kind of ["scheduled", "saved"] as const) {
   /** No upload succeeds, however much is removed. */
   const fill = async (script: Script): Promise<Cluster> => {

@@ -78,7 +78,7 @@ export class FullStorage {
     });
     for (const id of earlierTimelines.slice(0, namedMax))
       log.warn("backup keeps the snapshots from before a gap in addition to its retention", {
-        advice: `if the cluster has lost no data in the gap, run: quorate backup delete ${id}`,
+        advice: `if the cluster has lost no data in the gap and backup verify passes, run: quorate backup delete ${id}`,
       });
     for (const upload of recentUploads.slice(0, namedMax))
       log.warn("backup keeps the parts of an incomplete upload until it is an hour old", {

@@ -1,6 +1,6 @@
 // Saves a single snapshot on demand.
-import { headName, onDemand, partNames, type Snapshot, snapshotName } from "../archive/names.ts";
-import { activeMs, type Retention } from "../archive/retention.ts";
+import { headName, onDemand, type Snapshot } from "../archive/names.ts";
+import type { Retention } from "../archive/retention.ts";
 import { Scratch } from "../scratch.ts";
 import { StorageFullError } from "../store/object-store.ts";
 import { type BackupOptions, type Context, defaultSizes } from "./context.ts";
@@ -8,7 +8,13 @@ import { findBeginning } from "./beginning.ts";
 import { FullStorage } from "./full-storage.ts";
 import { pruneSaved, pruneTimelines } from "./pruner.ts";
 import { SnapshotChecks } from "./snapshot-checks.ts";
-import { finishUpload, prepareUpload, resumeUpload, type Upload } from "./snapshots.ts";
+import {
+  abandonUpload,
+  finishUpload,
+  prepareUpload,
+  resumeUpload,
+  type Upload,
+} from "./snapshots.ts";
 import { Source } from "./source.ts";
 
 /** Stores a snapshot, and applies the retention to the snapshots that were saved on demand. */
@@ -28,7 +34,7 @@ export async function saveSnapshot(
   const { freeSpace } = new FullStorage(connected, retention, "saved");
   const archive = options.archive.whenFull(freeSpace);
   const context = { ...connected, archive };
-  await resumeUpload(context);
+  await resumeIfItFits(context);
   const { run } = await findBeginning(context);
   const upload = await prepareUpload(context, { run, sequence: 0, periodOf: () => onDemand });
   await storeSnapshot(context, upload);
@@ -39,22 +45,22 @@ export async function saveSnapshot(
   return upload.snapshot;
 }
 
+/** A new snapshot may be smaller than the one that an earlier save could not finish. */
+async function resumeIfItFits(context: Context): Promise<void> {
+  try {
+    await resumeUpload(context);
+  } catch (error) {
+    if (!(error instanceof StorageFullError)) throw error;
+    await abandonUpload(context);
+  }
+}
+
 async function storeSnapshot(context: Context, upload: Upload): Promise<void> {
-  const { archive, host } = context;
-  const { snapshot } = upload;
   try {
     await finishUpload(context, upload);
   } catch (error) {
-    // The next save may have another scratch folder, and these parts would then only take its space.
-    if (error instanceof StorageFullError)
-      await archive.store.call("removeIncomplete", snapshot).catch(() => {});
+    // The parts would only take the space that the next save needs.
+    if (error instanceof StorageFullError) await abandonUpload(context).catch(() => {});
     throw error;
   }
-  if (host.clock.wallMs() < snapshot.timeMs + activeMs) return;
-  // A writer that found the storage full may have taken so slow an upload for an abandoned one.
-  const stored = new Set(await archive.store.call("listAll", snapshotName(snapshot)));
-  if (!partNames(snapshot).every((name) => stored.has(name)))
-    throw new Error(
-      `parts of the snapshot were removed from ${archive.location} during its upload`,
-    );
 }

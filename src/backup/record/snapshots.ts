@@ -5,6 +5,7 @@ import { existsOn, readWholeFile, unlinkIfThere, writeWholeFile } from "../../io
 import type { AuthImage } from "../archive/auth-image.ts";
 import type { Mark } from "../archive/batch.ts";
 import { partNames, type Run, type Snapshot, snapshotName } from "../archive/names.ts";
+import { activeMs } from "../archive/retention.ts";
 import { forEachConcurrently } from "../waiting.ts";
 import type { Context } from "./context.ts";
 import { discard, download, yieldToClients } from "./download.ts";
@@ -50,28 +51,62 @@ export async function prepareUpload(
   return { ...upload, auth };
 }
 
+/** Uploads the parts that are not `stored` yet, and returns their number. */
+async function uploadParts(
+  context: Context,
+  { snapshot, bytes, partBytes }: Upload,
+  stored: ReadonlySet<string>,
+): Promise<number> {
+  const { archive, status } = context;
+  const missing = [...partNames(snapshot).entries()].filter(([, name]) => !stored.has(name));
+  const writes: Promise<unknown>[] = [];
+  try {
+    await forEachConcurrently(missing, parallelParts, async ([part, name]) => {
+      const range = { start: part * partBytes, end: Math.min(bytes, (part + 1) * partBytes) };
+      const writing = archive.write(name, { path: copyPath(context), ...range });
+      writes.push(writing);
+      const written = await writing;
+      status.uploadedBytes += written.storedBytes;
+      await yieldToClients(context, written.bytes);
+    });
+  } finally {
+    // After a failure the caller may remove the parts, so none may arrive later.
+    await Promise.allSettled(writes);
+  }
+  return missing.length;
+}
+
+const storedParts = async ({ archive }: Context, snapshot: Snapshot): Promise<Set<string>> =>
+  new Set(await archive.store.call("listAll", snapshotName(snapshot)));
+
 /** Uploads the parts that are not `stored` yet, and then the mark that completes the snapshot. */
 export async function finishUpload(
   context: Context,
-  { snapshot, mark, bytes, partBytes }: Upload,
+  upload: Upload,
   stored: ReadonlySet<string> = new Set(),
 ): Promise<void> {
-  const { archive, status, log } = context;
-  const missing = [...partNames(snapshot).entries()].filter(([, name]) => !stored.has(name));
-  await forEachConcurrently(missing, parallelParts, async ([part, name]) => {
-    const range = { start: part * partBytes, end: Math.min(bytes, (part + 1) * partBytes) };
-    const written = await archive.write(name, { path: copyPath(context), ...range });
-    status.uploadedBytes += written.storedBytes;
-    await yieldToClients(context, written.bytes);
-  });
+  const { archive, host, log } = context;
+  const { snapshot, mark, bytes } = upload;
+  const uploaded = await uploadParts(context, upload, stored);
   await archive.write(snapshotName(snapshot), [Buffer.from(JSON.stringify(mark))]);
-  if (missing.length === snapshot.parts) context.checks.addStored(snapshot);
+  // Another writer that found the storage full may have taken so slow an upload for an abandoned one.
+  // The mark protects the parts from now on, so one check is enough.
+  if (host.clock.wallMs() >= snapshot.timeMs + activeMs)
+    await uploadParts(context, upload, await storedParts(context, snapshot));
+  if (uploaded === snapshot.parts) context.checks.addStored(snapshot);
   await removeLocalCopy(context);
   log.info("backup stored a snapshot", {
     revision: snapshot.revision,
     size: humanSize(bytes),
-    "resumed-parts": snapshot.parts - missing.length,
+    "resumed-parts": snapshot.parts - uploaded,
   });
+}
+
+/** Removes the stored parts and the local copy of an unfinished upload. */
+export async function abandonUpload(context: Context): Promise<void> {
+  const upload = readUploadRecord(context);
+  if (upload !== undefined) await context.archive.store.call("removeIncomplete", upload.snapshot);
+  await removeLocalCopy(context);
 }
 
 /** Finishes the upload that an earlier run left, unless a newer snapshot has made it obsolete. */
@@ -82,8 +117,7 @@ export async function resumeUpload(context: Context): Promise<void> {
   const timeline = await context.archive.recent(run.timeline);
   if (timeline === undefined || timeline.snapshots.some((snapshot) => snapshot.timeMs >= timeMs))
     return await removeLocalCopy(context);
-  const stored = await context.archive.store.call("listAll", snapshotName(upload.snapshot));
-  await finishUpload(context, upload, new Set(stored));
+  await finishUpload(context, upload, await storedParts(context, upload.snapshot));
 }
 
 export const hasUnfinishedUpload = (context: Context): boolean =>
