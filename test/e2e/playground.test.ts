@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { after, afterEach, test } from "node:test";
 import { perform, scenes } from "../../src/playground/scenes/index.ts";
 import { assertAccessible, launchBrowser, openPage, screenshot } from "../browser.ts";
+import { untilTrue } from "../until.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-playground-"));
 const quorate = join(import.meta.dirname, "../../bin/quorate");
@@ -129,6 +130,20 @@ test("the console starts with an application, refuses a wrong value, and deliver
   await shows("dialog", "1 value fits the schema");
   await page.locator("dialog .primary:enabled").press("Enter");
   await shows(".delivery", "1 of 1 machine has this change");
+  await page.goto("about:blank");
+});
+
+test("the console's editor checks a value's syntax", async () => {
+  await page.goto(url);
+  await page.getByRole("link", { name: "Try the console" }).press("Enter");
+  await page.getByRole("link", { name: "Keys", exact: true }).press("Enter");
+  await press("New key");
+  const editor = page.getByRole("textbox", { name: "Value", exact: true });
+  await editor.fill('{"a":1}');
+  await press("Format");
+  await untilTrue("it is formatted", async () => (await editor.inputValue()).includes("\n"));
+  await editor.fill('{\n"a": 1 1}');
+  await shows("dialog", "Line 2");
   await page.goto("about:blank");
 });
 

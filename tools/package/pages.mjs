@@ -54,6 +54,13 @@ const pages = [
       format: "iife",
       plugins: [
         { name: "node-stand-ins", resolveId: { filter: { id: /^node:/ }, handler: standInFor } },
+        {
+          name: "plain-editor",
+          resolveId: {
+            filter: { id: /\/code-editor\.ts$/ },
+            handler: () => join(root, "src/playground/page/console/plain-editor.ts"),
+          },
+        },
         // Nobody stores Kubernetes objects here, and their field names would add a tenth of a megabyte.
         {
           name: "no-kubernetes",

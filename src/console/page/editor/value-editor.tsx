@@ -76,7 +76,8 @@ function useSyntaxCheck(editor: CodeEditor | undefined, { draft, name }: EditorP
       try {
         const found = await call("checkSyntax", { name, text: editor.text, syntax: known }, abort);
         const line = editor.mark(found.problem);
-        const verdict = found.problem ? `Line ${line}: ${found.problem.message}` : found.note;
+        const place = line === undefined ? "" : `Line ${line}: `;
+        const verdict = found.problem ? place + found.problem.message : found.note;
         setCheck({ syntax: found.syntax, isBad: found.problem !== undefined, verdict });
       } catch (error) {
         if (!abort.aborted) setCheck({ syntax, verdict: `Not checked: ${errorText(error)}` });
