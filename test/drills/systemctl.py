@@ -106,6 +106,16 @@ def execute():
     os.execve(command[0], command, variables)
 
 
+def spawn():
+    # Until its exec, the child has the supervisor's handler, which would swallow an early stop.
+    signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGTERM])
+    child = os.fork()
+    if child == 0:
+        signal.signal(signal.SIGTERM, signal.SIG_DFL)
+    signal.pthread_sigmask(signal.SIG_UNBLOCK, [signal.SIGTERM])
+    return child or execute()
+
+
 def supervise():
     is_stopping = False
 
@@ -120,7 +130,7 @@ def supervise():
     os.chmod(NOTIFY, 0o777)
     while not is_stopping:
         write(STATE, "starting")
-        child = os.fork() or execute()
+        child = spawn()
         write(MAIN, str(child))
         is_signalled = False
         while (ended := os.waitpid(child, os.WNOHANG))[0] == 0:
