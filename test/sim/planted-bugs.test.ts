@@ -7,6 +7,7 @@ import { hunt, type HuntResult, UnmutatedFailure } from "../../sim/mutants/hunt.
 import { mutantNamed } from "../../sim/mutants/mutant-hook.ts";
 import type { Plan } from "../../sim/plan.ts";
 import { runPlan } from "../../sim/run.ts";
+import { sampleOr } from "../bulk.ts";
 import { simulate } from "./simulate.ts";
 
 const plans = join(import.meta.dirname, "plans");
@@ -25,7 +26,7 @@ for (const file of readdirSync(plans)) {
   });
 }
 
-for (const [name, seedsMax] of [
+const hunts = [
   ["acknowledge-before-sync", 20],
   ["read-before-applied", 20],
   ["no-directory-sync-after-rename", 40],
@@ -35,7 +36,9 @@ for (const [name, seedsMax] of [
   ["raft-before-start", 40],
   ["lost-stream-not-reported", 10],
   ["split-frame-loses-the-rest", 10],
-] as const) {
+] as const;
+
+for (const [name, seedsMax] of sampleOr(hunts.slice(0, 2), [...hunts])) {
   test(`the planted bug ${name} is caught within ${seedsMax} seeds`, async (t) => {
     let result: HuntResult;
     try {
