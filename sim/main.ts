@@ -1,5 +1,5 @@
 // npm run sim -- ARGS: runs seeds, replays plans, shortens them, hunts planted bugs.
-// docs/simulation.md tells how.
+// docs/internals/simulation.md tells how.
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { parseArgs } from "node:util";

@@ -4,7 +4,7 @@
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { filesMatching } from "./files.ts";
-import { indexPage, readIndex } from "./manual/index-page.ts";
+import { forwardingPages, indexPages, readIndex } from "./manual/index-page.ts";
 import { anchorsOf, isExternal, linkPattern, withoutFences } from "./manual/markdown.ts";
 
 const pages = filesMatching(["*.md", "docs/**/*.md", "deploy/*.md", "examples/*/*.md"]);
@@ -37,11 +37,9 @@ function checkReference(file: string, name: string | undefined): string | undefi
   return isThere ? undefined : `no ${name} in ${path}`;
 }
 
-/** The page on conformance is left out, because it names what only etcd has. */
+/** Two pages are left out: conformance names what only etcd has, and releasing has placeholders. */
 const isForMaintainers = (page: string): boolean =>
-  /^(CONTRIBUTING|docs\/(ARCHITECTURE|testing|simulation|writing|adr|internals\/(?!conformance)))/.test(
-    page,
-  );
+  /^(CONTRIBUTING|docs\/(ARCHITECTURE|adr|internals\/(?!conformance|releasing)))/.test(page);
 const sources = filesMatching(
   "{src,sim,test,tools,bench,bin,proto}/**/*.{ts,tsx,mjs,sh,go,c,proto}",
 ).filter((file) => file !== "tools/docs.ts");
@@ -80,11 +78,17 @@ for (const page of pages) {
 }
 
 // The decisions have an index of their own.
-const listed = new Set(readIndex().flatMap(({ entries }) => entries.map(({ path }) => path)));
+const listed = new Set([
+  ...readIndex().flatMap(({ entries }) => entries.map(({ path }) => path)),
+  ...indexPages,
+  ...forwardingPages,
+]);
 for (const page of pages) {
-  if (!page.startsWith("docs/") || page === indexPage || /^docs\/adr\/\d/.test(page)) continue;
+  if (!page.startsWith("docs/") || /^docs\/adr\/\d/.test(page)) continue;
   if (!listed.has(page))
-    found.push(`${indexPage}: add a row for ${page}; the site's sidebar is made from it`);
+    found.push(
+      `${page}: add a row to one of ${indexPages.join(", ")}; they make the site's sidebar`,
+    );
 }
 
 const decisions = readFileSync("docs/adr/README.md", "utf8");

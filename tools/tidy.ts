@@ -76,7 +76,7 @@ for (const file of filesMatching("src/*/*/index.ts")) {
 }
 
 // A row of a limit names its constants only in a comment: <!-- FILE: NAME NAME -->.
-const limitRows = ["docs/limits.md", "docs/internals/limits.md"].flatMap((page) =>
+const limitRows = ["docs/reference/limits.md", "docs/internals/limits.md"].flatMap((page) =>
   readFileSync(page, "utf8")
     .split("\n")
     .map((line, at) => ({ line, position: `${page}:${at + 1}` })),

@@ -3,7 +3,7 @@
 // It sees each entry when a member hands it to raft, and tells from its content which client it is for. So it
 // does not rely on the member's own idea of a proposal's owner. An entry is late if its call has ended and
 // etcd would not have proposed it. A holder may lose its key only to an entry that was not late but was
-// delayed on its way, because etcd has that race too (docs/locks.md).
+// delayed on its way, because etcd has that race too (docs/reference/locks.md).
 import {
   decodeUtf8,
   encodeUtf8,
@@ -214,7 +214,7 @@ export class Judge {
     this.#late.set(id, `${client}'s ${path} ended (${end.reason}), and wrote ${afterMs} ms later`);
   }
 
-  /** The exceptions of docs/internals/overload.md and docs/locks.md. */
+  /** The exceptions of docs/internals/overload.md and docs/reference/locks.md. */
   #mayOutlive(call: SeenCall, { isQueueing }: { isQueueing: boolean }): boolean {
     const { path, arrivedMs, queuedIndex = Infinity } = call;
     const { reason, appliedIndex } = call.end!;

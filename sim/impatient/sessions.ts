@@ -8,7 +8,7 @@ import { type Judge, leasesEach, sessionOf } from "./judge.ts";
 /**
  * - "same lease": it keeps one lease for all its calls.
  * - "same id": it releases by a revoke, and grants the same id again.
- * - "new lease": it takes a new lease after every failure, as docs/locks.md advises.
+ * - "new lease": it takes a new lease after every failure, as docs/reference/locks.md advises.
  */
 export const habits = ["same lease", "same id", "new lease"] as const;
 

@@ -1,6 +1,6 @@
 // The oracle sees the entries that every member applies, and computes each response with an
 // independent model. Knowing the order lets it check a history in linear time. A checker that saw
-// only responses would have to search (docs/simulation.md).
+// only responses would have to search (docs/internals/simulation.md).
 import { equalBytes, hexOf, type Id64, zeroId } from "../../src/base/index.ts";
 import { EtcdError, errors } from "../../src/core/errors/index.ts";
 import {

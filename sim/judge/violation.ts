@@ -3,7 +3,7 @@
 /** A broken invariant. Whatever throws it ends the run. */
 export class Violation extends Error {
   override readonly name = "Violation";
-  /** The invariant's name in docs/simulation.md. */
+  /** The invariant's name in docs/internals/simulation.md. */
   readonly invariant: string;
 
   constructor(invariant: string, detail: string, cause?: unknown) {

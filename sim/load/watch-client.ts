@@ -1,5 +1,5 @@
 // A watching client: one stream with its watchers, reopened at another member when its own dies, and
-// the watch guarantees W1 to W12 checked on everything it receives (docs/simulation.md).
+// the watch guarantees W1 to W12 checked on everything it receives (docs/internals/simulation.md).
 import { bytesFromLatin1, concatBytes, equalBytes } from "../../src/base/index.ts";
 import type { EventRun, WatchSink, WatchStream } from "../../src/core/mvcc/watch/index.ts";
 import { decodeEvent, decodeWatchResponse } from "../../src/core/proto/index.ts";

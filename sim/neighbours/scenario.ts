@@ -1,5 +1,5 @@
 // An honest client beside slow, frozen and vanishing neighbours, on one member of three. The checks are the
-// four promises of docs/overload.md.
+// four promises of docs/capacity.md.
 import { encodeUtf8, prefixEnd, type RandomSource, seededRandom } from "../../src/base/index.ts";
 import * as proto from "../../src/core/proto/index.ts";
 import type { EtcdMember } from "../../src/server/member/index.ts";

@@ -1,4 +1,4 @@
-// The invariants of the operator simulation that concern the data. docs/simulation.md lists all five.
+// The invariants of the operator simulation that concern the data. docs/internals/simulation.md lists all five.
 import { hold } from "../judge/violation.ts";
 import type { Data, Lineage, Machine, Write } from "./machine.ts";
 import type { Storage } from "./storage.ts";

@@ -1,4 +1,4 @@
-// The rows of docs/autopilot.md, with real processes and one command line.
+// The rows of docs/cluster.md, with real processes and one command line.
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// Runs the programs of docs/client-examples.md on the built package while members and a worker are killed.
+// Runs the programs of docs/client.md on the built package while members and a worker are killed.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";

@@ -12,11 +12,11 @@ const runElsewhere: readonly { page: string; language: string; test: string }[] 
   { page: "README.md", language: "js", test: "test/package/install.test.ts" },
   { page: "docs/client.md", language: "ts", test: "test/client/pages.test.ts" },
   { page: "docs/client.md", language: "js", test: "test/client/guide-service.test.ts" },
-  { page: "docs/from-etcd3.md", language: "ts", test: "test/client/pages.test.ts" },
+  { page: "docs/reference/from-etcd3.md", language: "ts", test: "test/client/pages.test.ts" },
   { page: "docs/reference/client.md", language: "ts", test: "test/client/pages.test.ts" },
   { page: "docs/reference/client.md", language: "js", test: "test/docs/programs.test.ts" },
-  { page: "docs/from-etcd3.md", language: "js", test: "test/docs/programs.test.ts" },
-  { page: "docs/client-examples.md", language: "js", test: "test/client/examples.test.ts" },
+  { page: "docs/reference/from-etcd3.md", language: "js", test: "test/docs/programs.test.ts" },
+  { page: "docs/client.md", language: "js", test: "test/client/examples.test.ts" },
   { page: "docs/test-your-program.md", language: "js", test: "test/client/recipes.test.ts" },
 ];
 
@@ -32,9 +32,12 @@ function faultOf(page: string, block: Fence, all: readonly Fence[]): string | un
     return "name the language as sh, js, ts or text";
   }
   if (language === "sh") {
-    if (!/^(|retry|background|fails)$/.test(remark)) return "unknown remark; see docs/writing.md";
+    if (!/^(|retry|background|fails)$/.test(remark))
+      return "unknown remark; see docs/internals/writing.md";
     const isForTests = /^until |\|\| true|2>/m.test(body);
-    return isForTests ? "show what a person types, and its errors; see docs/writing.md" : undefined;
+    return isForTests
+      ? "show what a person types, and its errors; see docs/internals/writing.md"
+      : undefined;
   }
   if (language === "text") {
     const isCommand =
@@ -51,7 +54,7 @@ function faultOf(page: string, block: Fence, all: readonly Fence[]): string | un
   const other = runElsewhere.find((each) => each.page === page && each.language === language);
   const code = other === undefined ? "" : read(other.test);
   if (code.includes(basename(page)) && code.includes(remark)) return undefined;
-  return "no test runs this block; see docs/writing.md";
+  return "no test runs this block; see docs/internals/writing.md";
 }
 
 function faultsOf(page: string, text: string): string[] {

@@ -34,7 +34,7 @@ function save(page: string, file: string): void {
 
 test("the program for npm's etcd3 does its job and ends", async () => {
   install("etcd3", join(root, "node_modules/etcd3"));
-  save("docs/from-etcd3.md", "before.mjs");
+  save("docs/reference/from-etcd3.md", "before.mjs");
   await using etcd = connect(server.endpoint);
   await etcd.put("config/size", "7");
   const { code, stderr } = await run(process.execPath, ["before.mjs"], { directory });

@@ -1,5 +1,5 @@
 // The commands of a page as its reader types them: the blocks marked `sh`, one after the other in one shell.
-// docs/writing.md explains the remarks behind `sh`, which readers do not see.
+// docs/internals/writing.md explains the remarks behind `sh`, which readers do not see.
 import { globSync, readFileSync } from "node:fs";
 import { readIndex } from "../../tools/manual/index-page.ts";
 import { type Fence, fencesOf } from "../../tools/manual/markdown.ts";

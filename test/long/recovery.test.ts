@@ -1,4 +1,4 @@
-// The blocks of docs/recovery-by-hand.md and docs/backup.md that no other test runs, on a cluster of three with auth and mTLS, and
+// The blocks of docs/recovery.md and docs/backup.md that no other test runs, on a cluster of three with auth and mTLS, and
 // without the autopilot. After each loss the cluster must hold every write, and the doctor must
 // agree.
 import assert from "node:assert/strict";

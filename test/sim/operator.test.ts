@@ -1,4 +1,4 @@
-// A careless operator runs the real decisions of the setup and recovery commands (docs/simulation.md).
+// A careless operator runs the real decisions of the setup and recovery commands (docs/internals/simulation.md).
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { runOperatorSeed } from "../../sim/operator/scenario.ts";

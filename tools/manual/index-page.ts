@@ -1,9 +1,23 @@
-// docs/README.md is the one list of the manual's pages. The site's sidebar is made from it.
+// Three indexes list the manual's pages. The site's sidebar is made from them.
 import { readFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import { root } from "./site-tools.ts";
 
-export const indexPage = "docs/README.md";
+/** The guides, the reference, and the pages for maintainers. */
+export const indexPages = [
+  "docs/README.md",
+  "docs/reference/README.md",
+  "docs/internals/README.md",
+];
+
+/** Released programs print these addresses. Each page only links to its text, and no index lists it. */
+export const forwardingPages = [
+  "autopilot",
+  "bitnami",
+  "healing",
+  "overload",
+  "recovery-by-hand",
+].map((name) => `docs/${name}.md`);
 
 export interface Section {
   readonly title: string;
@@ -12,7 +26,7 @@ export interface Section {
 }
 
 /** Each heading that has a table is a section, and each row that begins with a link is a page. */
-export function readIndex(): Section[] {
+function sectionsOf(indexPage: string): Section[] {
   const [, ...parts] = readFileSync(join(root, indexPage), "utf8").split(/^#{2,3} /m);
   return parts
     .map((part) => ({
@@ -20,9 +34,11 @@ export function readIndex(): Section[] {
       entries: [...part.matchAll(/^\| \[([^\]]+)\]\(([^)#]+\.md)\) \|/gm)].map(
         ([, title = "", target = ""]) => ({
           title: title.replaceAll("`", ""),
-          path: posix.join("docs", target),
+          path: posix.join(posix.dirname(indexPage), target),
         }),
       ),
     }))
     .filter(({ entries }) => entries.length > 0);
 }
+
+export const readIndex = (): Section[] => indexPages.flatMap(sectionsOf);

@@ -28,7 +28,7 @@ export function stagePages(folder: string): void {
     if (isExternal(target) || file === "") return target;
     const path = posix.join(from, file);
     // As Markdown, such a link leads to the page about the playground. On the site it opens the scene.
-    if (path === "docs/playground.md" && title?.startsWith("#")) {
+    if (path === "docs/start.md" && title?.startsWith("#")) {
       return `${posix.relative(from, "playground/index.html")}${title}`;
     }
     if (path.endsWith(".md")) {

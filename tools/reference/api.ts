@@ -22,7 +22,7 @@ const entryPoints = [
     name: "quorate",
     file: "index",
     target: "api-server.md",
-    guide: "[Embed the server](../embedding.md)",
+    guide: "[Embed the server](../test-your-program.md#embed-the-server)",
   },
   {
     name: "quorate/client",

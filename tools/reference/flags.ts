@@ -132,7 +132,7 @@ export function flagsPage(): string {
     "The gateway forwards TCP connections to the members of a cluster.",
     fenced(helpOf("gateway")),
     "## `etcd grpc-proxy`",
-    "The [proxy](../proxy.md) forwards gRPC calls to the members of a cluster.",
+    "The [proxy](proxy.md#grpc-proxy-and-gateway) forwards gRPC calls to the members of a cluster.",
     fenced(helpOf("grpc-proxy")),
   );
 }

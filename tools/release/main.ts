@@ -1,5 +1,5 @@
 // npm run release:make -- VERSION [--version-only] [SYSTEM…]: sets the version, builds and checks the files, and
-// records the fixtures for the next release. It makes two commits, and neither tags nor publishes (docs/releasing.md).
+// records the fixtures for the next release. It makes two commits, and neither tags nor publishes (docs/internals/releasing.md).
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,5 +1,5 @@
 // npm run test:gate: the part of the long tier that a release must pass, with a fixed seed.
-// It has the options of the long tier, which docs/testing.md describes.
+// It has the options of the long tier, which docs/internals/testing.md describes.
 import { gateStages } from "./gate-stages.ts";
 import { runRecordedTier } from "./recorded-tier.ts";
 

@@ -1,4 +1,4 @@
-// npm run test:long: runs the long tier with a new seed. docs/testing.md describes the options.
+// npm run test:long: runs the long tier with a new seed. docs/internals/testing.md describes the options.
 import { randomInt } from "node:crypto";
 import { seedOr } from "../../test/seed.ts";
 import { longStages } from "./long-stages.ts";

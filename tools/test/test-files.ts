@@ -53,7 +53,7 @@ export function selected<Item extends string | Stage>(
   const unknown = words.find((word) => !items.some((item) => has(item, word)));
   if (unknown !== undefined) {
     console.error(
-      `no test of this tier has "${unknown}" in its path; docs/testing.md lists the tiers`,
+      `no test of this tier has "${unknown}" in its path; docs/internals/testing.md lists the tiers`,
     );
     process.exit(2);
   }

@@ -1,6 +1,6 @@
 // io/http2: an HTTP/2 server (RFC 9113, RFC 7541) on any duplex stream. A connection is a state
 // machine that takes bytes and the time, and returns bytes, and the server attaches it to a socket.
-// The memory and CPU time that a peer can use are bounded (docs/limits.md), and large responses do
+// The memory and CPU time that a peer can use are bounded (docs/reference/limits.md), and large responses do
 // not starve small ones. Each connection writes once per iteration of the event loop. The server
 // never pushes, and never inspects or compresses payloads.
 export {

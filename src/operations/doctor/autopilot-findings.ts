@@ -1,4 +1,4 @@
-// Reports what the autopilot waits for (docs/autopilot.md), from the metrics of Quorate's members.
+// Reports what the autopilot waits for (docs/cluster.md), from the metrics of Quorate's members.
 import { escapeForTerminal } from "../../base/index.ts";
 import type { ClusterAccess } from "../../connection/index.ts";
 import type { Metrics } from "../metrics/index.ts";

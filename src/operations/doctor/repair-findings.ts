@@ -1,4 +1,4 @@
-// Reports repairs (docs/healing.md) from the metrics of Quorate's members.
+// Reports repairs (docs/recovery.md) from the metrics of Quorate's members.
 import { formatDuration } from "../../base/index.ts";
 import type { Metrics } from "../metrics/index.ts";
 import type { Finding } from "./finding.ts";

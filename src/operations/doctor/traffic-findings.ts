@@ -48,7 +48,7 @@ export async function checkTraffic(
     const overload = culpritText(answer.report);
     if (overload !== undefined) {
       const advice =
-        "run `quorate traffic` for details, then stop that client or limit it (see docs/overload.md)";
+        "run `quorate traffic` for details, then stop that client or limit it (see docs/capacity.md)";
       findings.push({ severity: "warning", member, what: overload, advice });
     }
     for (const quota of answer.report.quotas) {

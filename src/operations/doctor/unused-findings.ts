@@ -21,7 +21,7 @@ export async function unusedFindings(
     advice:
       "if keys are missing, they may be in that directory. " +
       "Save a snapshot and copy it out of the container, because the directory in " +
-      "use may not be on a volume. Then follow docs/bitnami.md to switch directories",
+      "use may not be on a volume. Then follow docs/reference/bitnami.md to switch directories",
   }));
   const stale = having("root-password-stale").map(([name]) => name);
   if (stale.length > 0)

@@ -33,7 +33,7 @@ function configVariableFindings(facts: MigrationFacts): SwapFinding[] {
   if (names.length === 0) return [];
   const what = `Bitnami's image turns ${names.join(", ")} into settings, but Quorate does not`;
   const advice =
-    "use etcd's own variables instead, such as ETCD_CERT_FILE for ETCD_CFG_CERT_FILE (docs/bitnami.md)";
+    "use etcd's own variables instead, such as ETCD_CERT_FILE for ETCD_CFG_CERT_FILE (docs/reference/bitnami.md)";
   return [{ severity: "blocker", what, advice }];
 }
 

@@ -195,7 +195,7 @@ function lossLines(facts: Facts, sources: readonly Peer[]): string[] {
   const kept = "They stay in the files that are moved aside.";
   if (sources.some((one) => supersedes(lineageAt(one), ownLineage(facts))))
     return [
-      `The replaced data of ${facts.self.name}, including any writes that its side acknowledged after the recovery. ${kept} To get them back, see "Save the keys of a stopped member" in docs/recovery-by-hand.md.`,
+      `The replaced data of ${facts.self.name}, including any writes that its side acknowledged after the recovery. ${kept} To get them back, see "Save the keys of a stopped member" in docs/recovery.md.`,
     ];
   if (replacedBySelf(facts, sources).length === 0)
     return [`Writes that only ${facts.self.name} has, if there are any. ${kept}`];

@@ -89,6 +89,6 @@ async function addFlags(
   const settings = (await readLocalMember().catch(() => undefined))?.config.settings;
   if (entries.every(([flag, value]) => settings?.get(flag) === value)) return;
   refuse(
-    `${path} cannot be used to set --${Object.keys(flags).join(" and --")} for the member. Follow docs/recovery-by-hand.md`,
+    `${path} cannot be used to set --${Object.keys(flags).join(" and --")} for the member. Follow docs/recovery.md`,
   );
 }

@@ -14,7 +14,7 @@ interface RepairStatus {
 
 const stages = ["found", "clearing", "refilling", "disarming"];
 
-/** The counts are stored with the member's data, so they survive restarts (docs/healing.md). */
+/** The counts are stored with the member's data, so they survive restarts (docs/recovery.md). */
 export function addRepairMetrics(registry: MetricsRegistry, status: () => RepairStatus): void {
   registry.add([
     counter("quorate_repairs_total", "Finished repairs of this data directory."),
@@ -40,7 +40,7 @@ interface AutopilotStatus {
 
 const kinds = ["add", "promote", "remove", "update", "transfer"];
 
-/** The doctor shows the labels' texts (docs/autopilot.md). */
+/** The doctor shows the labels' texts (docs/cluster.md). */
 export function addAutopilotMetrics(
   registry: MetricsRegistry,
   status: () => AutopilotStatus,

@@ -1,5 +1,5 @@
 // Under attack, a server must bound its memory, answer the attacker correctly, and keep serving others.
-// docs/limits.md lists the bounds.
+// docs/reference/limits.md lists the bounds.
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { connect } from "node:net";

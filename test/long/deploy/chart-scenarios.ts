@@ -235,7 +235,7 @@ void test("the claims of Bitnami's chart with etcd 3.5 are taken over", async ()
     metadata: { name: "db-quorate" },
     spec: { replicas: 0, selector: { matchLabels: labels }, template },
   });
-  const page = readFileSync(join(projectRoot, "docs/bitnami.md"), "utf8");
+  const page = readFileSync(join(projectRoot, "docs/reference/bitnami.md"), "utf8");
   const documented = parse(/```yaml\n(.*?)```/s.exec(page)![1]!) as object;
   const values = { ...documented, fullnameOverride: "db-quorate" };
   assert.match((await release.tryUpgrade(values)).stderr, /created by another chart/);

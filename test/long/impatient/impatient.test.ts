@@ -26,7 +26,7 @@ const skip = spawnSync("mvn", ["--version"]).status !== 0 && "needs Maven";
 const rounds = scaled(1, 5);
 const { frozenLeader, frozenFollower, stall, cut } = faults;
 
-/** Who gives a lock two holders. docs/locks.md describes the races of both. */
+/** Who gives a lock two holders. docs/reference/locks.md describes the races of both. */
 type Verdict = "neither" | "both" | "only etcd";
 
 const trials: readonly (readonly [string, Trial, Verdict])[] = [

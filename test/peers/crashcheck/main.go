@@ -6,7 +6,7 @@
 //
 // What is checked: every acknowledged write is there at its revision with its value; revisions never go
 // back; no revision ever changes what it holds, nor does what a watcher once saw; no write happens twice;
-// the state is what the history says. See docs/testing.md.
+// the state is what the history says. See docs/internals/testing.md.
 package main
 
 import (

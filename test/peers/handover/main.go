@@ -1,6 +1,6 @@
 // Command handover writes a history of everything a store holds (keys, deletions, transactions, leases,
 // compactions), and prints what a store holds, so that a data directory can pass from one server to
-// another and be compared line by line. See docs/testing.md.
+// another and be compared line by line. See docs/internals/testing.md.
 package main
 
 import (

@@ -1,5 +1,5 @@
 // Command kvdiff sends one random history to two etcd servers and compares every response field, error
-// code and message. Both must be empty single members, so that their revisions match. See docs/testing.md.
+// code and message. Both must be empty single members, so that their revisions match. See docs/internals/testing.md.
 package main
 
 import (

@@ -1,6 +1,6 @@
 // Command linearizable runs concurrent clients on a few keys, while the server may be killed and
 // restarted. porcupine then checks that the history is linearizable. It also checks that revisions follow
-// real time across all keys. See docs/testing.md.
+// real time across all keys. See docs/internals/testing.md.
 package main
 
 import (

@@ -1,7 +1,7 @@
 // Command reconnects writes, watches and keeps a lease through clientv3 while members are stopped, killed
 // and restarted. It also cancels some calls. It checks that every acknowledged write exists, that none was
 // applied twice, that a watcher saw each once and in order, and that the lease is alive. See
-// docs/testing.md.
+// docs/internals/testing.md.
 package main
 
 import (

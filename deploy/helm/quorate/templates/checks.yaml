@@ -34,7 +34,7 @@
   {{- end -}}
   {{- $was := dig "metadata" "annotations" "quorate/peers" "" . -}}
   {{- if not $was -}}
-    {{- fail (printf "the StatefulSet %s was created by another chart: remove it, keep its claims, and install this chart (docs/bitnami.md)" $name) -}}
+    {{- fail (printf "the StatefulSet %s was created by another chart: remove it, keep its claims, and install this chart (docs/reference/bitnami.md)" $name) -}}
   {{- end -}}
   {{- $peers := printf "%s://%s" (include "quorate.scheme" $) (include "quorate.domain" $) -}}
   {{- if and (dig "status" "readyReplicas" 0 .) (ne $was $peers) -}}

@@ -2,7 +2,7 @@
 // it.
 //
 // A watcher gets every matching change from its start revision on, exactly once, in order and in
-// whole revisions (W1 to W15 in docs/simulation.md). It is cancelled if compaction has removed
+// whole revisions (W1 to W15 in docs/internals/simulation.md). It is cancelled if compaction has removed
 // changes that it needs. If its client stops reading, the watcher keeps only the revision to resume
 // from, so it uses no further memory and does not slow down writers.
 //

@@ -190,7 +190,7 @@ const copyWaits = (name: string): Refusal =>
   refusal([
     `the files are installed, but ${name} does not start here, because it has run at another address at the same time. Do not continue with the other machines.`,
     `If this machine is a copy, leave the other one running, and see ${stagingPage}.`,
-    'If you meant to move the member, see "Declare a move" in docs/autopilot.md',
+    'If you meant to move the member, see "Declare a move" in docs/cluster.md',
   ]);
 
 /** Judges one observation of a member that was started `elapsedMs` ago. */

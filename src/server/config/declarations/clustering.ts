@@ -146,7 +146,7 @@ export const clusteringFlags = {
   /**
    * How much history is kept: a duration such as `1h`, a number of hours, or in mode `revision` a
    * number of revisions. 0 keeps all history, so the database grows until somebody compacts it. See
-   * [Space](../space.md).
+   * [Space](../capacity.md).
    */
   autoCompactionRetention: part(
     "auto-compaction-retention",

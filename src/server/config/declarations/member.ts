@@ -96,7 +96,7 @@ export const memberFlags = {
   // A negative value disables the quota.
   /**
    * The database size at which the member raises the alarm NOSPACE, and the cluster refuses puts. 0
-   * means 2 GiB. See [Space](../space.md).
+   * means 2 GiB. See [Space](../capacity.md).
    */
   quotaBackendBytes: field(
     "quota-backend-bytes",

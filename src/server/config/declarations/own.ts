@@ -3,7 +3,7 @@ import { field, part } from "./declare.ts";
 
 export const ownFlags = {
   /**
-   * The address of the [console](../console.md), on loopback unless it is shared. `etcd` serves it
+   * The address of the [console](../configuration.md#web-console), on loopback unless it is shared. `etcd` serves it
    * only with this flag. `quorate serve` serves it unless the value is `off`.
    */
   console: part("quorate-console", "string", "", "Address of the web console, or off."),
@@ -65,7 +65,7 @@ export const ownFlags = {
     "Maximum size of the database page cache.",
   ),
   /**
-   * The [memory budget](../overload.md#the-memory-budget) for client requests. 0 means a quarter of
+   * The [memory budget](../capacity.md#the-memory-budget) for client requests. 0 means a quarter of
    * the memory limit, from 64 to 320 MiB.
    */
   requestMemoryBytes: field(
@@ -75,7 +75,7 @@ export const ownFlags = {
     "Memory for client requests; 0 is automatic.",
   ),
   /**
-   * A YAML file of [limits for prefixes and users](../overload.md#limits-for-prefixes-and-users). A
+   * A YAML file of [limits for prefixes and users](../capacity.md#limits-for-prefixes-and-users). A
    * change needs no restart.
    */
   limitsFile: field(
@@ -85,13 +85,13 @@ export const ownFlags = {
     "YAML file of limits for prefixes and users.",
   ),
   /**
-   * A member with damaged files [repairs itself](../healing.md) from its peers. With `false` it
+   * A member with damaged files [repairs itself](../recovery.md#self-healing) from its peers. With `false` it
    * reports the damage and exits.
    */
   heals: field("quorate-heal", "bool", "true", "Repair damaged files from the other members."),
   /**
    * The members add, promote and remove each other until they match `--initial-cluster`. That flag
-   * must then list all desired members. See [Autopilot](../autopilot.md).
+   * must then list all desired members. See [Autopilot](../cluster.md#autopilot).
    */
   autopilot: part(
     "quorate-autopilot",
@@ -118,7 +118,7 @@ export const ownFlags = {
   ),
   /**
    * Declares that a member has moved away from one of these peer URLs, although it was seen running at
-   * both addresses. See [Declare a move](../autopilot.md#declare-a-move).
+   * both addresses. See [Declare a move](../cluster.md#declare-a-move).
    */
   autopilotMovedFrom: part(
     "quorate-autopilot-moved-from",
@@ -194,7 +194,7 @@ export const ownFlags = {
   ),
   /**
    * The member defragments by itself, and compacts history to clear the NOSPACE alarm. See
-   * [Space](../space.md).
+   * [Space](../capacity.md).
    */
   recoverSpace: part(
     "quorate-recover-space",
@@ -220,7 +220,7 @@ export const ownFlags = {
     "Enable auth, with root's password from this file.",
   ),
   /**
-   * The file of the [audit log](../audit.md), which records who changed what. Empty turns it off.
+   * The file of the [audit log](../history.md#audit-log), which records who changed what. Empty turns it off.
    */
   auditLog: part(
     "quorate-audit-log",

@@ -167,7 +167,7 @@ export const namesakeWait = ({ name, peerUrls }: Report, { member }: MemberObser
       `\`etcdctl member remove ${id64Hex(member.id)}\`. Otherwise stop it, or give it a unique name`,
   );
 
-const declareMove = 'see "Declare a move" in docs/autopilot.md';
+const declareMove = 'see "Declare a move" in docs/cluster.md';
 
 /**
  * Reports a copy of a member. Both machines show this advice, so it must never tell the operator to

@@ -110,7 +110,7 @@ function whenAlone(options: HealingOptions, part: DamagedPart): Record<string, s
   const lastResort = isLog
     ? ""
     : ". Without a backup, keep the files: `bbolt surgery` on a copy may save some of the data " +
-      '(see "A corrupted single member" in docs/healing.md)';
+      '(see "A corrupted single member" in docs/recovery.md)';
   return {
     reason: "it does not know of any other member",
     lost: isLog
