@@ -3,7 +3,7 @@ export const questions: Readonly<Record<string, string>> = {
   "add a node": "cluster",
   "change member IP address": "cluster",
   "how do I remove a member": "cluster",
-  "rolling upgrade": "cluster",
+  "rolling upgrade": "upgrade",
   "point in time recovery": "backup",
   "IAM policy": "backup",
   "backup to s3": "backup",

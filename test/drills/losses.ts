@@ -113,7 +113,9 @@ async function installByHand(site: Site): Promise<void> {
 async function failUpgrade(site: Site, machine: Machine): Promise<void> {
   await machine.paste(`rm -f ${releases.broken}.tar.gz`);
   site.copyArchive(releases.broken, machine);
-  const { isOk, output } = await machine.attempt(block("Upgrade 1", `release=${releases.broken}`));
+  const { isOk, output } = await machine.attempt(
+    block("Rolling upgrade 1", `release=${releases.broken}`),
+  );
   assert.ok(!isOk, output);
   assert.match(machine.journal, /this release does not start/);
 }

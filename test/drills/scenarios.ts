@@ -81,7 +81,7 @@ async function checkAccess(): Promise<void> {
 async function upgrade(): Promise<void> {
   for (const machine of machines) {
     site.copyArchive(releases.next, machine);
-    await machine.paste(block("Upgrade 1", `release=${releases.next}`));
+    await machine.paste(block("Rolling upgrade 1", `release=${releases.next}`));
     const isLast = machine === machines[2];
     await site.doctor(
       isLast ? /^versions +ok/m : /^warning: members run different versions: .*Quorate 98/m,

@@ -38,7 +38,7 @@ export function programNotes({ system }: InstallFacts): string[] {
   const notes: string[] = [];
   if (current.state === "known" && !current.value.isSameVersion)
     notes.push(
-      `The member keeps running the version in ${current.value.path}. docs/production.md says how to upgrade.`,
+      `The member keeps running the version in ${current.value.path}. docs/upgrade.md says how to upgrade.`,
     );
   if (missingLinks.length > 0)
     notes.push(
