@@ -32,12 +32,12 @@ after(() => browser.close());
 
 const visitsByView = new Map<string, number>();
 
-async function inspect(page: Page, picture?: string): Promise<void> {
+async function inspect(page: Page, state?: string, picture?: string): Promise<void> {
   await page.locator("[aria-busy=true]").first().waitFor({ state: "detached" });
   if (picture !== undefined) await screenshot(page, picture);
-  // axe takes as long as the steps, so it sees only the first visits of each view and dialog.
+  // axe takes as long as the steps, so it sees only the first visits of each view, state and dialog.
   const dialogs = await page.locator("dialog[open] :is(h1, h2, h3)").allTextContents();
-  const view = [page.viewportSize()?.width, /#\w*/.exec(page.url()), picture, dialogs].join();
+  const view = [page.viewportSize()?.width, /#\w*/.exec(page.url()), state, dialogs].join();
   const visits = visitsByView.get(view) ?? 0;
   if (visits < scaled(1)) await assertAccessible(page);
   visitsByView.set(view, visits + 1);
@@ -78,7 +78,8 @@ for (const { kind, colorScheme, width } of sampleOr(runs.slice(0, 1), [...runs])
           page.goto(
             `${testConsole.url}?${visits++}#${view}?${String(new URLSearchParams(settings))}`,
           ),
-        inspect: (picture?: string) => inspect(page, kind === "quorate" ? picture : undefined),
+        inspect: (state?: string, picture?: string) =>
+          kind === "quorate" ? inspect(page, state, picture) : inspect(page),
       };
       const steps = Object.entries({
         ...keySteps,
@@ -122,7 +123,7 @@ test("the leadership is handed over, and the console outlives the member that it
       [2, 1],
     );
     assert.equal(await page.getByText(/^3\.7\.\d+ \(Quorate \d/).count(), 2);
-    await inspect(page, "console-cluster");
+    await inspect(page, "three members");
     await press(button(card(page, `Member ${heir.name}`), "Make leader"));
     await confirm(page, "Transfer leadership");
     await sees(card(page, `Member ${heir.name}`), /^leader$/);

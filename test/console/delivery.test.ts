@@ -4,7 +4,7 @@ import { rmSync } from "node:fs";
 import { describe, test } from "node:test";
 import { op } from "../../src/client/index.ts";
 import type { ChangeSet } from "../../src/console/server/index.ts";
-import { assertAccessible, launchBrowser, openPage, screenshot } from "../browser.ts";
+import { assertAccessible, launchBrowser, openPage } from "../browser.ts";
 import { sampledKinds } from "../bulk.ts";
 import { type Kind, ServerProcess } from "../e2e/server-process.ts";
 import { Workspace } from "../operations/render-workspace.ts";
@@ -354,7 +354,6 @@ async function showsPromotion(kind: Kind): Promise<void> {
   await sees(page, "2 of 3 machines have this change.");
   await sees(row("web3"), "Its reload command fails");
   await assertAccessible(page);
-  await screenshot(page, "console-delivery");
   rmSync(space.path("down"));
   await sees(page, "3 of 3 machines have this change.");
   await fleet.kill(web2, "web2");

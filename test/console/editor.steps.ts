@@ -29,7 +29,7 @@ async function json(context: StepContext): Promise<void> {
   await page.keyboard.press("Backspace");
   await sees(dialog(page), "Valid JSON");
   await sees(dialog(page).locator("mark"), /^200$/);
-  await inspect("console-editor");
+  await inspect("editor");
   await press(button(dialog(page), "Compact"));
   await sees(field(page, "Value"), '"pool":200');
   await field(page, "Value").press("Control+Enter");
@@ -93,7 +93,7 @@ async function merge(context: StepContext): Promise<void> {
   await press(button(page, "Show secrets").first());
   await sees(page.locator(".theirs"), "password: new");
   assert.deepEqual(await theirAdditions(page), ["password: new"]);
-  await inspect("console-merge");
+  await inspect("merge");
   await press(button(page, "Merge both changes"));
   await sees(field(page, "Value"), "password: new");
   await button(page, "Merge both changes").waitFor({ state: "detached" });

@@ -20,8 +20,11 @@ export interface StepContext {
   readonly etcd: Etcd;
   readonly hasTimes: boolean;
   readonly go: (view: string, settings?: Record<string, string>) => Promise<unknown>;
-  /** Checks accessibility and narrow screens. With a name it takes a picture for the manual. */
-  readonly inspect: (picture?: string) => Promise<void>;
+  /**
+   * Checks accessibility and narrow screens. A named state is checked even if its view was checked
+   * before. `picture` names a screenshot for the manual.
+   */
+  readonly inspect: (state?: string, picture?: string) => Promise<void>;
 }
 
 const database = (host: string, pool: number): string =>
@@ -51,7 +54,7 @@ async function undo({ page, etcd, hasTimes, inspect }: StepContext): Promise<voi
   assert.equal(await culprit.locator("time").count(), hasTimes ? 1 : 0);
   if (hasTimes) await sees(page.getByRole("article").first(), "from 127.0.0.1");
   await sees(page, hasTimes ? "because authentication is off" : "because only Quorate");
-  await inspect("console-changes");
+  await inspect("changes", "console-changes");
   await button(culprit, "Undo").click();
   await sees(dialog(page), "This will change 2 keys");
   await dialog(page).getByText("Copy as").click();
@@ -91,7 +94,7 @@ async function edit({ page, etcd, go, inspect }: StepContext): Promise<void> {
   await press(link(page, "database"));
   await sees(page.locator(".value"), '"pool": 40');
   await card(page, "Revision 2").waitFor();
-  await inspect("console-keys");
+  await inspect("keys");
   await press(button(page, "YAML"));
   await sees(page.locator(".value"), "pool: 40");
   await press(button(page, "Edit"));

@@ -21,7 +21,7 @@ async function transaction({ page, etcd, go, inspect }: StepContext): Promise<vo
   await sees(dialog(page), /also changed 1 key .*\/ledger\/bob/);
   await sees(dialog(page), /1 key left out .*\/accounts\/lock/);
   await sees(dialog(page), "detached from lease");
-  await inspect("console-undo");
+  await inspect("undo");
   assert.ok(await button(dialog(page), "Undo").isDisabled());
   await field(page, "Undo the whole revision").press("Space");
   await field(page, "Include keys with leases").press("Space");

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { test } from "node:test";
 import type { Page } from "playwright-core";
-import { assertAccessible, launchBrowser, openPage, screenshot } from "../browser.ts";
+import { assertAccessible, launchBrowser, openPage } from "../browser.ts";
 import { sampleOr } from "../bulk.ts";
 import { Workspace } from "../operations/render-workspace.ts";
 import { type Office, startOffice } from "./office.ts";
@@ -40,7 +40,6 @@ async function promotes({ developer, releaser, url, state, isQuorate }: Scene): 
   assert.equal(releaser.url(), developer.url());
   await sees(releaser, isQuorate ? /^verified$/ : /^unverified$/);
   await inspect(releaser);
-  if (isQuorate) await screenshot(releaser, "team-request");
   await press(button(releaser, "Approve"));
   await sees(dialog(releaser), "Show the secrets before you approve");
   assert.ok(await button(dialog(releaser), "Approve").isDisabled());

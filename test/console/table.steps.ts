@@ -41,10 +41,10 @@ async function editsSeveral({ page, etcd, go, inspect }: StepContext): Promise<v
   await type(page, "db/pool", "20");
   await type(page, "origins", '["shop.example.com", "example.com"]');
   await sees(page, "2 unsaved changes");
-  await inspect("console-table");
+  await inspect("table");
   await page.keyboard.press("Enter");
   await sees(dialog(page), "origins will be text and not a list");
-  await inspect("console-types");
+  await inspect("types");
   await press(button(dialog(page), "Keep the type"));
   await button(dialog(page), "Keep the type").waitFor({ state: "detached" });
   await confirm(page, "Save");
@@ -86,7 +86,7 @@ async function showsFile({ page, etcd, inspect }: StepContext): Promise<void> {
   await sees(page.getByRole("list", { name: "Warnings" }), "/orders/common/currencies");
   await sees(file, "pool: 30");
   assert.doesNotMatch(await page.content(), /hush/);
-  await inspect("console-file");
+  await inspect("file");
   await press(button(page, "properties"));
   await press(button(page, "Show 1 secret"));
   await sees(file, "db.password=hush-hush");

@@ -68,9 +68,9 @@ function startApplication(endpoint: string) {
   };
 }
 
-async function inspect(page: Page, picture: string): Promise<void> {
+async function inspect(page: Page, picture?: string): Promise<void> {
   await page.locator("[aria-busy=true]").first().waitFor({ state: "detached" });
-  await screenshot(page, picture);
+  if (picture !== undefined) await screenshot(page, picture);
   await assertAccessible(page);
 }
 
@@ -109,7 +109,7 @@ async function editsInTable(page: Page, root: Etcd): Promise<void> {
     await field(page, `Value of ${key}`).fill(text);
   }
   await sees(page, (await hasAuthors(root)) ? "by root" : "Changes have no author");
-  await inspect(page, "team-edit");
+  await inspect(page);
   await press(button(page, "Review and save"));
   await confirm(page, "Save");
   if (await hasAuthors(root)) await sees(page.getByRole("table"), "by developer");
@@ -126,7 +126,7 @@ async function showsAuthors(page: Page, root: Etcd): Promise<void> {
     await sees(await cardOf("prod/settings"), "by releaser");
     await sees(await cardOf("staging/settings"), "by developer");
   } else await sees(page, "Changes have no author");
-  await inspect(page, "team-authors");
+  await inspect(page);
   await page.close();
 }
 
@@ -151,7 +151,7 @@ async function releases(
   await showsAuthors(await open("changes"), root);
   await press(button(page, "Undo"));
   await sees(dialog(page).locator(".added"), "hello");
-  await inspect(page, "team-rollback");
+  await inspect(page);
   await confirm(page, "Undo");
   await greets("hello");
   await page.close();
@@ -177,7 +177,7 @@ async function namesStayText(page: Page, root: Etcd, endpoint: string): Promise<
 async function onlyReads(page: Page, url: string): Promise<void> {
   await sees(card(page, "run/prod/instances"), "3 instances");
   await sees(card(page, "run/prod/scheduler"), "waiting 2");
-  await inspect(page, "team-services");
+  await inspect(page);
   await page.goto(`${url}?reloaded#keys?key=prod/settings`);
   await sees(page.locator(".value"), "hello");
   await card(page, "Revision 5").waitFor();

@@ -28,6 +28,8 @@ export const questions: Readonly<Record<string, string>> = {
   defrag: "space",
   "prometheus alerts": "monitoring",
   "accidentally deleted a key": "history",
+  "audit log": "history",
+  "rename a prefix": "configuration",
   "rollback to etcd": "migration",
   "share a cluster between teams": "security",
   "clock jump": "troubleshooting",

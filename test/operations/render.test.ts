@@ -244,11 +244,11 @@ test("a file keeps its ACL, or a warning says that it may not", { skip: lacksAcl
   assert.match(await space.run('PATH="$PWD:$PATH" quorate render app/ -o a.env'), /has an ACL/);
 });
 
-test("the guide's recipe applies NODE_OPTIONS to the program only", async () => {
+test("the manual's recipe applies NODE_OPTIONS to the program only", async () => {
   await using space = new Workspace(server.endpoint);
   await etcd.put("prod/port", "80");
   space.write("preload.cjs", 'console.log("preloaded")');
   space.write("app.js", "console.log(process.env.APP_PORT)");
-  const script = `export NODE_OPTIONS='-r ./preload.cjs'; ${recipe("NODE_OPTIONS")}`;
+  const script = `export NODE_OPTIONS='-r ./preload.cjs'; ${recipe("NODE_OPTIONS", "docs/reference/render.md")}`;
   assert.equal(await space.run(script), "preloaded\n80\n");
 });
