@@ -6,7 +6,14 @@ import { anchorOf } from "./markdown.ts";
 import { options, searchOptions, sectionsOf } from "./search.ts";
 import settings from "./settings.json";
 
-const { base, outDir, sidebar } = settings;
+const { base, outDir, sidebar, forwardingPages } = settings;
+
+/** A forwarding page would only push the text that it links to down the list of hits. */
+function searchedSections(file) {
+  const path = file.replaceAll("\\", "/");
+  if (forwardingPages.some((page) => path.endsWith(`/${page}`))) return [];
+  return sectionsOf(readFileSync(file, "utf8"));
+}
 
 /** Makes pages mean what they mean on GitHub: Vue evaluates nothing in them. */
 function plainMarkdown(markdown) {
@@ -57,7 +64,8 @@ export default defineConfig({
     logo: { src: "/icon.svg", alt: "" },
     nav: [
       { text: "Start", link: "/docs/start" },
-      { text: "Manual", link: "/docs/" },
+      { text: "Guides", link: "/docs/" },
+      { text: "Reference", link: "/docs/reference/" },
       { text: "Flags", link: "/docs/reference/flags" },
       { text: "Playground", link: "/playground/index.html", target: "_self" },
     ],
@@ -70,7 +78,7 @@ export default defineConfig({
         miniSearch: {
           options,
           searchOptions,
-          _splitIntoSections: (file) => sectionsOf(readFileSync(file, "utf8")),
+          _splitIntoSections: searchedSections,
         },
       },
     },

@@ -25,7 +25,7 @@ test("every job gets one result, and the configuration follows", async (t) => {
     t.after(() => child.kill("SIGKILL"));
     return child;
   };
-  for (const file of ["worker.mjs", "config.mjs"]) project.paste("client-examples.md", file);
+  for (const file of ["worker.mjs", "config.mjs"]) project.paste("client.md", file);
   project.link("zod");
   const [doomed, survivor, config] = [
     start("worker.mjs"),

@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { projectRoot } from "../project-root.ts";
 import { checkExamples } from "./page-examples.ts";
 
-for (const page of ["client.md", "reference/client.md", "from-etcd3.md"]) {
+for (const page of ["client.md", "reference/client.md", "reference/from-etcd3.md"]) {
   test(`the examples of ${page} print what it says`, () =>
     checkExamples(readFileSync(join(projectRoot, "docs", page), "utf8")));
 }

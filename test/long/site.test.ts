@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { after, test, type TestContext } from "node:test";
 import type { BrowserContextOptions, Page } from "playwright-core";
 import { scenes } from "../../src/playground/scenes/index.ts";
-import { readIndex } from "../../tools/manual/index-page.ts";
+import { guidesIndex, maintainersIndex, referenceIndex, sectionsOfIndex } from "../../tools/manual/index-page.ts";
 import { serveSite } from "../../tools/manual/serve-site.ts";
 import { root } from "../../tools/manual/site-tools.ts";
 import { launchBrowser, openPage } from "../browser.ts";
@@ -89,13 +89,30 @@ test("every link and picture of every page leads to a file and an anchor of the 
   assert.deepEqual([...faults], []);
 });
 
-test("the sidebar has every page, and search finds a flag, an error and a command", async (t) => {
+const titlesIn = (indexPage: string): string[] =>
+  sectionsOfIndex(indexPage).flatMap(({ entries }) => entries.map(({ title }) => title));
+
+test("the list of scenes links to each scene in the playground", () => {
+  const text = readFileSync(join(folder, "docs/start.html"), "utf8");
+  for (const { id } of scenes) assert.ok(text.includes(`playground/index.html#${id}"`), id);
+});
+
+test("the sidebar has every page but shows only the guides, and search finds a flag, an error and a command", async (t) => {
   const page = await visit(t, "", { viewport: { width: 1440, height: 1000 } });
   await screenshot(page, "wide");
-  assert.deepEqual(
-    await page.locator(".VPSidebar a .text").allTextContents(),
-    readIndex().flatMap(({ entries }) => entries.map(({ title }) => title)),
-  );
+  const links = page.locator(".VPSidebar a .text");
+  assert.deepEqual(await links.allTextContents(), [
+    ...titlesIn(guidesIndex),
+    "Reference",
+    ...titlesIn(referenceIndex),
+    "For maintainers",
+    ...titlesIn(maintainersIndex),
+  ]);
+  assert.deepEqual(await links.filter({ visible: true }).allTextContents(), [
+    ...titlesIn(guidesIndex),
+    "Reference",
+    "For maintainers",
+  ]);
   for (const [words, target] of [
     ["snapshot-catchup-entries", "flags.html#--snapshot-catchup-entries"],
     ["required revision has been compacted", "troubleshooting.html"],
@@ -141,9 +158,9 @@ test("the site follows the system's dark mode, and a diagram's link opens its sc
 test("on a phone, pages fit the width and the menu leads to others", async (t) => {
   const page = await visit(t, "", { viewport: { width: 375, height: 740 } });
   await page.getByRole("button", { name: "Menu" }).click();
-  await page.locator(".VPSidebar").getByRole("link", { name: "Start here" }).click();
+  await page.locator(".VPSidebar").getByRole("link", { name: "First steps" }).click();
   await page.getByRole("heading", { name: "Put, get" }).waitFor();
-  for (const name of ["index", "docs/concepts", "docs/limits", "docs/reference/flags"]) {
+  for (const name of ["index", "docs/concepts", "docs/reference/limits", "docs/reference/flags"]) {
     await goTo(page, `${name}.html`);
     assert.equal(await page.evaluate("document.documentElement.scrollWidth"), 375, name);
     await screenshot(page, `narrow-${name.split("/").at(-1)}`);

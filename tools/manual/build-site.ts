@@ -12,9 +12,10 @@ import {
 } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { readIndex } from "./index-page.ts";
+import { forwardingPages } from "./index-page.ts";
+import { sidebar } from "./sidebar.ts";
 import { installSiteTools, root } from "./site-tools.ts";
-import { sitePathOf, stagePages } from "./stage-pages.ts";
+import { stagePages } from "./stage-pages.ts";
 
 const { values: options } = parseArgs({
   options: {
@@ -63,12 +64,7 @@ async function build(folder: string, outDir: string): Promise<void> {
   }
   // Otherwise Vite would read the repository's tsconfig.json, which is too new for it.
   writeFileSync(join(folder, "tsconfig.json"), "{}");
-  const sidebar = readIndex().map(({ title, entries }) => ({
-    text: title,
-    collapsed: title === "Internals",
-    items: entries.map(({ title: text, path }) => ({ text, link: `/${sitePathOf(path)}` })),
-  }));
-  const settings = { base: options.base, outDir, sidebar };
+  const settings = { base: options.base, outDir, sidebar: sidebar(), forwardingPages };
   writeFileSync(join(folder, ".vitepress/settings.json"), JSON.stringify(settings));
   node(vitepress, "build", folder);
 }

@@ -3,12 +3,10 @@ import { readFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import { root } from "./site-tools.ts";
 
-/** The guides, the reference, and the pages for maintainers. */
-export const indexPages = [
-  "docs/README.md",
-  "docs/reference/README.md",
-  "docs/internals/README.md",
-];
+export const guidesIndex = "docs/README.md";
+export const referenceIndex = "docs/reference/README.md";
+export const maintainersIndex = "docs/internals/README.md";
+export const indexPages = [guidesIndex, referenceIndex, maintainersIndex];
 
 /** Released programs print these addresses. Each page only links to its text, and no index lists it. */
 export const forwardingPages = [
@@ -26,7 +24,7 @@ export interface Section {
 }
 
 /** Each heading that has a table is a section, and each row that begins with a link is a page. */
-function sectionsOf(indexPage: string): Section[] {
+export function sectionsOfIndex(indexPage: string): Section[] {
   const [, ...parts] = readFileSync(join(root, indexPage), "utf8").split(/^#{2,3} /m);
   return parts
     .map((part) => ({
@@ -41,4 +39,4 @@ function sectionsOf(indexPage: string): Section[] {
     .filter(({ entries }) => entries.length > 0);
 }
 
-export const readIndex = (): Section[] => indexPages.flatMap(sectionsOf);
+export const readIndex = (): Section[] => indexPages.flatMap(sectionsOfIndex);

@@ -46,12 +46,12 @@ function indexedTerms(term: string, field?: string): string[] {
   return [...new Set([...variants(stemmed), ...pairs])];
 }
 
-/** Guides come first, then the reference, then the pages for contributors. */
+/** Guides come first, then the reference, then the pages for maintainers. The indexes are left out. */
 function boostDocument(id: string): number {
-  if (/#clean-up$|docs\/#/.test(id)) return 0;
+  if (/#clean-up$|(docs|reference|internals)\/#/.test(id)) return 0;
   if (/\/adr\/|CHANGELOG|\/api-/.test(id)) return 0.2;
-  if (/\/internals\/|\/(ARCHITECTURE|simulation|writing)\./.test(id)) return 0.3;
-  return /\/reference\/|\/testing\./.test(id) ? 0.5 : 1;
+  if (/\/internals\/|\/ARCHITECTURE\./.test(id)) return 0.3;
+  return id.includes("/reference/") ? 0.5 : 1;
 }
 
 export interface Section {

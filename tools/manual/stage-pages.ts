@@ -25,12 +25,13 @@ export function stagePages(folder: string): void {
   function relink(page: string, target: string, title: string | undefined): string {
     const from = posix.dirname(page);
     const [file = ""] = target.split("#");
-    if (isExternal(target) || file === "") return target;
-    const path = posix.join(from, file);
-    // As Markdown, such a link leads to the page about the playground. On the site it opens the scene.
-    if (path === "docs/start.md" && title?.startsWith("#")) {
+    if (isExternal(target)) return target;
+    // As Markdown, such a link leads to the list of the playground's scenes. On the site it opens one.
+    if (target.endsWith("#scenes") && title?.startsWith("#")) {
       return `${posix.relative(from, "playground/index.html")}${title}`;
     }
+    if (file === "") return target;
+    const path = posix.join(from, file);
     if (path.endsWith(".md")) {
       pages.add(path);
       return sitePathOf(target);

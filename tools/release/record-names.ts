@@ -1,4 +1,4 @@
-// Records what a release offers: exports, flags, commands, metrics and the client's examples.
+// Records what a release offers: exports, flags, commands, metrics, addresses in the manual and the client's examples.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -6,13 +6,19 @@ import { join } from "node:path";
 import { program } from "../../src/cli/quorate/program.ts";
 import { Command } from "../../src/io/command-line/command.ts";
 import { examplesOf } from "../../test/client/page-examples.ts";
+import { printedAddresses } from "../manual/addresses.ts";
 
 const declarations = {
   quorate: "index",
   "quorate/client": "client/index",
   "quorate/testing": "testing/index",
 };
-const examplePages = ["client", "reference/client", "from-etcd3"];
+/** The page in docs/ that each file of examples comes from. */
+const examplePages = {
+  "client.examples.txt": "client.md",
+  "reference-client.examples.txt": "reference/client.md",
+  "from-etcd3.examples.txt": "reference/from-etcd3.md",
+};
 
 function exportsOf(text: string): string[] {
   assert.doesNotMatch(text, /^export (type )?\*/m, "an entry point must name its exports");
@@ -55,8 +61,8 @@ export function recordNames(installed: string, folder: string): void {
   write("flags.txt", (help.stdout + help.stderr).match(/(?<=^\s*)--quorate-[\w-]+/gm));
   write("commands.txt", commandLines(new Command(program)));
   write("metrics.txt", read("docs/reference/metrics.md").match(/(?<=^\| `)quorate_\w+(?=`)/gm));
-  for (const page of examplePages) {
-    const file = join(folder, `${page.replace("/", "-")}.examples.txt`);
-    writeFileSync(file, `${examplesOf(read(`docs/${page}.md`)).join("\n\n")}\n`);
+  write("addresses.txt", printedAddresses());
+  for (const [file, page] of Object.entries(examplePages)) {
+    writeFileSync(join(folder, file), `${examplesOf(read(`docs/${page}`)).join("\n\n")}\n`);
   }
 }
