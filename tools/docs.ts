@@ -86,9 +86,7 @@ const listed = new Set([
 for (const page of pages) {
   if (!page.startsWith("docs/") || /^docs\/adr\/\d/.test(page)) continue;
   if (!listed.has(page))
-    found.push(
-      `${page}: add a row to one of ${indexPages.join(", ")}; they make the site's sidebar`,
-    );
+    found.push(`${page}: add it to one of ${indexPages.join(", ")}; they make the site's sidebar`);
 }
 
 const decisions = readFileSync("docs/adr/README.md", "utf8");

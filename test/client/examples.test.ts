@@ -1,4 +1,4 @@
-// Runs the programs of docs/client.md on the built package while members and a worker are killed.
+// Runs the long-running programs of the client's pages on the built package while members and a worker are killed.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -25,7 +25,8 @@ test("every job gets one result, and the configuration follows", async (t) => {
     t.after(() => child.kill("SIGKILL"));
     return child;
   };
-  for (const file of ["worker.mjs", "config.mjs"]) project.paste("client.md", file);
+  project.paste("client.md", "worker.mjs");
+  project.paste("reference/client.md", "config.mjs");
   project.link("zod");
   const [doomed, survivor, config] = [
     start("worker.mjs"),

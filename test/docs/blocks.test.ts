@@ -9,7 +9,7 @@ import { isLeftOut, isSavedFile, userPages } from "./shell-page.ts";
 
 /** The blocks of a page that another test than commands.test.ts runs, by their language. */
 const runElsewhere: readonly { page: string; language: string; test: string }[] = [
-  { page: "README.md", language: "js", test: "test/package/install.test.ts" },
+  { page: "docs/client.md", language: "js", test: "test/package/install.test.ts" },
   { page: "docs/client.md", language: "ts", test: "test/client/pages.test.ts" },
   { page: "docs/client.md", language: "js", test: "test/client/guide-service.test.ts" },
   { page: "docs/reference/from-etcd3.md", language: "ts", test: "test/client/pages.test.ts" },
@@ -17,6 +17,7 @@ const runElsewhere: readonly { page: string; language: string; test: string }[] 
   { page: "docs/reference/client.md", language: "js", test: "test/docs/programs.test.ts" },
   { page: "docs/reference/from-etcd3.md", language: "js", test: "test/docs/programs.test.ts" },
   { page: "docs/client.md", language: "js", test: "test/client/examples.test.ts" },
+  { page: "docs/reference/client.md", language: "js", test: "test/client/examples.test.ts" },
   { page: "docs/test-your-program.md", language: "js", test: "test/client/recipes.test.ts" },
 ];
 
@@ -51,9 +52,11 @@ function faultOf(page: string, block: Fence, all: readonly Fence[]): string | un
     other.line > block.line &&
     other.body.includes(remark);
   if (isSavedFile(block) && all.some(isUsed)) return undefined;
-  const other = runElsewhere.find((each) => each.page === page && each.language === language);
-  const code = other === undefined ? "" : read(other.test);
-  if (code.includes(basename(page)) && code.includes(remark)) return undefined;
+  const tests = runElsewhere
+    .filter((each) => each.page === page && each.language === language)
+    .map((each) => read(each.test));
+  if (tests.some((code) => code.includes(basename(page)) && code.includes(remark)))
+    return undefined;
   return "no test runs this block; see docs/internals/writing.md";
 }
 

@@ -8,7 +8,12 @@ import { join } from "node:path";
 import { after, test, type TestContext } from "node:test";
 import type { BrowserContextOptions, Page } from "playwright-core";
 import { scenes } from "../../src/playground/scenes/index.ts";
-import { guidesIndex, maintainersIndex, referenceIndex, sectionsOfIndex } from "../../tools/manual/index-page.ts";
+import {
+  guidesIndex,
+  maintainersIndex,
+  referenceIndex,
+  sectionsOfIndex,
+} from "../../tools/manual/index-page.ts";
 import { serveSite } from "../../tools/manual/serve-site.ts";
 import { root } from "../../tools/manual/site-tools.ts";
 import { launchBrowser, openPage } from "../browser.ts";

@@ -67,14 +67,20 @@ for (const version of nodeVersions) {
   });
 }
 
-test("the README's program prints what the README says and ends, on the oldest Node", async () => {
-  const readme = readFileSync(join(installed, "node_modules/quorate/README.md"), "utf8");
-  const [, code = "", prints] = /^```js\n([^]*?)^```\n\n```text\n([^]*?)^```/m.exec(readme) ?? [];
+const packedPage = (page: string): string =>
+  readFileSync(join(installed, "node_modules/quorate", page), "utf8");
+
+test("the client's first program prints what its page says and ends, on the oldest Node", async () => {
+  const example = /^```js hello\.mjs\n([^]*?)^```\n\n```text\n([^]*?)^```/m;
+  const [, code = "", prints] = example.exec(packedPage("docs/client.md")) ?? [];
   await using server = await ServerProcess.start({ kind: "quorate" });
   writeFileSync(join(installed, "hello.mjs"), code.replace("127.0.0.1:2379", server.endpoint));
   const path = nodeFolder(nodeVersions[0]);
   assert.equal(run("node", ["hello.mjs"], { cwd: installed, path }), prints);
-  for (const [, link = ""] of readme.matchAll(/\]\((?!https?:)([^)#]+)/g)) {
+});
+
+test("every file that the README links to is packed", () => {
+  for (const [, link = ""] of packedPage("README.md").matchAll(/\]\((?!https?:)([^)#]+)/g)) {
     assert.ok(existsSync(join(installed, "node_modules/quorate", link)), `${link} is packed`);
   }
 });

@@ -23,13 +23,13 @@ export interface Section {
   readonly entries: readonly { readonly title: string; readonly path: string }[];
 }
 
-/** Each heading that has a table is a section, and each row that begins with a link is a page. */
+/** Each table row or list item that begins with a link is a page, and the heading above it is its section. */
 export function sectionsOfIndex(indexPage: string): Section[] {
   const [, ...parts] = readFileSync(join(root, indexPage), "utf8").split(/^#{2,3} /m);
   return parts
     .map((part) => ({
       title: part.slice(0, part.indexOf("\n")),
-      entries: [...part.matchAll(/^\| \[([^\]]+)\]\(([^)#]+\.md)\) \|/gm)].map(
+      entries: [...part.matchAll(/^[|-] \[([^\]]+)\]\(([^)#]+\.md)\)/gm)].map(
         ([, title = "", target = ""]) => ({
           title: title.replaceAll("`", ""),
           path: posix.join(posix.dirname(indexPage), target),

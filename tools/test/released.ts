@@ -36,7 +36,14 @@ const selfChecks = [
   { file: "test/operations/alerts.test.ts", test: "every alert fires in some scenario" },
 ];
 /** The release's tests read its manual with its own tools/manual, which knows that manual's indexes. */
-const fromRelease = ["test", "docs", "tools/manual", "examples", "README.md", "src/testing/index.test.ts"];
+const fromRelease = [
+  "test",
+  "docs",
+  "tools/manual",
+  "examples",
+  "README.md",
+  "src/testing/index.test.ts",
+];
 const downloaded = ["node_modules", "runtime/node_modules", "site/node_modules"];
 const folder = join(root, ".cache/released-tests");
 
