@@ -37,16 +37,16 @@ function checkReference(file: string, name: string | undefined): string | undefi
   return isThere ? undefined : `no ${name} in ${path}`;
 }
 
-/** Two pages are left out: conformance names what only etcd has, and releasing has placeholders. */
+/** One page is left out: releasing has placeholders. */
 const isForMaintainers = (page: string): boolean =>
-  /^(CONTRIBUTING|docs\/(ARCHITECTURE|adr|internals\/(?!conformance|releasing)))/.test(page);
+  /^(CONTRIBUTING|docs\/(ARCHITECTURE|adr|internals\/(?!releasing)))/.test(page);
 const sources = filesMatching(
   "{src,sim,test,tools,bench,bin,proto}/**/*.{ts,tsx,mjs,sh,go,c,proto}",
 ).filter((file) => file !== "tools/docs.ts");
 const words = new Set(sources.flatMap((file) => readFileSync(file, "utf8").match(/\w+/g) ?? []));
-/** Names of other projects, folders that a run makes, and a pattern. */
+/** Names of other projects, such as etcd's tests, folders that a run makes, and a pattern. */
 const notInCode =
-  /^(actionlint|log_unstable\.go|pkijs|pread|x\.fuzz\.ts|site\/dist|bench\/results|(member|quorate)\/.*)$/;
+  /^(actionlint|log_unstable\.go|pkijs|pread|threadcreate|(common\/)?Test[A-Z]\w+|x\.fuzz\.ts|site\/dist|bench\/results|(member|quorate)\/.*)$/;
 
 /** Checks a code span that is a file's name, a folder, or a name such as `Store.put()` or `CI=true`. */
 function checkName(span: string): string | undefined {

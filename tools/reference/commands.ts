@@ -159,13 +159,13 @@ export const commandPages = (): Record<string, string> => ({
   "etcdctl.md": programPage(
     etcdctl,
     "`etcdctl` reads and writes keys, and manages members and users. It works with any etcd.\n" +
-      "[Compatibility](../compatibility.md#etcdctl) lists how it differs from Go's.",
+      "[Differences from etcd](../compatibility.md#etcdctl) lists how it differs from Go's.",
     globalFlags(etcdctl, "ETCDCTL"),
   ),
   "etcdutl.md": programPage(
     etcdutl,
     "`etcdutl` works on snapshots and on the files of stopped members.\n" +
-      "[Compatibility](../compatibility.md#etcdutl) lists how it differs from Go's.",
+      "[Differences from etcd](../compatibility.md#etcdutl) lists how it differs from Go's.",
     globalFlags(etcdutl),
   ),
 });

@@ -33,7 +33,7 @@ const places: readonly Place[] = [
   { of: "quorate", files: pages, before: "quorate[-:.]" },
   { of: "quorate", files: ["README.md"], before: "This is version " },
   { of: "etcd", files: pages, before: "[:` ]", after: String.raw`-quorate\.|-0\x60` },
-  { of: "etcd", files: ["docs/compatibility.md"], before: "^# Compatibility with etcd " },
+  { of: "etcd", files: ["docs/compatibility.md"], before: "^# Differences from etcd " },
   { of: "etcd", files: ["docs/internals/testing.md"], before: "builds etcd " },
   { of: "etcd", files: ["docs/openapi.json"], before: '^    "version": "' },
 ];
