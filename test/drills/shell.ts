@@ -8,7 +8,7 @@ import { projectRoot } from "../project-root.ts";
 
 /** By the heading of their section and their place in it, such as "A full disk 2". */
 const blocks = new Map<string, ReturnType<typeof fencesOf>[number]>(
-  ["production", "upgrade", "recovery", "recovery-by-hand", "shared-console", "reference/setup"]
+  ["production", "upgrade", "recovery", "shared-console", "reference/setup"]
     .flatMap((page) =>
       readFileSync(join(projectRoot, `docs/${page}.md`), "utf8").split(/^#{1,3} /m),
     )

@@ -144,7 +144,9 @@ export class Site {
     await untilTrue(`the doctor says ${wanted.join(" and ")}`, async () => {
       // Each silent machine costs a timeout, so it begins short.
       const timeout = `export ETCDCTL_COMMAND_TIMEOUT=${Math.min(seconds++, 10)}s`;
-      ({ output } = await this.workstation.attempt(`${timeout}\n${block("Disaster recovery 1")}`));
+      ({ output } = await this.workstation.attempt(
+        `${timeout}\n${block("Start with the doctor 1")}`,
+      ));
       return wanted.every((one) => (one instanceof RegExp ? one.test(output) : one(output)));
     }).catch((error: unknown) => assert.fail(`${String(error)}\n${output}`));
     return output;

@@ -10,12 +10,12 @@ import { test } from "node:test";
 import { projectRoot } from "../project-root.ts";
 import { waitMsMax } from "../wait-limit.ts";
 
-const page = ["recovery-by-hand.md", "backup.md"]
+const page = ["recovery.md", "backup.md"]
   .map((name) => readFileSync(join(projectRoot, "docs", name), "utf8"))
   .join("");
 const blocks = new Map<string, string>(
-  page.split(/^##? /m).flatMap((section) => {
-    const found = [...section.matchAll(/^```sh.*test\/long.*\n([^]*?)^```$/gm)];
+  page.split(/^#{1,3} /m).flatMap((section) => {
+    const found = [...section.matchAll(/^```sh.*test\/long\/recovery.*\n([^]*?)^```$/gm)];
     return found.map(([, body], at) => [`${section.split("\n")[0]} ${at + 1}`, body!] as const);
   }),
 );
