@@ -75,7 +75,7 @@ for (const file of filesMatching("src/*/*/index.ts")) {
     found.push(`${file}: a module's entry point begins with a comment on what the module is for`);
 }
 
-// A row of a limit names its constants only in a comment: <!-- FILE: NAME NAME -->.
+// A row of a limit names its constants only in a comment: <!-- FILE: NAME NAME; FILE: NAME -->.
 const limitRows = ["docs/reference/limits.md", "docs/internals/limits.md"].flatMap((page) =>
   readFileSync(page, "utf8")
     .split("\n")
@@ -85,13 +85,14 @@ for (const { line, position } of limitRows) {
   if (/`[^`]+\.tsx?`/.test(line)) {
     found.push(`${position}: name no file in the text; end the row with <!-- FILE: NAME -->`);
   }
-  const [, file, names = ""] = /<!-- (\S+): ([\w ]+) -->/.exec(line) ?? [];
-  if (file === undefined) continue;
-  const path = `src/${file}`;
-  const code = existsSync(path) ? readFileSync(path, "utf8") : "";
-  for (const name of names.split(" ")) {
-    const stated = new RegExp(String.raw`\b(const ${name}\b|${name}\??:|${name} =)`);
-    if (!stated.test(code)) found.push(`${position}: there is no ${name} in ${path}`);
+  const [, comment = ""] = /<!-- (.+) -->/.exec(line) ?? [];
+  for (const [, file, names = ""] of comment.matchAll(/(\S+): ([\w ]+)/g)) {
+    const path = `src/${file}`;
+    const code = existsSync(path) ? readFileSync(path, "utf8") : "";
+    for (const name of names.split(" ")) {
+      const stated = new RegExp(String.raw`\b(const ${name}\b|${name}\??:|${name} =)`);
+      if (!stated.test(code)) found.push(`${position}: there is no ${name} in ${path}`);
+    }
   }
 }
 
