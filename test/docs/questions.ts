@@ -21,6 +21,8 @@ export const questions: Readonly<Record<string, string>> = {
   "hardware requirements": "reference/setup",
   mTLS: "security",
   RBAC: "security",
+  "differences from etcd": "compatibility",
+  "tail latency": "performance",
   "rotate certificates": "security",
   "forgot root password": "security",
   "disaster recovery": "recovery",
