@@ -1,6 +1,6 @@
 // All guesses about the folders and install records of release 0.5.0, which recorded no versions. The ordinary
 // rules need none of this once a folder has a history.json and a machine has installed one of its files.
-// docs/promises.md says how long these guesses are kept.
+// docs/upgrade.md says how long these guesses are kept.
 import { backdatedMs } from "./file-facts.ts";
 import type { Draft } from "./folder/draft.ts";
 import type { Slot } from "./install/facts.ts";
