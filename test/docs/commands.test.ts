@@ -40,7 +40,7 @@ test(
   async (t) => {
     await using terminal = new Terminal();
     const before = (await terminal.type(leftovers))().stdout;
-    const chosen = process.env.QUORATE_PAGES?.split(" ");
+    const chosen = process.env["QUORATE_PAGES"]?.split(" ");
     const pages = (chosen ?? userPages()).filter((each) => blocksOf(each).length > 0);
     for (const page of pages) {
       let isFollowed = false;
