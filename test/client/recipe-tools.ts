@@ -23,7 +23,11 @@ export const whyNoPytest = (): string | false =>
   "needs Python with pip and pytest";
 
 /** Installs a Python package unless it is there, and returns the directory for PYTHONPATH. */
-function pythonPackage(name: string, version: string): string {
+function pythonPackage(
+  name: string,
+  version: string,
+  dependencies: readonly string[] = [],
+): string {
   const folder = join(projectRoot, `.cache/tools/${name}-${version}`);
   const args = [
     "-m",
@@ -32,6 +36,7 @@ function pythonPackage(name: string, version: string): string {
     "--no-compile",
     `--target=${folder}`,
     `${name}==${version}`,
+    ...dependencies,
   ];
   if (!existsSync(folder)) execFileSync("python3", args, { stdio: "pipe" });
   return folder;
@@ -39,7 +44,15 @@ function pythonPackage(name: string, version: string): string {
 
 export const pythonClient = (): string => pythonPackage("etcd3gw", "2.7.0");
 
-export const pydantic = (): string => pythonPackage("pydantic-settings", "2.17.0");
+export const pydantic = (): string =>
+  pythonPackage("pydantic-settings", "2.17.0", [
+    "annotated-types==0.9.0",
+    "pydantic==2.14.4",
+    "pydantic-core==2.50.5",
+    "python-dotenv==1.2.5",
+    "typing-extensions==4.16.0",
+    "typing-inspection==0.4.5",
+  ]);
 
 export const pythonParsers = (): string =>
   [pythonPackage("PyYAML", "6.0.3"), pythonPackage("python-dotenv", "1.2.2")].join(":");
