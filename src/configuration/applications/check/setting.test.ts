@@ -89,6 +89,10 @@ test("for variables and properties, the schema's names are mapped as render maps
     ["db/pool-size", "0", "must be an integer from 1 to 100"],
     ["LIMITS_BIG_CORP", "x", "must be an integer"],
     ["DB_OTHER", "1", noRule],
+    ["DB__POOL_SIZE", "5", "passed"],
+    ["DB__POOL_SIZE", "ten", "must be an integer from 1 to 100"],
+    ["DB_POOL__SIZE", "5", noRule],
+    ["LIMITS__BIG", "x", "must be an integer"],
     ["LEVEL_NAME", "1", "is not a known setting"],
     ["RETRYS", "1", "is not a known setting. Did you mean retries?"],
   ];

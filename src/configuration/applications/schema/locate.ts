@@ -98,6 +98,9 @@ class FlatSearch {
   /** A declared name is preferred to an entry of a map. */
   search(place: Place, words: readonly string[]): Location {
     if (words.length === 0) return { kind: "found", place };
+    // Pydantic and .NET put two underscores between the levels, as in `DB__POOL`.
+    if (place.parent !== undefined && words[0] === "" && words.length > 1)
+      return this.search(place, words.slice(1));
     if (hasType(place.rules, "array") && isIndex(words[0]!)) return this.#searchItem(place, words);
     if (!allowsType(place.rules, "object")) return { kind: "below-value", place };
     this.#stepsLeft -= words.length;
