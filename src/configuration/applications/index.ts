@@ -23,7 +23,7 @@ export {
   readApplication,
   readApplications,
 } from "./list.ts";
-export { settingNameOf } from "./naming.ts";
+export { markRuleOf } from "./marks.ts";
 export type { ReadAtOptions, ReadOptions } from "./read-options.ts";
 export { differsOnPurpose, type Reader, readersOf } from "./readers.ts";
 export { helpOf, type SettingHelp } from "./schema/help.ts";

@@ -70,3 +70,14 @@ test("a key is read by every environment that has its prefix", async () => {
   assert.equal(differsOnPurpose(applications, Buffer.from("prod/db.host")), true);
   assert.equal(differsOnPurpose(applications, Buffer.from("prod/db/port")), false);
 });
+
+test("a mark covers a folder, and every item of a list", async () => {
+  const covered = ["db/url", "db.a.b", "hosts[1]", "nodes[2]/host", "cache/url"];
+  const others = ["dbx", "db_name", "nodes[0]/port", "hosts2", "x/db"];
+  for (const format of ["json", "env"] as const) {
+    await declare(etcd, "shop", { format, differ: ["db/", "hosts[0]", "nodes[1].host", "cache"] });
+    const { applications } = await readApplications(etcd);
+    const isMarked = (name: string) => differsOnPurpose(applications, Buffer.from(`prod/${name}`));
+    assert.deepEqual([...covered, ...others].filter(isMarked), covered);
+  }
+});

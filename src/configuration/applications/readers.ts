@@ -2,7 +2,7 @@
 import { equalBytes } from "../../base/index.ts";
 import type { Environment } from "./definition.ts";
 import type { Application } from "./list.ts";
-import { settingNameOf } from "./naming.ts";
+import { markRuleOf } from "./marks.ts";
 
 export interface Reader {
   readonly application: Application;
@@ -30,9 +30,8 @@ export function readersOf(applications: readonly Application[], key: Uint8Array)
   return readers;
 }
 
-/** Returns true if an application that reads the key lists its setting in `differ`, in any spelling. */
+/** Returns true if `differ` covers the key's setting in an application that reads the key. */
 export const differsOnPurpose = (applications: readonly Application[], key: Uint8Array): boolean =>
-  readersOf(applications, key).some(({ application: { definition }, prefix }) => {
-    const name = settingNameOf(definition, Buffer.from(key).toString().slice(prefix.length));
-    return definition.differ.some((each) => settingNameOf(definition, each) === name);
-  });
+  readersOf(applications, key).some(({ application: { definition }, prefix }) =>
+    markRuleOf(definition)(Buffer.from(key).toString().slice(prefix.length)),
+  );

@@ -9,7 +9,8 @@ import {
   type EffectiveSetting,
   type EffectiveSettings,
 } from "./effective.ts";
-import { fileRuleOf, settingNameOf } from "./naming.ts";
+import { markRuleOf } from "./marks.ts";
+import { fileRuleOf } from "./naming.ts";
 import { PrefixReader } from "./prefixes.ts";
 import type { ReadAtOptions } from "./read-options.ts";
 
@@ -51,13 +52,13 @@ function rowsOf(definition: Definition, environments: readonly EffectiveSettings
   const firsts = new Map<string, EffectiveSetting>();
   for (const { settings } of environments.toReversed())
     for (const [name, setting] of settings) firsts.set(name, setting);
-  const expected = new Set(definition.differ.map((each) => settingNameOf(definition, each)));
+  const isMarked = markRuleOf(definition);
   const isFile = fileRuleOf(definition);
   return [...firsts.values()]
     .sort((a, b) => (a.name < b.name ? -1 : 1))
     .map(({ name, keyName, path }) => {
       const cells = environments.map((effective) => cellOf(effective, name));
-      const marks = { differsOnPurpose: expected.has(name), isFile: isFile(name) };
+      const marks = { differsOnPurpose: isMarked(keyName), isFile: isFile(name) };
       return { name, keyName, path, cells, comparison: comparisonOf(cells), ...marks };
     });
 }

@@ -8,10 +8,10 @@ import {
   definitionKeyOf,
   encodeDefinition,
   type Environment,
+  markRuleOf,
   parseDefinition,
   parseSchema,
   schemaKeyOf,
-  settingNameOf,
   whyInvalidName,
 } from "../../../configuration/applications/index.ts";
 import {
@@ -143,9 +143,12 @@ async function markDifference(context: Context, args: Marking): Promise<Plan> {
     throw new Error(`The definition cannot be read, because ${definition.problem}.`);
   const setting = textOf(unescaped(args.setting));
   if (setting === undefined) throw new Error("The name of this setting is not UTF-8 text.");
-  const name = settingNameOf(definition, setting);
-  const others = definition.differ.filter((each) => settingNameOf(definition, each) !== name);
-  const differ = args.differs ? [...others, setting] : others;
+  const others = definition.differ.filter(
+    (mark) => !markRuleOf({ ...definition, differ: [mark] })(setting),
+  );
+  const isMarked = others.length < definition.differ.length;
+  const marked = isMarked ? definition.differ : [...others, setting];
+  const differ = args.differs ? marked : others;
   return {
     ...planDefinition(context, stored, encodeDefinition({ differ }, stored.pair.bytes)),
     prompt: args.differs

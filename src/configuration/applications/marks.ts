@@ -1,0 +1,34 @@
+// Decides which settings a definition's `differ` covers.
+import { pathOf, propertyOf } from "../../settings/index.ts";
+import type { Definition } from "./definition.ts";
+import { namingOf } from "./naming.ts";
+
+/** Limits the work for one name, which can have any length. */
+const depthMax = 20;
+
+/** The items of a list have one name, so that a mark on `hosts[0]` also covers a new `hosts[1]`. */
+function namesOf(definition: Definition, property: string): string[] {
+  const nameOf = namingOf(definition);
+  return [nameOf(property), nameOf(property.replaceAll(/\[\d+\]/g, "[0]"))];
+}
+
+const propertyOfKey = ({ separator }: Definition, keyName: string): string =>
+  propertyOf(pathOf(keyName, separator));
+
+/** Returns a test for keys without their prefix. A mark covers every spelling, and all that is below it. */
+export function markRuleOf(definition: Definition): (keyName: string) => boolean {
+  const marked = new Set(
+    definition.differ.flatMap((mark) =>
+      namesOf(definition, propertyOfKey(definition, mark).replace(/\.$/, "")),
+    ),
+  );
+  return (keyName) => {
+    if (marked.size === 0) return false;
+    const property = propertyOfKey(definition, keyName);
+    const parts = property.split(/(?=[.[])/, depthMax);
+    const ancestors = parts.slice(1).map((_, at) => parts.slice(0, at + 1).join(""));
+    return [property.replace(/\.$/, ""), ...ancestors].some((each) =>
+      namesOf(definition, each).some((name) => marked.has(name)),
+    );
+  };
+}
