@@ -169,6 +169,20 @@ async function assertPublishes(
   assert.doesNotMatch(deletion.err, /warning/);
 }
 
+test("promote --all warns of a setting that differs on purpose, and refuses it with --validate", async (t) => {
+  const etcd = await emptyServer(t);
+  await etcd.put(definitionKey, definition);
+  await etcd.put("staging/shop/db/host", "db.staging");
+  const problem = "--all includes settings that differ on purpose: prod/shop/db/host\n";
+  const { status, err } = await quorate(etcd, ...promotion, "--all", "--dry-run");
+  assert.equal(status, 0, err);
+  assert.ok(err.includes(`warning: ${problem}`), err);
+  await etcd.put(schemaKey, schema);
+  assert.ok((await refusalOf(etcd, ...promotion, "--all", "--validate")).includes(problem));
+  assert.equal(await etcd.get("prod/shop/db/host"), undefined);
+  await outputOf(etcd, ...promotion, "db/host", "--validate");
+});
+
 test("the guide's commands publish a schema from Zod", async (t) => {
   symlinkSync(join(projectRoot, "node_modules"), join(folder, "node_modules"));
   const settings = "z.object({ pool: z.int().min(1).default(10) })";

@@ -172,7 +172,12 @@ export const promote = (call: Call): Promise<number | void> =>
     // Only two commands need the validator, so it is loaded late.
     const { checkSchemas } = await import("./schema-check.ts");
     const targets = [environments.target];
-    await checkSchemas(call, etcd, settings, { verb: "promoted", changes, targets });
+    await checkSchemas(call, etcd, settings, {
+      verb: "promoted",
+      changes,
+      targets,
+      isBulk: names.length === 0,
+    });
     const record = await planRecord(call, etcd, settings, changes);
     if (record?.request !== undefined) warnOfEqualKeys(call, environments, names, changes);
     const writes = changes.length > 0 && !call.flags.bool("dry-run");

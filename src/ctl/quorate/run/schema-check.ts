@@ -1,5 +1,5 @@
 // Checks the changes of promote and import against the applications' schemas. Without --validate it only
-// warns, and says nothing if no schema is stored or readable, so that no existing pipeline notices it.
+// warns, and says nothing in a cluster without applications, so that no existing pipeline notices it.
 import { escapeForTerminal } from "../../../base/index.ts";
 import { type Etcd, EtcdError } from "../../../client/index.ts";
 import {
@@ -7,6 +7,7 @@ import {
   type Check,
   checkChanges,
   type CheckedKey,
+  differsOnPurpose,
   type KeyChange,
   type KnownApplications,
   type ReadOptions,
@@ -28,6 +29,8 @@ interface Work {
   readonly changes: readonly KeyChange[];
   /** The keys or prefixes that the command is about, whether or not they change. */
   readonly targets: readonly Uint8Array[];
+  /** The user has not named the keys of this promotion. */
+  readonly isBulk?: boolean;
 }
 
 const applicationsIn = ({ schemas }: Check, state: StoredSchema["state"]): Set<string> =>
@@ -109,6 +112,20 @@ async function whyNoSchema(
   return noSchemaText(keyList(targets.map((key) => ({ key }))) || "an empty import", known);
 }
 
+/** The keys are not left out instead, because a definition must not change what a pipeline writes. */
+function checkMarks(call: Call, { applications }: KnownApplications, { changes }: Work): void {
+  const marked = changes.filter(({ key }) => differsOnPurpose(applications, key));
+  if (marked.length === 0) return;
+  const problem = `--all includes settings that differ on purpose: ${keyList(marked)}`;
+  if (call.flags.bool("validate"))
+    throw new ExitError(
+      1,
+      `nothing was promoted, because ${problem}`,
+      "name the keys to promote instead",
+    );
+  call.err(`warning: ${problem}\n`);
+}
+
 /** @throws ExitError if --validate is given, and the changes fail the check or have no usable schema. */
 export async function checkSchemas(
   call: Call,
@@ -123,6 +140,7 @@ export async function checkSchemas(
     const permissions = await readPermissions(etcd, await userNameOf(access));
     const known = await readApplications(etcd, { permissions });
     hasSchema = known.applications.some(({ schemaRevision }) => schemaRevision > 0);
+    if (work.isBulk === true) checkMarks(call, known, work);
     if (!mustPass && !hasSchema) return;
     // Even with --at, the changes take effect on the settings as they are now.
     const options = { permissions, at: known.revision };
