@@ -91,7 +91,9 @@ async function promotes({ releaser, developer, write, state }: Scene): Promise<v
   await press(button(developer, "Select new and changed"));
   await button(developer, "Add 1 secret").waitFor();
   await inspect(developer);
-  await press(button(developer, "Leave it out"));
+  await sees(developer, "Not selected, because the target was changed after the source: timeoutMs");
+  await press(button(developer, "Add 1 older value"));
+  await card(developer, "timeoutMs").getByRole("checkbox", { checked: true }).click();
   await press(button(developer, "Request 1 key"));
   await sees(dialog(developer), "1 value fits the schema.");
   await confirm(developer, "Request", { Reason: "Find the slow query" });
@@ -118,11 +120,45 @@ async function deletesOverride({ developer, url, state }: Scene): Promise<void> 
   assert.equal((await state())["staging/shop/level"], undefined);
 }
 
+async function explainsPromotion({ releaser, url, write }: Scene): Promise<void> {
+  await write({ "staging/shop/port ": "80" });
+  await releaser.goto(`${url}#applications?name=shop&tab=Promote`);
+  await press(button(releaser, "Refresh"));
+  const inherited = releaser.getByRole("region", { name: "Inherited differences" });
+  await sees(inherited, "1 inherited value cannot be selected");
+  await sees(inherited, /level\s*staging inherits it from common\/shop\//);
+  for (const name of ["db/host", "port"]) await card(releaser, name).getByRole("checkbox").check();
+  await press(button(releaser, "Promote 2 keys"));
+  await sees(
+    dialog(releaser),
+    "db/host differs on purpose, but prod will get the same value as staging.",
+  );
+  await dialog(releaser).locator(".altered .key .space").waitFor();
+  await press(button(dialog(releaser), "Cancel"));
+}
+
+async function reviewsEffectsAgain({ releaser, url, write, state }: Scene): Promise<void> {
+  await releaser.goto(`${url}#keys?prefix=common/shop/`);
+  await press(button(releaser, "Change common/shop/level"));
+  await field(releaser, "Value of common/shop/level").selectOption("warn");
+  await press(button(releaser, "Review and save"));
+  await sees(dialog(releaser), "has no effect here, because prod/shop/level overrides it");
+  await write({ "prod/shop/level": null });
+  await press(button(dialog(releaser), "Save"));
+  await sees(dialog(releaser), "what machines will get changed after the preview");
+  assert.equal((await state())["common/shop/level"], "info");
+  await sees(dialog(releaser).getByRole("group", { name: "shop in prod" }), /info\s*→\s*warn/);
+  await confirm(releaser, "Save");
+  assert.equal((await state())["common/shop/level"], "warn");
+}
+
 const steps = {
   "an application is declared from suggested prefixes, and the console then opens on it": declares,
   "a wrong value needs an override, which the history shows": overrides,
   "a promotion leaves out what differs on purpose, and its request is marked": promotes,
   "deleting an override shows the value that then applies": deletesOverride,
+  "a promotion explains inherited values, and its preview names a copied host": explainsPromotion,
+  "a change whose effect is no longer the previewed one needs a new review": reviewsEffectsAgain,
 };
 
 test("an application in the browser", async (t) => {

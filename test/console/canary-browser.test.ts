@@ -13,6 +13,20 @@ async function inspect(page: Page): Promise<void> {
   assert.ok(await page.evaluate("document.documentElement.scrollWidth <= innerWidth"));
 }
 
+const mailKey = definitionKey.replace("shop", "mail");
+const mailDefinition = '{"version":1,"environments":[{"name":"prod","prefixes":["mail/"]}]}';
+
+async function followOwnCanary(page: Page, url: string): Promise<void> {
+  const listed = page.getByRole("region", { name: "Running canaries" });
+  const canaries = page.waitForResponse(/canaries/);
+  await page.goto(`${url}#applications?name=mail`);
+  await (await canaries).finished();
+  await sees(page, "These prefixes have no settings yet.");
+  assert.equal(await listed.count(), 0, "another application's canary is not listed");
+  await page.goto(`${url}#applications?name=shop`);
+  await press(listed.getByRole("link"));
+}
+
 test("an edit becomes a request, a canary and then a release", async () => {
   await using fleet = await startCanaryFleet(backingKind);
   const { url, etcd, space } = fleet;
@@ -61,7 +75,9 @@ test("an edit becomes a request, a canary and then a release", async () => {
   await sees(page.getByRole("region", { name: "Running canaries" }), "prod/first");
   await sees(page, "1 of 3 machines up to date");
   await inspect(page);
-  await page.goto(requestUrl);
+  await fleet.put(mailKey, mailDefinition);
+  await followOwnCanary(page, url);
+  assert.equal(page.url(), requestUrl);
 
   await fleet.put("prod/pool", "15");
   await sees(page, "The canary is suspended, because prod/pool changed");

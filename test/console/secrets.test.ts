@@ -102,7 +102,7 @@ async function namesTheLimit(page: Page, { url, etcd }: TestConsole): Promise<vo
 test("secrets are hidden", async (t) => {
   await using server = await ServerProcess.start({ kind: "quorate", flags: ["--unsafe-no-fsync"] });
   using served = await startTestConsole([server.endpoint]);
-  for (const name of ["staging", "prod"]) {
+  for (const name of ["prod", "staging"]) {
     await served.etcd.put(`${name}/db/password`, `hush-${name}`);
     await served.etcd.put(`${name}/app.yaml`, `name: ${name}\npassword: hush\n`);
     await served.etcd.put(`${name}/title`, name);

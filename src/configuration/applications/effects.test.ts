@@ -37,6 +37,24 @@ async function effectsOf(
   return (await readEffects(etcd, known, changesOf(changes), { ...options, at })).map(linesOf);
 }
 
+test("a setting that differs on purpose is named if it gets another environment's value", async () => {
+  await declare(etcd, "shop", { differ: ["host", "zone"] });
+  const at = await store(etcd, {
+    "staging/host": "s",
+    "prod/host": "p",
+    "staging/pool": "1",
+    "common/zone": "a",
+  });
+  const known = await readApplications(etcd);
+  const equalized = async (changes: Record<string, string>) =>
+    (await readEffects(etcd, known, changesOf(changes), { at })).flatMap((each) => each.equalized);
+  assert.deepEqual(await equalized({ "prod/host": "s", "prod/pool": "1" }), [
+    { keyName: "host", environment: "staging" },
+  ]);
+  assert.deepEqual(await equalized({ "prod/host": "q", "common/zone": "b" }), []);
+  assert.deepEqual(await equalized({ "prod/host": "s", "staging/host": "t" }), []);
+});
+
 test("a change to a shared prefix names every environment, also where it is overridden", async () => {
   assert.deepEqual(await effectsOf({ "common/db/pool": "6", "other/a": "1" }), [
     ["staging", "db.pool: 5 -> 6"],

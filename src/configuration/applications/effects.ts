@@ -11,6 +11,7 @@ import {
 import type { Environment } from "./definition.ts";
 import { type Cell, cellOf, type EffectiveSettings } from "./effective.ts";
 import type { Application, KnownApplications } from "./list.ts";
+import { markRuleOf } from "./marks.ts";
 import { PrefixReader } from "./prefixes.ts";
 import type { ReadAtOptions } from "./read-options.ts";
 import { hasSameValue } from "./table.ts";
@@ -23,6 +24,12 @@ export interface AlteredSetting {
   readonly isSideEffect: boolean;
 }
 
+/** A setting that differs on purpose, and that gets the value of another environment. */
+interface EqualizedSetting {
+  readonly keyName: string;
+  readonly environment: string;
+}
+
 export interface EnvironmentEffect {
   readonly application: Application;
   readonly environment: Environment;
@@ -30,6 +37,7 @@ export interface EnvironmentEffect {
   readonly keys: readonly Uint8Array[];
   /** Each setting whose value changes, and each changed one whose value is unknown. */
   readonly altered: readonly AlteredSetting[];
+  readonly equalized: readonly EqualizedSetting[];
   /** The changed keys that make no difference, because a key of a later prefix overrides them. */
   readonly overridden: readonly { readonly key: Uint8Array; readonly by: Uint8Array }[];
   /** Why `render` would refuse after the change. The change is the cause if `refusalBefore` differs. */
@@ -54,6 +62,30 @@ function alteredSettings(
     if (hasSameValue(before, after) && after.state !== "not-readable") return [];
     return [{ name, before, after, isSideEffect: !changed.has(name) }];
   });
+}
+
+/** A request does not say where its values come from, so this compares them with the other environments. */
+async function equalizedSettings(
+  { application, environment }: ChangedEnvironment,
+  altered: readonly AlteredSetting[],
+  transitionOf: (other: Environment) => Promise<Transition>,
+): Promise<EqualizedSetting[]> {
+  const isMarked = markRuleOf(application.definition);
+  const marked = altered.flatMap(({ name, before, after }) =>
+    after.state === "set" && isMarked(after.keyName) ? [{ name, before, after }] : [],
+  );
+  if (marked.length === 0) return [];
+  const equalized = new Map<string, EqualizedSetting>();
+  for (const other of application.definition.environments) {
+    if (other === environment) continue;
+    const transition = await transitionOf(other);
+    for (const { name, before, after } of marked) {
+      const wasSame = hasSameValue(before, cellOf(transition.before, name));
+      if (!wasSame && hasSameValue(after, cellOf(transition.after, name)))
+        equalized.set(name, { keyName: after.keyName, environment: other.name });
+    }
+  }
+  return [...equalized.values()];
 }
 
 function overriddenKeys(
@@ -83,13 +115,25 @@ export async function readEffects(
 ): Promise<EnvironmentEffect[]> {
   const reader = new PrefixReader(etcd, options);
   const effects: EnvironmentEffect[] = [];
-  for (const changed of changedEnvironments(known.applications, changes)) {
+  const reached = changedEnvironments(known.applications, changes);
+  for (const changed of reached) {
     const transition = await readTransition(reader, changed);
+    const altered = alteredSettings(changed, transition);
+    const transitionOf = (environment: Environment): Promise<Transition> =>
+      readTransition(
+        reader,
+        reached.find((each) => each.environment === environment) ?? {
+          ...changed,
+          environment,
+          changes: [],
+        },
+      );
     effects.push({
       application: changed.application,
       environment: changed.environment,
       keys: changed.changes.map(({ key }) => key),
-      altered: alteredSettings(changed, transition),
+      altered,
+      equalized: await equalizedSettings(changed, altered, transitionOf),
       overridden: overriddenKeys(changed, transition.after),
       refusal: refusalAfter(transition),
       refusalBefore: transition.before.refusal,

@@ -73,19 +73,27 @@ export const ActionDialog = () =>
 
 type Report = NonNullable<Answer<"run">["report"]>;
 
+/** A preview that is not current shows the effects of other arguments. */
+const fingerprintsOf = (plan: Answer<"preview"> | undefined, isCurrent: boolean) => ({
+  fingerprint: plan?.fingerprint,
+  effects: isCurrent ? plan?.effects?.fingerprint : undefined,
+});
+
+type Fingerprints = ReturnType<typeof fingerprintsOf>;
+
 function useRun({ action, title, onDone }: ActionRequest) {
   const [stage, setStage] = useState<"ready" | "running" | "done">("ready");
   const [results, setResults] = useState<readonly string[]>([]);
   const [failure, setFailure] = useState<string>();
   const [report, setReport] = useState<Report>();
   const [doneCount, setDoneCount] = useState<number>();
-  const run = async (args: Values, fingerprint: string | undefined): Promise<void> => {
+  const run = async (args: Values, reviewed: Fingerprints): Promise<void> => {
     let reported: readonly string[] = [];
     let last: Answer<"run"> = {};
     setStage("running");
     for (const reset of [setFailure, setReport, setDoneCount]) reset(undefined);
     try {
-      for await (last of stream("run", { action, args, fingerprint })) {
+      for await (last of stream("run", { action, args, ...reviewed })) {
         if (last.link !== undefined) download(last.link);
         if (last.stepResult !== undefined) setResults((reported = [...reported, last.stepResult]));
         setDoneCount(last.doneCount);
@@ -252,7 +260,7 @@ function OpenDialog(props: ActionRequest) {
   const { values, setValues, settled, preview, isCurrent } = usePreview(props);
   const { stage, results, failure, report, doneCount, run, forgetFailure } = useRun(props);
   const plan = preview.data;
-  const start = (): void => void run({ ...values, at: plan?.at }, plan?.fingerprint);
+  const start = (): void => void run({ ...values, at: plan?.at }, fingerprintsOf(plan, isCurrent));
   const { isWaiting, setWaiting } = useTypeCheck(preview, isCurrent, start);
   const change = (changed: object): void => {
     setValues((before) => ({ ...before, ...changed }));

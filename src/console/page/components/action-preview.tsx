@@ -5,7 +5,13 @@ import type { Answer, Arguments } from "../api.ts";
 import { useCall } from "../loading.ts";
 import { CopyCommand, counted, More, Pending } from "./basics.tsx";
 import { DiffLines, EditTitle } from "./edits.tsx";
-import { EffectiveChanges, hasSecretEffects, Refusals, SchemaCheck } from "./effects.tsx";
+import {
+  EffectiveChanges,
+  Equalized,
+  hasSecretEffects,
+  Refusals,
+  SchemaCheck,
+} from "./effects.tsx";
 import type { Values } from "./fields.tsx";
 import { ChoiceMenu, HelpText } from "./setting-help.tsx";
 
@@ -264,6 +270,7 @@ export function PlanView(props: PlanProps) {
         <Override {...props} />
       </SchemaCheck>
       <Refusals effects={plan.effects} />
+      <Equalized effects={plan.effects} />
       {deletedCount > 0 && (
         <p class="notice bad">
           {effect} delete {counted(deletedCount, "key")}.

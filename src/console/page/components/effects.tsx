@@ -1,7 +1,7 @@
 // The applications that a change reaches: their environments, their schemas' verdicts, and their new settings.
 import type { ComponentChildren } from "preact";
 import type { Effects } from "../../server/index.ts";
-import { counted, More } from "./basics.tsx";
+import { counted, KeyName, More } from "./basics.tsx";
 import { breakable, ShortValue } from "./short-value.tsx";
 
 type Environment = Effects["environments"][number];
@@ -70,7 +70,6 @@ export function Reached({ effects }: { effects: Effects | undefined }) {
   );
 }
 
-const Key = ({ name }: { name: string }) => <span class="key">{name}</span>;
 const sentence = (clause: string): string => clause.replace(/[^?]$/, "$&.");
 
 interface CheckProps {
@@ -94,7 +93,7 @@ export function SchemaCheck({ effects, children }: CheckProps) {
             items={failed.items.map(({ application, key, reason }) => (
               <p>
                 {subject(application)}
-                <Key name={key} /> {sentence(reason)}
+                <KeyName name={key} /> {sentence(reason)}
               </p>
             ))}
           />
@@ -108,7 +107,8 @@ export function SchemaCheck({ effects, children }: CheckProps) {
             items={missing.items.map(({ application, environment, name }) => (
               <p>
                 {subject(application)}
-                <Key name={name} /> is required, and will be missing in <bdi>{environment}</bdi>.
+                <KeyName name={name} /> is required, and will be missing in <bdi>{environment}</bdi>
+                .
               </p>
             ))}
           />
@@ -121,7 +121,7 @@ export function SchemaCheck({ effects, children }: CheckProps) {
             items={unchecked.items.map(({ application, key, reason }) => (
               <p>
                 {subject(application)}
-                <Key name={key} /> was not checked, because {sentence(reason)}
+                <KeyName name={key} /> was not checked, because {sentence(reason)}
               </p>
             ))}
           />
@@ -135,6 +135,19 @@ export function SchemaCheck({ effects, children }: CheckProps) {
     </>
   );
 }
+
+export const Equalized = ({ effects }: { effects: Effects | undefined }) => (
+  <Listed
+    items={(effects?.environments ?? []).flatMap(({ name: target, equalized }) =>
+      equalized.map(({ name, environment }) => (
+        <p class="notice warn">
+          <KeyName name={name} /> differs on purpose, but <b>{target}</b> will get the same value as{" "}
+          <b>{environment}</b>.
+        </p>
+      )),
+    )}
+  />
+);
 
 export const Refusals = ({ effects }: { effects: Effects | undefined }) => (
   <Listed
@@ -159,11 +172,11 @@ function remarkOf({ before, after, isSideEffect }: Altered): ComponentChildren {
   if (before.state !== "set" || after.state !== "set" || before.key === after.key) return undefined;
   return after.isInherited ? (
     <small>
-      now inherited from <Key name={after.key} />
+      now inherited from <KeyName name={after.key} />
     </small>
   ) : (
     <small>
-      a new override of <Key name={before.key} />
+      a new override of <KeyName name={before.key} />
     </small>
   );
 }
@@ -198,7 +211,7 @@ function EnvironmentEffect({ effect }: { effect: Environment }) {
         count={overriddenCount}
         items={overridden.map(({ key, by }) => (
           <p class="muted">
-            <Key name={key} /> has no effect here, because <Key name={by} /> overrides it.
+            <KeyName name={key} /> has no effect here, because <KeyName name={by} /> overrides it.
           </p>
         ))}
       />
@@ -207,7 +220,7 @@ function EnvironmentEffect({ effect }: { effect: Environment }) {
       )}
       {unread.map(({ prefix, why }) => (
         <p class="muted">
-          The effect is not fully known, because <Key name={prefix} />{" "}
+          The effect is not fully known, because <KeyName name={prefix} />{" "}
           {why === "denied" ? "is not readable for you" : "is too large"}.
         </p>
       ))}

@@ -6,7 +6,9 @@ import { VisibleEnds } from "./spaces.tsx";
 
 /** A long name wraps between its parts. */
 export const breakable = (name: string): ComponentChildren =>
-  name.split(/(?<=[./])/).map((part) => [part, <wbr />]);
+  name
+    .split(/(?<=[./])/)
+    .map((part) => [/\s/.test(part) ? <VisibleEnds text={part} showsStart /> : part, <wbr />]);
 
 /** An undefined value is a hidden one. */
 export function ShortValue({ value }: Pick<Answer<"folder">["rows"][number], "value">) {

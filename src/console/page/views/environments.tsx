@@ -78,31 +78,19 @@ function useChoice({ at, items }: Page): [readonly Item[], (chosen: readonly Ite
   ];
 }
 
-const LeftOutSecrets = ({ items, onAdd }: { items: readonly Item[]; onAdd: () => void }) => (
-  <p class="notice warn row" role="status">
-    <span class="grow">
-      Not selected, because secrets usually differ on purpose:{" "}
-      <span class="key">{items.map(({ key }) => key).join(", ")}</span>
-    </span>
-    <button onClick={onAdd}>Add {counted(items.length, "secret")}</button>
-  </p>
-);
-
-const NewerTargets = ({
-  items,
-  onLeaveOut,
-}: {
-  items: readonly Item[];
-  onLeaveOut: () => void;
-}) => (
-  <p class="notice warn row" role="status">
-    <span class="grow">
-      Selected, although the target was changed after the source:{" "}
-      <span class="key">{items.map(({ key }) => key).join(", ")}</span>
-    </span>
-    <button onClick={onLeaveOut}>Leave {items.length === 1 ? "it" : "them"} out</button>
-  </p>
-);
+function LeftOut(props: { items: readonly Item[]; why: string; noun: string; onAdd: () => void }) {
+  const { items, why, noun, onAdd } = props;
+  if (items.length === 0) return null;
+  return (
+    <p class="notice warn row" role="status">
+      <span class="grow">
+        Not selected, because {why}:{" "}
+        <span class="key">{items.map(({ key }) => key).join(", ")}</span>
+      </span>
+      <button onClick={onAdd}>Add {counted(items.length, noun)}</button>
+    </p>
+  );
+}
 
 function MissingPermission({ page: { target, items, grantsToRequest } }: { page: Page }) {
   const keys = [target, ...items.map(({ key }) => target + key)];
@@ -115,13 +103,14 @@ function MissingPermission({ page: { target, items, grantsToRequest } }: { page:
   );
 }
 
-/** What "Select new and changed" has left out, and what it has selected that may be wrong. */
+/** What "Select new and changed" has left out. */
 function BulkRemarks(props: Omit<ListProps, "start"> & { copied: readonly Item[] }) {
   const { page, copied, chosen, onChoice } = props;
   const { items } = page;
   const names = chosen.map(({ key }) => key);
-  const leftOut = copied.filter(({ key, isSecret }) => isSecret && !names.includes(key));
-  const newer = chosen.filter(({ isTargetNewer }) => isTargetNewer);
+  const leftOut = copied.filter(({ key }) => !names.includes(key));
+  const secrets = leftOut.filter(({ isSecret }) => isSecret);
+  const older = leftOut.filter(({ isSecret, isTargetNewer }) => isTargetNewer && !isSecret);
   return (
     <>
       {items.length < page.counts.different && (
@@ -130,18 +119,24 @@ function BulkRemarks(props: Omit<ListProps, "start"> & { copied: readonly Item[]
           differences. Choose “Show more” to select the others.
         </p>
       )}
-      {leftOut.length > 0 && (
-        <LeftOutSecrets items={leftOut} onAdd={() => onChoice([...chosen, ...leftOut])} />
-      )}
-      {newer.length > 0 && (
-        <NewerTargets
-          items={newer}
-          onLeaveOut={() => onChoice(chosen.filter((item) => !newer.includes(item)))}
-        />
-      )}
+      <LeftOut
+        items={secrets}
+        why="secrets usually differ on purpose"
+        noun="secret"
+        onAdd={() => onChoice([...chosen, ...secrets])}
+      />
+      <LeftOut
+        items={older}
+        why="the target was changed after the source"
+        noun="older value"
+        onAdd={() => onChoice([...chosen, ...older])}
+      />
     </>
   );
 }
+
+/** Secrets usually differ on purpose, and a newer target may be a fix. */
+const isSafeInBulk = ({ isSecret, isTargetNewer }: Item): boolean => !isSecret && !isTargetNewer;
 
 /** `ItemAction` adds a button to each difference. */
 export function Comparison({ page, ItemAction }: Pick<ListProps, "page" | "ItemAction">) {
@@ -155,11 +150,10 @@ export function Comparison({ page, ItemAction }: Pick<ListProps, "page" | "ItemA
     ({ kind, key, differsOnPurpose }) =>
       kind !== "deleted" && !differsOnPurpose && mayWriteOrRequest(target + key),
   );
-  // Secrets usually differ on purpose, so selecting everything leaves them out.
   const [hasSelectedAll, setSelectedAll] = useState(false);
   const toggleAll = (): void => {
     setSelectedAll(names.length === 0);
-    choose(names.length > 0 ? [] : copied.filter(({ isSecret }) => !isSecret));
+    choose(names.length > 0 ? [] : copied.filter(isSafeInBulk));
   };
   return (
     <>

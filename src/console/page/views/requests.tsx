@@ -11,6 +11,7 @@ import { DeliveryLink } from "../components/delivery.tsx";
 import { EditTitle, SideBySide } from "../components/edits.tsx";
 import {
   EffectiveChanges,
+  Equalized,
   hasSecretEffects,
   Reached,
   Refusals,
@@ -162,6 +163,7 @@ function OneRequest({ id }: { id: string }) {
       <SummaryCard summary={summary} />
       <SchemaCheck effects={open?.effects} />
       <Refusals effects={open?.effects} />
+      <Equalized effects={open?.effects} />
       {revision !== undefined && !isUndone && (
         <Released
           verb="Applied"

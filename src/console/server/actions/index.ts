@@ -4,7 +4,7 @@ import { isCompacted } from "../../../client/index.ts";
 import { changedKeysError, keyList } from "../../../configuration/history/index.ts";
 import { unescaped } from "../../../values/index.ts";
 import { checkOf, failedCheckError, reachOf } from "../applications/check.ts";
-import { effectsOf } from "../applications/effects.ts";
+import { checkEffects, effectsOf } from "../applications/effects.ts";
 import { writeOnlyRuleOf } from "../applications/known.ts";
 import type { Context } from "../context.ts";
 import { commandsFor } from "../recipes.ts";
@@ -56,6 +56,8 @@ interface Request {
   readonly args: { readonly at?: number | undefined; readonly [name: string]: unknown };
   /** The fingerprint of the preview. */
   readonly fingerprint?: string | undefined;
+  /** The fingerprint of the effects that the preview showed for these arguments. */
+  readonly effects?: string | undefined;
 }
 
 async function planOf(context: Context, { action, args }: Request): Promise<Plan> {
@@ -162,12 +164,13 @@ export async function previewMore(
 }
 
 export async function* run(context: Context, request: Request): AsyncGenerator<Progress> {
-  const { plan, check, confirmation, lacksOverride } = await checkedPlanOf(context, request);
+  const { plan, reach, check, confirmation, lacksOverride } = await checkedPlanOf(context, request);
   const changed = await changedSinceReview(plan, request);
   if (changed.length > 0) throw changedKeysError(changed);
   checkFingerprint(plan, request.fingerprint);
   if (plan.forbidden !== undefined) throw new Error(plan.forbidden);
   if (lacksOverride) throw failedCheckError(check!);
+  await checkEffects(context, reach, request.effects);
   const running = plan.run(confirmation);
   if (running instanceof Promise) await running;
   else yield* running;

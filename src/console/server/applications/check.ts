@@ -51,7 +51,8 @@ export async function reachOf(
   if (known.applications.length + known.invalid.length === 0) return undefined;
   const changes = await changesOf(context, plan.writes, { known, at: plan.at });
   const first = changes?.[0];
-  const at = plan.at ?? (first && (await currentRevision(context, { from: first.key }))) ?? 0;
+  // A plan may come from an old comparison, but it takes effect on the settings as they are now.
+  const at = first === undefined ? 0 : await currentRevision(context, { from: first.key });
   return { known, changes, at };
 }
 

@@ -9,6 +9,7 @@ import {
 import { namedKeysMax } from "../../../configuration/history/index.ts";
 import { escapeBytes, shortValue } from "../../../values/index.ts";
 import type { Writes } from "../actions/plan.ts";
+import { fingerprintOf } from "../actions/review.ts";
 import type { Context } from "../context.ts";
 import { secrecyOfAll } from "../masking.ts";
 import type { WriteOnlyRule } from "../secrets.ts";
@@ -60,6 +61,10 @@ function environmentOf(effect: EnvironmentEffect, masking: Masking, listedMax: n
     isLast: environment.name === environments.at(-1)!.name,
     altered: sorted.slice(0, listedMax).map((each) => alteredOf(each, masking)),
     alteredCount: altered.length,
+    equalized: effect.equalized.slice(0, checkedKeysMax).map((each) => ({
+      name: escapeBytes(Buffer.from(each.keyName)),
+      environment: each.environment,
+    })),
     overridden: overridden
       .slice(0, namedKeysMax)
       .map(({ key, by }) => ({ key: escapeBytes(key), by: escapeBytes(by) })),
@@ -115,23 +120,56 @@ interface EffectOptions {
   readonly showsSecrets: boolean;
 }
 
-export async function effectsOf({ etcd, signal }: Context, reach: Reach, options: EffectOptions) {
-  const { known, changes = [], at } = reach;
+async function environmentEffectsOf(
+  { etcd, signal }: Context,
+  { known, changes = [], at }: Reach,
+): Promise<EnvironmentEffect[]> {
+  if (changes.length === 0) return [];
+  return readEffects(etcd, known, changes, { at, permissions: known.permissions, signal });
+}
+
+const partsOf = (cell: Cell) => [cell.state, cell.state === "set" ? cell.value : ""];
+
+const fingerprintOfEffects = (effects: readonly EnvironmentEffect[]): string =>
+  fingerprintOf(
+    effects.flatMap(({ application, environment, altered, equalized, refusal }) => [
+      JSON.stringify([application.name, environment.name, equalized, refusal]),
+      ...altered.flatMap(({ name, before, after }) => [
+        name,
+        ...partsOf(before),
+        ...partsOf(after),
+      ]),
+    ]),
+  );
+
+/** The effects also depend on keys that the action does not write, such as an override or a definition. */
+export async function checkEffects(
+  context: Context,
+  reach: Reach | undefined,
+  reviewed: string | undefined,
+): Promise<void> {
+  if (reach === undefined || reviewed === undefined) return;
+  if (fingerprintOfEffects(await environmentEffectsOf(context, reach)) !== reviewed)
+    throw new Error(
+      "Nothing was written, because what machines will get changed after the preview. Review the change again.",
+    );
+}
+
+export async function effectsOf(context: Context, reach: Reach, options: EffectOptions) {
+  const { known, changes = [] } = reach;
   const { writes, check, showsSecrets } = options;
-  const { permissions, isWriteOnly } = known;
+  const { isWriteOnly } = known;
   const sourceOf = "changes" in writes ? writes.sourceOf : undefined;
   const changed = new Set(changes.map(({ key }) => latin1FromBytes(key)));
   const sourcesOf = (key: Uint8Array): Uint8Array[] =>
     sourceOf !== undefined && changed.has(latin1FromBytes(key)) ? [sourceOf(key)] : [];
-  const effects =
-    changes.length === 0
-      ? []
-      : await readEffects(etcd, known, changes, { at, permissions, signal });
+  const effects = await environmentEffectsOf(context, reach);
   const listedMax = Math.ceil(alteredSettingsMax / effects.length);
   return {
     environments: effects.map((each) =>
       environmentOf(each, { showsSecrets, isWriteOnly, sourcesOf }, listedMax),
     ),
+    fingerprint: fingerprintOfEffects(effects),
     /** Applications that the user may not see may read the keys too. */
     mayBeMore: !known.isComplete && known.invalid.length === 0,
     check: check && shownCheckOf(check),

@@ -222,6 +222,13 @@ interface TableProps {
   readonly failures: Failures;
 }
 
+function whyEmpty({ rows, environments }: ShownTable): string {
+  if (rows.length > 0) return "No setting matches.";
+  return environments.some(({ unread }) => unread.length > 0)
+    ? "There are no settings here that you may read."
+    : "These prefixes have no settings yet.";
+}
+
 function Table({ application, rows, machines, failures }: TableProps) {
   const { name, table } = application;
   const [shownCount, setShownCount] = useState(rowsAtOnce);
@@ -265,13 +272,7 @@ function Table({ application, rows, machines, failures }: TableProps) {
         </thead>
         <tbody>{body}</tbody>
       </table>
-      {rows.length === 0 && (
-        <p class="empty">
-          {table.rows.length === 0
-            ? "There are no settings here that you may read."
-            : "No setting matches."}
-        </p>
-      )}
+      {rows.length === 0 && <p class="empty">{whyEmpty(table)}</p>}
       {rows.length > shownCount && (
         <button class="more" data-stop onClick={() => setShownCount(shownCount + 2 * rowsAtOnce)}>
           Show more: {counted(rows.length - shownCount, "setting")} left
