@@ -38,8 +38,13 @@ function statesAfter(...events: Event[]): string[] {
   return machines.flatMap(({ renderers }) => renderers.map(({ state }) => state));
 }
 
-test("a crash and a restart before the start do not count, even if the old lease expires after it", () => {
+test("a worker that dies counts against it, although a younger one runs under the same name", () => {
   const states = statesAfter([10, "a", {}], [15, "b", {}], [21, "b", {}], [22, "a", "expires"]);
+  assert.deepEqual(states, ["restarted"]);
+});
+
+test("a crash and a restart do not count if the old lease has expired before the start", () => {
+  const states = statesAfter([10, "a", {}], [15, "b", {}], [16, "a", "expires"], [21, "b", {}]);
   assert.deepEqual(states, ["delivered"]);
 });
 

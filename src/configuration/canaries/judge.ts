@@ -68,25 +68,14 @@ function runningStateOf({ canary, stale, reloadFailed }: Report, run: Run): Stat
 }
 
 /**
- * Returns the group's processes that have exited since the start. A process that died just before it keeps
- * its report until the lease expires, and is told apart by a successor that was already running.
+ * Returns the group's processes that have exited since the start. That includes one that died just before it,
+ * and whose lease expired afterwards, because it looks exactly like a worker that the canary has killed.
  */
-function exitsDuring(run: Run, { all, current }: Readers): Reader[] {
-  const successors = new Map(
-    groupBy(current, fileIdOf).map((readers) => [fileIdOf(readers[0]!), readers]),
-  );
-  const wasReplacedBefore = (exit: Reader): boolean =>
-    (successors.get(fileIdOf(exit)) ?? []).some(
-      ({ createRevision }) => createRevision > exit.modRevision && createRevision < run.startedAt,
-    );
-  return all.filter((reader) => {
-    const { report, modRevision, deletedAt = 0 } = reader;
+const exitsDuring = (run: Run, { all }: Readers): Reader[] =>
+  all.filter(({ report, modRevision, deletedAt = 0 }) => {
     const exitedAt = report.stopped ? modRevision : deletedAt;
-    return (
-      report.canary?.group === run.group && exitedAt > run.startedAt && !wasReplacedBefore(reader)
-    );
+    return report.canary?.group === run.group && exitedAt > run.startedAt;
   });
-}
 
 const compareStates = (a: CanaryRenderer, b: CanaryRenderer): number =>
   states.indexOf(a.state) - states.indexOf(b.state);
@@ -121,7 +110,7 @@ export function machinesOf(run: Run, readers: Readers): CanaryMachine[] {
     }
     const state = runningStateOf(report, run);
     const hasCanary = arrivals.includes(state);
-    const isRestarted = hasCanary && hasExited && reader.createRevision > run.startedAt;
+    const isRestarted = hasCanary && hasExited;
     return { state: isRestarted ? "restarted" : state, report, hasCanary, record: undefined };
   };
   return groupBy([...members, ...unlisted].map(rendererOf), machineIdOf)

@@ -14,7 +14,7 @@ export const canaryStates: Record<
   restarted: [
     "bad",
     "restarted",
-    "It has the canary, but its process exited and was started again.",
+    "It has the canary, but one of its processes has exited.",
   ],
   "reload-failed": ["bad", "reload failed", "Its reload command fails, and is being retried."],
   unreachable: ["bad", "stale", "It cannot read the keys in time."],
