@@ -2,7 +2,7 @@
 import { signal } from "@preact/signals";
 import { useLayoutEffect, useState } from "preact/hooks";
 import { errorText } from "../../base/index.ts";
-import { type Answer, type Arguments, call, type CallName } from "./api.ts";
+import { type Answer, type Arguments, call, type CallName, login } from "./api.ts";
 
 /** Incremented to make every view reload. */
 export const refreshes = signal(0);
@@ -69,6 +69,34 @@ export function useCall<Name extends CallName>(
     [asked],
   );
   return { ...state, isLoading: state.asked !== asked };
+}
+
+const reconnectMs = 3000;
+
+/**
+ * Runs `follow` while the tab is visible, and again after each failure or interruption.
+ * Its last response may be wrong by then, so `onFailure` must take that off the page.
+ */
+export function useFollowing(
+  follow: (abort: AbortSignal) => Promise<"finished" | "interrupted">,
+  onFailure: (reason: string) => void,
+  inputs: readonly unknown[] = [],
+): void {
+  useTask(
+    async (abort) => {
+      while (isVisible.peek() && !abort.aborted) {
+        let reason = "The connection was interrupted.";
+        try {
+          if ((await follow(abort)) === "finished") return;
+        } catch (error) {
+          reason = errorText(error);
+        }
+        if (!abort.aborted) onFailure(reason);
+        await sleep(reconnectMs);
+      }
+    },
+    [isVisible.value, login.value, ...inputs],
+  );
 }
 
 /** Returns the value once it has stayed the same for a moment (debouncing). */

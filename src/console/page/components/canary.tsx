@@ -1,9 +1,8 @@
 // The canaries on the page of an open request: the groups on which it can be started, and how it is doing.
 import { useState } from "preact/hooks";
-import { errorText } from "../../../base/index.ts";
 import type { CanaryView } from "../../server/index.ts";
-import { type Answer, login, stream } from "../api.ts";
-import { isVisible, refresh, refreshes, sleep, useTask } from "../loading.ts";
+import { type Answer, stream } from "../api.ts";
+import { refresh, refreshes, useFollowing } from "../loading.ts";
 import { Action } from "./action-dialog.tsx";
 import { counted, KeyLink } from "./basics.tsx";
 import { CanaryBadge, CanaryStart } from "./canary-list.tsx";
@@ -19,37 +18,23 @@ interface Reviewed {
   readonly showsSecrets: boolean;
 }
 
-const retryMs = 3000;
-
 function useCanaries(id: string): Answer<"canary"> | undefined {
   const [answer, setAnswer] = useState<Answer<"canary">>();
-  const follow = async (abort: AbortSignal): Promise<void> => {
+  const follow = async (abort: AbortSignal) => {
     let wasRunning = false;
     for await (const next of stream("canary", { id }, abort)) {
       setAnswer(next);
       // Whoever watches a canary must learn why it has disappeared.
       if ("isClosed" in next && wasRunning) refresh();
-      if (!("runs" in next)) return;
+      if (!("runs" in next)) return "finished";
       wasRunning = next.runs.length > 0;
     }
-    throw new Error("The connection was interrupted.");
+    return "interrupted";
   };
-  useTask(
-    async (abort) => {
-      while (isVisible.peek() && !abort.aborted) {
-        try {
-          return await follow(abort);
-        } catch (error) {
-          // The last count may be wrong by now, so it does not stay on the page.
-          const whyUnknown = `It is not known whether a canary runs. ${errorText(error)}`;
-          if (!abort.aborted) setAnswer({ whyUnknown });
-        }
-        await sleep(retryMs);
-      }
-    },
-    // The server reads the user's grants once, so Refresh must start again.
-    [isVisible.value, login.value, refreshes.value],
-  );
+  const onFailure = (reason: string): void =>
+    setAnswer({ whyUnknown: `It is not known whether a canary runs. ${reason}` });
+  // The server reads the user's grants once, so Refresh must start again.
+  useFollowing(follow, onFailure, [refreshes.value]);
   return answer;
 }
 

@@ -1,10 +1,9 @@
 // Says how many machines have a change, and names the others with their reasons.
 import type { ComponentChildren } from "preact";
 import { useRef, useState } from "preact/hooks";
-import { errorText } from "../../../base/index.ts";
 import type { DeliveryRow, DeliverySummary, Selection } from "../../server/index.ts";
-import { type Answer, login, stream } from "../api.ts";
-import { isVisible, sleep, useTask } from "../loading.ts";
+import { type Answer, stream } from "../api.ts";
+import { useFollowing } from "../loading.ts";
 import { linkTo } from "../route.ts";
 import { Action } from "./action-dialog.tsx";
 import { counted, KeyLink } from "./basics.tsx";
@@ -14,7 +13,6 @@ interface Change {
   readonly revision: number;
 }
 
-const retryMs = 3000;
 /** Inside another view, only this many rows are listed, so that the rest of the page stays visible. */
 const openRowsMax = 8;
 
@@ -25,28 +23,15 @@ export const DeliveryLink = ({ selection, revision }: Change) => (
 function useDelivery(change: Change): Answer<"delivery"> | undefined {
   const [answer, setAnswer] = useState<Answer<"delivery">>();
   const digest = useRef<string | undefined>(undefined);
-  const follow = async (abort: AbortSignal): Promise<void> => {
+  const follow = async (abort: AbortSignal) => {
     for await (const next of stream("delivery", { ...change, digest: digest.current }, abort)) {
       setAnswer(next);
-      if ("whyUnknown" in next) return;
+      if ("whyUnknown" in next) return "finished";
       digest.current ??= next.digest;
     }
-    throw new Error("The connection was interrupted.");
+    return "interrupted";
   };
-  useTask(
-    async (abort) => {
-      while (isVisible.peek() && !abort.aborted) {
-        try {
-          return await follow(abort);
-        } catch (error) {
-          // The last count may be wrong by now, so it does not stay on the page.
-          if (!abort.aborted) setAnswer({ whyUnknown: errorText(error) });
-        }
-        await sleep(retryMs);
-      }
-    },
-    [isVisible.value, login.value],
-  );
+  useFollowing(follow, (whyUnknown) => setAnswer({ whyUnknown }));
   return answer;
 }
 
