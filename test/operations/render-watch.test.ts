@@ -289,6 +289,10 @@ async function survivesRevocation(kind: Kind): Promise<void> {
   await root.auth.grantRole("app", "app");
   await job.prints(/up to date again/);
   assert.equal(space.read("a.env"), "A=2\n");
+  const anonymous = space.start("exec quorate render prod/ -o b.env --watch");
+  await anonymous.prints(/b.env is stale: the cluster at \S+ needs a login/);
+  await root.auth.disable();
+  await space.becomes("b.env", "A=2\n");
 }
 
 // These tests mostly wait for the next poll.

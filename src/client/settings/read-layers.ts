@@ -2,7 +2,7 @@
 import { escapeForTerminal, OperationError } from "../../base/index.ts";
 import type { Target } from "../keys.ts";
 import type { Kv } from "../kv.ts";
-import { Code } from "../../core/errors/index.ts";
+import { Code, errors } from "../../core/errors/index.ts";
 import {
   type KeysVersion,
   type Layer,
@@ -96,7 +96,10 @@ export function readFailureOf(error: unknown, endpoints: readonly string[]): Ren
   const isOutage =
     error.isRetryable || error.code === Code.Unavailable || error.code === Code.DeadlineExceeded;
   if (!isOutage) return { outcome: "read-refused", reason: escapeForTerminal(error.message) };
-  const reason = `the cluster at ${endpoints.join(", ")} does not respond (${error.message})`;
+  // A missing login is retried like an outage, because scripts rely on a watcher that waits instead of exiting.
+  const problem =
+    error.message === errors.userEmpty().message ? "needs a login" : "does not respond";
+  const reason = `the cluster at ${endpoints.join(", ")} ${problem} (${error.message})`;
   return { outcome: "unreachable", reason: escapeForTerminal(reason) };
 }
 
