@@ -75,6 +75,12 @@ export interface Report extends Renderer, DeliveryState {
   readonly stopped: boolean;
 }
 
+/** What a program reports as its `file`, which no absolute path looks like. */
+export const programFileOf = (sources: readonly Source[]): string =>
+  `settings(${sources.map(({ key }) => key).join(", ")})`;
+
+export const isProgram = ({ file }: Renderer): boolean => file.startsWith("settings(");
+
 export const isFailing = ({ stale, reloadFailed }: DeliveryState): boolean =>
   stale !== null || reloadFailed;
 

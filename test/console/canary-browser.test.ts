@@ -97,3 +97,47 @@ test("an edit becomes a request, a canary and then a release", async () => {
   assert.equal(web3.value["pool"], 500);
   assert.deepEqual(problems, []);
 });
+
+test("a machine that cannot go back stays visible after an edit, a rejection or a withdrawal", async () => {
+  await using fleet = await startCanaryFleet(backingKind);
+  const { url, space } = fleet;
+  fleet.render("stuck", "prod/ --canary first --check '! test -e down'");
+  const dead = fleet.render("dead", "prod/ --canary first");
+  await fleet.shows(2, "2 of 2");
+  await using browser = await launchBrowser();
+  const { page, problems } = await openPage(browser, `${url}#requests`);
+  const card = page.getByRole("region", { name: "Machines that have not gone back" });
+  const row = (name: string) => card.getByRole("listitem").filter({ hasText: name });
+
+  await fleet.request("prod/1", { "prod/a": "2" });
+  await fleet.start("prod/1");
+  await fleet.judges("prod/1", "green", "dead delivered", "stuck delivered", "0 unchanged");
+  space.write("down", "");
+  await fleet.kill(dead, "dead");
+  await fleet.stop();
+  await fleet.request("prod/1", { "prod/a": "3" });
+  await fleet.judges("prod/1", "dead lingering", "stuck lingering", "0 unchanged");
+  await sees(row("stuck"), "still has it");
+  await fleet.reject("prod/1");
+  await page.goto(`${url}#requests?id=prod/1`);
+  await sees(page, "Rejected by");
+  await sees(row("stuck"), "Its check command rejects");
+  await sees(row("dead"), "gone");
+  await inspect(page);
+  await press(button(page, "Dismiss dead"));
+  await confirm(page, "Dismiss");
+  await space.run("rm down");
+  await card.waitFor({ state: "detached" });
+
+  await fleet.request("prod/2", { "prod/a": "4" });
+  await fleet.start("prod/2");
+  await fleet.judges("prod/2", "green", "stuck delivered", "0 unchanged");
+  space.write("down", "");
+  await page.goto(`${url}#requests?id=prod/2`);
+  await press(button(page, "Withdraw"));
+  await confirm(page, "Withdraw");
+  await sees(page, "This request was withdrawn");
+  await sees(row("stuck"), "Its check command rejects");
+  assert.equal(space.read("stuck.env"), "A=4\nB=1\n");
+  assert.deepEqual(problems, []);
+});

@@ -143,6 +143,7 @@ function callArguments(store: Store): Record<keyof Calls, object[]> {
     lastChanges: [{ keys: [closedKey] }],
     layOut: [{ text: "{}", layout: "JSON" }],
     leases: ["", "prod/"].map((text) => ({ text, page: 0 })),
+    lingering: [{}, closedRequest],
     metrics: [{}],
     moment: [{ text: "1s ago" }],
     oldestVersion: [{ key: closedKey, compactedAt: revision + 1 }],

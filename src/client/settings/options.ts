@@ -4,6 +4,7 @@ import { escapeForTerminal } from "../../base/index.ts";
 import { textOf } from "../../io/text/index.ts";
 import {
   lacksSeparator,
+  programFileOf,
   type Renderer,
   rendererOf,
   type Source,
@@ -135,7 +136,7 @@ export function reportedProgramOf(
   const real = sources.map((source) => ({ ...source, key: namespace + source.key }));
   // The console takes a process with the same name, host and file for a restart. The program's path would
   // change with each release, and a constant would let one service hide the death of another.
-  const file = `settings(${real.map(({ key }) => key).join(", ")})`;
+  const file = programFileOf(real);
   const renderer = rendererOf({ name, host: hostname(), file }, real);
   const why = whyCannotReport(renderer, real, "the option report");
   if (why !== undefined) throw new TypeError(why);

@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { encodeReport, type Report, reportsPrefix } from "../../settings/index.ts";
-import { readersOf, ReportSet } from "../delivery/index.ts";
-import { machinesOf } from "./judge.ts";
+import { type Readers, readersOf, ReportSet } from "../delivery/index.ts";
+import { holdersOf } from "./holders.ts";
+import { groupsOf, machinesOf } from "./judge.ts";
 
 const run = { group: "first", revision: 5, startedAt: 20, isActive: true };
 const delivered = { group: "first", revision: 5, state: "delivered" };
@@ -23,7 +24,7 @@ const usual: Report = {
 /** At a revision, a process writes its report with these fields, or its lease expires. */
 type Event = readonly [revision: number, process: string, fields: Partial<Report> | "expires"];
 
-function statesAfter(...events: Event[]): string[] {
+function readersAfter(...events: Event[]): Readers {
   const reports = new ReportSet(run.revision);
   for (const [modRevision, process, fields] of events) {
     const keyBytes = Buffer.from(`${reportsPrefix}web/${process}`);
@@ -34,7 +35,11 @@ function statesAfter(...events: Event[]): string[] {
     const bytes = Buffer.from(encodeReport({ ...usual, ...fields }));
     reports.put({ keyBytes, bytes, lease: 1n, modRevision, createRevision: modRevision });
   }
-  const machines = machinesOf(run, readersOf([Buffer.from("prod/a")], reports));
+  return readersOf([Buffer.from("prod/a")], reports);
+}
+
+function statesAfter(...events: Event[]): string[] {
+  const machines = machinesOf(run, readersAfter(...events));
   return machines.flatMap(({ renderers }) => renderers.map(({ state }) => state));
 }
 
@@ -67,4 +72,36 @@ test("neither another revision, a failing read nor an unknown state is a success
   assert.equal(stateOf({ canary: { ...delivered, state: "pending" } }), "waiting");
   assert.equal(stateOf({ stale: "read-refused" }), "read-refused");
   assert.equal(stateOf({ canary: { ...delivered, state: "later" } }), "stale");
+});
+
+test("a file holds its canary until a renderer delivers something else, and a program until it stops", () => {
+  const holding = (...events: Event[]): string =>
+    holdersOf(readersAfter(...events))
+      .map(({ state }) => state)
+      .join();
+  const canary = { group: "first", revision: 0, state: "none" };
+  const died: Event[] = [
+    [21, "a", {}],
+    [22, "a", "expires"],
+  ];
+  assert.equal(holding(...died), "gone");
+  assert.equal(
+    holding(...died, [23, "b", { canary, revision: 0, reloadFailed: true }]),
+    "lingering",
+  );
+  assert.equal(holding(...died, [23, "b", { canary }]), "");
+  assert.equal(holding([21, "a", { stopped: true }]), "stopped");
+  assert.equal(holding([21, "a", { stopped: true, file: "settings(prod/)" }]), "");
+});
+
+test("the denial of another request is not held against a group", () => {
+  const deniedOf = (revision: number): number => {
+    const readers = readersAfter([
+      21,
+      "a",
+      { canary: { group: "first", revision, state: "denied" } },
+    ]);
+    return groupsOf(readers, run.revision)[0]!.denied;
+  };
+  assert.deepEqual([0, run.revision, 4].map(deniedOf), [1, 1, 0]);
 });

@@ -77,10 +77,12 @@ const exitsDuring = (run: Run, { all }: Readers): Reader[] =>
     return report.canary?.group === run.group && exitedAt > run.startedAt;
   });
 
-const compareStates = (a: CanaryRenderer, b: CanaryRenderer): number =>
-  states.indexOf(a.state) - states.indexOf(b.state);
-
 const nameOrder = new Intl.Collator("en", { numeric: true });
+
+/** The worst state comes first. */
+export const compareRenderers = (a: CanaryRenderer, b: CanaryRenderer): number =>
+  states.indexOf(a.state) - states.indexOf(b.state) ||
+  nameOrder.compare(a.report.name, b.report.name);
 
 /**
  * Returns the group's machines that read the request's keys, with the worst state first.
@@ -114,46 +116,40 @@ export function machinesOf(run: Run, readers: Readers): CanaryMachine[] {
     return { state: isRestarted ? "restarted" : state, report, hasCanary, record: undefined };
   };
   return groupBy([...members, ...unlisted].map(rendererOf), machineIdOf)
-    .map((renderers) => ({ renderers: renderers.toSorted(compareStates) }))
-    .toSorted(
-      ({ renderers: [a] }, { renderers: [b] }) =>
-        compareStates(a!, b!) || nameOrder.compare(a!.report.name, b!.report.name),
-    );
+    .map((renderers) => ({ renderers: renderers.toSorted(compareRenderers) }))
+    .toSorted((a, b) => compareRenderers(a.renderers[0]!, b.renderers[0]!));
 }
 
 const runningReportsOf = ({ current }: Readers): Reader[] =>
   current.filter(({ hasEnded }) => !hasEnded);
 
-/** Returns the groups that have a running reader of the keys, by name. */
-export function groupsOf(readers: Readers): { group: string; machines: number; denied: number }[] {
+/** Returns the groups that have a running reader of the keys, by name. `revision` is the request's. */
+export function groupsOf(
+  readers: Readers,
+  revision: number,
+): { group: string; machines: number; denied: number }[] {
+  // A denial of another request, whose pointer may be a leftover, says nothing about this one.
+  const isDenied = ({ report: { canary } }: Reader): boolean =>
+    canary!.state === "denied" && [0, revision].includes(canary!.revision);
   const members = runningReportsOf(readers).filter(({ report }) => report.canary !== undefined);
   const countOf = (chosen: readonly Reader[]): number => new Set(chosen.map(machineIdOf)).size;
   return groupBy(members, ({ report }) => report.canary!.group)
     .map((each) => ({
       group: each[0]!.report.canary!.group,
       machines: countOf(each),
-      denied: countOf(each.filter(({ report }) => report.canary!.state === "denied")),
+      denied: countOf(each.filter(isDenied)),
     }))
     .toSorted((a, b) => nameOrder.compare(a.group, b.group));
 }
 
-/**
- * Sorts the running readers outside the groups that have a canary of this request. `revision` is the
- * request's, which a machine still reports if it could not go back after a stop.
- */
-export function othersOf(
-  { groups, revision }: { groups: readonly string[]; revision: number },
+/** Counts the running machines outside the groups that have a canary of this request, except for `lingering` ones. */
+export function countUnchanged(
+  { groups, lingering }: { groups: readonly string[]; lingering: readonly CanaryRenderer[] },
   readers: Readers,
-): { unchanged: number; lingering: CanaryRenderer[] } {
+): number {
+  const changed = new Set(lingering.map(machineIdOf));
   const others = runningReportsOf(readers).filter(
     ({ report: { canary } }) => canary === undefined || !groups.includes(canary.group),
   );
-  const hasRequest = ({ report: { canary } }: Reader): boolean =>
-    canary !== undefined && hasTakenCanary(canary) && canary.revision === revision;
-  return {
-    unchanged: groupBy(others, machineIdOf).filter((each) => !each.some(hasRequest)).length,
-    lingering: others
-      .filter(hasRequest)
-      .map(({ report }) => ({ state: "lingering", report, hasCanary: true, record: undefined })),
-  };
+  return new Set(others.map(machineIdOf).filter((id) => !changed.has(id))).size;
 }

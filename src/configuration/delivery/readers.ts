@@ -98,14 +98,14 @@ export interface Readers {
 }
 
 export function readersOf(
-  keys: readonly Uint8Array[],
+  keys: readonly Uint8Array[] | "any",
   { live, ended, records }: Pick<ReportSet, "live" | "ended" | "records">,
 ): Readers {
   const valid = (entries: readonly ReportEntry[], { isDeleted }: { isDeleted: boolean }) =>
     entries.flatMap(({ report, ...entry }): Reader[] =>
       report === undefined ? [] : [{ ...entry, report, hasEnded: isDeleted || report.stopped }],
     );
-  const readsKeys = readerTest(keys);
+  const readsKeys = keys === "any" ? (): boolean => true : readerTest(keys);
   // A renderer for other keys, as after a mistyped prefix, replaces the old one only once it has delivered.
   const reports = [
     ...valid(live, { isDeleted: false }),

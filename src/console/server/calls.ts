@@ -17,6 +17,7 @@ import { folder, rowDraft } from "./reads/folder.ts";
 import { exportKeys, search, value, valueAsFile } from "./reads/keys.ts";
 import { tree } from "./reads/key-tree.ts";
 import { leases } from "./reads/leases.ts";
+import { lingering } from "./reads/lingering.ts";
 import { metrics } from "./reads/metrics.ts";
 import { renderedFile } from "./reads/rendered-file.ts";
 import { changeReasons, changeRequest, requests } from "./reads/requests.ts";
@@ -54,6 +55,7 @@ const calls = {
   largest,
   lastChanges,
   leases,
+  lingering,
   metrics,
   moment,
   oldestVersion,

@@ -11,11 +11,7 @@ export const canaryStates: Record<
 > = {
   gone: ["bad", "gone", "Its process has died or cannot reach the cluster."],
   stopped: ["bad", "stopped", "Its process was stopped during the canary."],
-  restarted: [
-    "bad",
-    "restarted",
-    "It has the canary, but one of its processes has exited.",
-  ],
+  restarted: ["bad", "restarted", "It has the canary, but one of its processes has exited."],
   "reload-failed": ["bad", "reload failed", "Its reload command fails, and is being retried."],
   unreachable: ["bad", "stale", "It cannot read the keys in time."],
   "read-refused": ["bad", "stale", "The cluster refuses to let it read the keys."],
@@ -43,7 +39,7 @@ export const canaryStates: Record<
 };
 
 function Row({ row, sharesName }: { row: CanaryRow; sharesName: boolean }) {
-  const { state, staleCode, name } = row;
+  const { state, failure, name } = row;
   const [tone, label, text] = canaryStates[state];
   return (
     <li>
@@ -51,9 +47,7 @@ function Row({ row, sharesName }: { row: CanaryRow; sharesName: boolean }) {
       <span class={`badge ${tone}`}>{label}</span>
       <div>
         {text}
-        {staleCode !== undefined &&
-          staleCode !== state &&
-          ` Last report: ${canaryStates[staleCode][2]}`}
+        {failure !== undefined && failure !== state && ` Last report: ${canaryStates[failure][2]}`}
         {row.keys.length > 0 && (
           <p class="row links">
             {row.keys.map((key) => (

@@ -7,6 +7,7 @@ import { Action } from "./action-dialog.tsx";
 import { counted, KeyLink } from "./basics.tsx";
 import { CanaryBadge, CanaryStart } from "./canary-list.tsx";
 import { CanaryRows, canaryStates } from "./canary-rows.tsx";
+import { LingeringCard } from "./lingering.tsx";
 
 type Run = CanaryView["runs"][number];
 type Offer = CanaryView["offers"]["rows"][number];
@@ -178,15 +179,9 @@ export function Canaries({ mayStart, ...reviewed }: Reviewed & { readonly maySta
       {runs.map((run) => (
         <RunCard key={run.group} run={run} />
       ))}
-      {lingering.count > 0 && (
-        <section class="card stack delivery" aria-label="Machines that have the request">
-          <p>
-            These machines have the requested values, but you can see no canary for their group.
-          </p>
-          <CanaryRows {...lingering} />
-          {answer.toSee && <p class="muted">To see their canary, you need {answer.toSee}.</p>}
-        </section>
-      )}
+      <LingeringCard machines={lingering}>
+        {answer.toSee && <p class="muted">To see their canary, you need {answer.toSee}.</p>}
+      </LingeringCard>
       {runs.length > 0 && <p>{othersText(unchanged)}</p>}
       {mayStart && offers.count > 0 && <Offers offers={offers} reviewed={reviewed} />}
       {mayStart && !hasGroups && (

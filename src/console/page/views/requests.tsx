@@ -17,6 +17,7 @@ import {
   Refusals,
   SchemaCheck,
 } from "../components/effects.tsx";
+import { Lingering } from "../components/lingering.tsx";
 import { optionalReasonField, reasonField } from "../components/reason-field.tsx";
 import { Reasons } from "../components/reasons.tsx";
 import { Released } from "../components/released.tsx";
@@ -38,6 +39,7 @@ export function Requests() {
         <button onClick={refresh}>Refresh</button>
       </Heading>
       {id !== "" && <OneRequest key={id} id={id} />}
+      {id === "" && <Lingering />}
       {id === "" && <CanaryList />}
       {id === "" &&
         (["open", "decided"] as const).map((list) => (
@@ -154,7 +156,12 @@ function OneRequest({ id }: { id: string }) {
   if (hasChanged) return <ChangedNotice onReview={reviewAgain} />;
   if (loaded.data === undefined) return <Pending {...loaded} />;
   if (loaded.data === null)
-    return <p class="card empty">This request was withdrawn, or its record no longer exists.</p>;
+    return (
+      <>
+        <p class="card empty">This request was withdrawn, or its record no longer exists.</p>
+        <Lingering id={id} />
+      </>
+    );
   const { summary, open, revision, uncheckedRevision } = loaded.data;
   const isUndone = hasUndone || summary.isUndone === true;
   return (
@@ -181,6 +188,7 @@ function OneRequest({ id }: { id: string }) {
           <DeliveryLink selection={{ prefix: summary.target }} revision={uncheckedRevision} />
         </p>
       )}
+      {summary.state === "rejected" && <Lingering id={id} />}
       {isUndone && <p class="notice accent">This change was undone. Its decision is kept.</p>}
       {open?.forbidden.approve && summary.problem === undefined && (
         <p class={open.isRefused ? "notice bad" : "muted"}>{open.forbidden.approve}</p>

@@ -1,13 +1,12 @@
 // The canaries of one request: where it can be started, and how the machines are doing with it.
-import { encodeUtf8, equalBytes } from "../../../base/index.ts";
+import { equalBytes } from "../../../base/index.ts";
 import {
   type Canary,
   canaryOf,
   type CanaryRenderer,
+  countUnchanged,
   groupsOf,
   machinesOf,
-  othersOf,
-  readPointers,
   type StoredPointer,
 } from "../../../configuration/canaries/index.ts";
 import {
@@ -35,15 +34,16 @@ import {
   readsPatch,
   reportsPrefix,
   requestKeyOf,
-  staleCodes,
   targetOf,
 } from "../../../settings/index.ts";
 import { escapeBytes, unescaped } from "../../../values/index.ts";
 import { type Context, currentRevision } from "../context.ts";
 import { liveAnswers } from "../live.ts";
 import { grantedRanges, mayRead, permissionsOf, readableRanges } from "../permissions.ts";
-import { pointersMax, summaryOf } from "./canaries.ts";
-import { dismissalOf, namedKeysMax, readRecentReports, rowsMax } from "./delivery.ts";
+import { pointersMax, readGrantedPointers, summaryOf } from "./canaries.ts";
+import { type CanaryRow, canaryRowOf } from "./canary-row.ts";
+import { namedKeysMax, readRecentReports, rowsMax } from "./delivery.ts";
+import { lingeringOf, lingeringRowsOf } from "./lingering.ts";
 import { readReview } from "./requests.ts";
 
 /** What one response is made from. */
@@ -57,23 +57,6 @@ interface Facts {
   /** Some machines may be missing, because of the user's roles or a limit. */
   readonly hidesMachines: boolean;
 }
-
-const shown = (text: string): string => escapeBytes(encodeUtf8(text));
-
-const placeOf = ({ state, report, record }: CanaryRenderer) => ({
-  state,
-  name: report.name,
-  host: shown(report.host),
-  file: shown(report.file),
-  /** It can explain why a renderer has exited, or why it still has the requested values. */
-  staleCode: staleCodes.find((code) => code === report.stale),
-  dismissal: state === "gone" && record !== undefined ? dismissalOf(record) : undefined,
-});
-
-export type CanaryRow = ReturnType<typeof placeOf> & {
-  /** The keys that are skipped, or those that override the request, as far as they could be found. */
-  readonly keys: readonly string[];
-};
 
 /** The machines say whether a key is skipped or overridden. This only finds the names, which they may not report. */
 async function rowsOf(
@@ -93,7 +76,7 @@ async function rowsOf(
   const rows = listed.map((renderer) => {
     const { state, report } = renderer;
     const keys = state === "skipped" ? (skipped.of(report) ?? []) : overrides.keysOf(report);
-    return { ...placeOf(renderer), keys: keys.slice(0, namedKeysMax).map(escapeBytes) };
+    return canaryRowOf(renderer, keys.slice(0, namedKeysMax).map(escapeBytes));
   });
   return { count: renderers.length, rows };
 }
@@ -130,7 +113,7 @@ async function offersOf({ etcd, signal }: Context, facts: Facts, running: readon
   const target = targetOf(review.id);
   const isActiveOn = (group: string): boolean =>
     running.some((each) => each.group === group && each.status.kind === "active");
-  const groups = groupsOf(readers).filter(({ group }) => !isActiveOn(group));
+  const groups = groupsOf(readers, review.revision).filter(({ group }) => !isActiveOn(group));
   const offerOf = async (each: (typeof groups)[number]) => {
     const stored = pointers.find(({ group }) => group === each.group);
     const occupant = stored && (await canaryOf(etcd, stored, { permissions, signal }));
@@ -154,18 +137,18 @@ async function viewOf(context: Context, facts: Facts) {
       ? []
       : [{ ...stored, pointer, status: canaryStatusOf(pointer, review) }],
   );
-  const { unchanged, lingering } = othersOf(
-    { groups: running.map(({ group }) => group), revision: review.revision },
-    readers,
+  const groups = running.map(({ group }) => group);
+  const lingering = (await lingeringOf(context, facts, [review.revision])).filter(
+    (holder) => !groups.includes(holder.canary.group),
   );
-  const toSee = lingering.map(({ report }) =>
-    missingGrants({ seeCanary: report.canary!.group }, targetOf(review.id), permissions),
+  const toSee = lingering.map((holder) =>
+    missingGrants({ seeCanary: holder.canary.group }, targetOf(review.id), permissions),
   );
   return {
     runs: await Promise.all(running.map((each) => runOf(context, each, facts))),
     offers: await offersOf(context, facts, running),
-    unchanged,
-    lingering: await rowsOf(context, lingering, facts),
+    unchanged: countUnchanged({ groups, lingering }, readers),
+    lingering: lingeringRowsOf(lingering),
     /** The grant for the first of those machines' groups whose pointer the user may not read. */
     toSee: toSee.find((missing) => missing !== undefined),
     hidesMachines,
@@ -182,15 +165,10 @@ interface Followed extends Pick<Facts, "permissions" | "historyStart"> {
 
 /** Returns undefined if the request is no longer open. */
 async function readFacts(context: Context, followed: Followed): Promise<Facts | undefined> {
-  const { etcd, signal } = context;
   const { id, reports, permissions, hidesReports, historyStart } = followed;
   const review = (await readReview(context, id, permissions))?.review;
   if (review === undefined) return undefined;
-  const pointers: StoredPointer[] = [];
-  for await (const stored of readPointers(etcd, grantedRanges(canariesPrefix, permissions), {
-    signal,
-  }))
-    if (pointers.push(stored) > pointersMax) break;
+  const pointers = await readGrantedPointers(context, permissions);
   const readers = readersOf(
     review.changes.map(({ key }) => key),
     reports,
