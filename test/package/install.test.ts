@@ -97,7 +97,7 @@ test("a global install prints no warning, and a link to `quorate` alone gives al
   }
 });
 
-test("an install brings one package of at most 8 MB beside its manual, and no scripts that run", () => {
+test("an install brings one package of at most 10 MiB beside its manual, and no scripts that run", () => {
   const packages = run("npm", ["ls", "--all", "--parseable"], { cwd: installed })
     .trim()
     .split("\n");
