@@ -22,11 +22,24 @@ export async function* mapConcurrently<Item, Result>(
   for (const result of running) yield await result;
 }
 
-/** Calls `work` for every item, up to `width` at a time. */
+/**
+ * Calls `work` for every item, up to `width` at a time. It throws a failure only after the running calls have
+ * ended, so that none of them can overlap with the caller's cleanup or retry.
+ */
 export async function forEachConcurrently<Item>(
   items: Iterable<Item>,
   width: number,
   work: (item: Item) => Promise<unknown>,
 ): Promise<void> {
-  for await (const _ of mapConcurrently(items, width, work));
+  const running = new Set<Promise<unknown>>();
+  const start = (item: Item): Promise<unknown> => {
+    const call: Promise<unknown> = work(item).finally(() => running.delete(call));
+    running.add(call);
+    return call;
+  };
+  try {
+    for await (const _ of mapConcurrently(items, width, start));
+  } finally {
+    await Promise.allSettled(running);
+  }
 }

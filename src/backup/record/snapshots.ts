@@ -59,20 +59,12 @@ async function uploadParts(
 ): Promise<number> {
   const { archive, status } = context;
   const missing = [...partNames(snapshot).entries()].filter(([, name]) => !stored.has(name));
-  const writes: Promise<unknown>[] = [];
-  try {
-    await forEachConcurrently(missing, parallelParts, async ([part, name]) => {
-      const range = { start: part * partBytes, end: Math.min(bytes, (part + 1) * partBytes) };
-      const writing = archive.write(name, { path: copyPath(context), ...range });
-      writes.push(writing);
-      const written = await writing;
-      status.uploadedBytes += written.storedBytes;
-      await yieldToClients(context, written.bytes);
-    });
-  } finally {
-    // After a failure the caller may remove the parts, so none may arrive later.
-    await Promise.allSettled(writes);
-  }
+  await forEachConcurrently(missing, parallelParts, async ([part, name]) => {
+    const range = { start: part * partBytes, end: Math.min(bytes, (part + 1) * partBytes) };
+    const written = await archive.write(name, { path: copyPath(context), ...range });
+    status.uploadedBytes += written.storedBytes;
+    await yieldToClients(context, written.bytes);
+  });
   return missing.length;
 }
 
