@@ -91,7 +91,7 @@ export function planNotes(plan: Plan): PlanNote[] {
     add(
       "otherKeys",
       `${which} also changed ${keyCount(otherKeys.count)} that will not be reverted: ` +
-        `${keyList(otherKeys.keys, otherKeys.count)}`,
+        keyList(otherKeys.keys, { count: otherKeys.count }),
     );
   }
   const unread = otherKeys.mayBeHidden === true ? hiddenHistory : unreadHistory;

@@ -3,7 +3,7 @@ import { humanSize } from "../../base/index.ts";
 import { explainDenied, OperationError } from "../../connection/index.ts";
 import { escapeBytes } from "../../values/index.ts";
 import { batchesOf } from "./batches.ts";
-import { keyCount, keyList } from "./notes.ts";
+import { keyCount, keyList, namedKeysMax } from "./notes.ts";
 import type { Change } from "./plan.ts";
 import { isRecordKey } from "./record-keys.ts";
 
@@ -23,8 +23,8 @@ export class RefusedWrite extends OperationError {
 const changedKeysShownMax = 128;
 
 export function changedKeysError(keys: Keys): RefusedWrite {
-  const isLong = keys.length > changedKeysShownMax;
-  const names = isLong ? keyList(keys) : keys.map(({ key }) => escapeBytes(key)).join(", ");
+  const limit = keys.length <= changedKeysShownMax ? keys.length : namedKeysMax;
+  const names = keyList(keys, { limit });
   return new RefusedWrite(
     `somebody changed ${names || "these keys"} in the meantime. Review the change again`,
   );
