@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import * as proto from "../core/proto/index.ts";
+import { ManualClock } from "../../test/manual-clock.ts";
 import { type ClientHost, connect } from "./index.ts";
+import { scriptedHost } from "./wire/host.fixture.ts";
 import { methods } from "./wire/index.ts";
-
-const nothing = (): void => {};
 
 /** A member without keys, which records the transactions that it receives and lets them succeed. */
 function emptyMember(txns: proto.TxnRequest[]): ClientHost {
@@ -18,32 +18,13 @@ function emptyMember(txns: proto.TxnRequest[]): ClientHost {
     const answer = proto.makeTxnResponse({ header, succeeded: true, responses: [put] });
     return proto.encodeTxnResponse(answer);
   };
-  return {
-    nowMs: () => 0,
-    after: () => nothing,
-    random: () => 0,
-    dial: (endpoint) =>
-      Promise.resolve({
-        endpoint,
-        isUsable: true,
-        openCalls: 0,
-        onLeave: nothing,
-        retire: nothing,
-        close: nothing,
-        open: ({ path }, events) => ({
-          send: () => true,
-          sendLast: (request) =>
-            queueMicrotask(() => {
-              events.onMessage(answerTo(path, request));
-              events.onEnd({ code: 0, message: "" });
-            }),
-          halfClose: nothing,
-          cancel: nothing,
-          pause: nothing,
-          resume: nothing,
-        }),
+  return scriptedHost(new ManualClock(), ({ path }, events) => ({
+    sendLast: (request) =>
+      queueMicrotask(() => {
+        events.onMessage(answerTo(path, request));
+        events.onEnd({ code: 0, message: "" });
       }),
-  };
+  }));
 }
 
 test("transact commits only if a key that it found absent is still absent", async () => {

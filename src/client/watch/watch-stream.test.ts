@@ -5,7 +5,8 @@ import { type TestContext, test } from "node:test";
 import { ManualClock } from "../../../test/manual-clock.ts";
 import * as proto from "../../core/proto/index.ts";
 import type { CallEvents } from "../../io/grpc-client/index.ts";
-import { type ClientHost, methods, Wire } from "../wire/index.ts";
+import { scriptedHost } from "../wire/host.fixture.ts";
+import { methods, Wire } from "../wire/index.ts";
 import { Feed } from "./feed.ts";
 import { ClientWatchHub } from "./hub.ts";
 
@@ -22,40 +23,18 @@ function scripted(t: TestContext, credentials?: () => { token: string }) {
     if (kind === "progressRequest") requests.push("progress");
     return true;
   };
-  const nothing = (): void => {};
   const reads = { count: 0, areAnswered: true };
   const answerRead = (events: CallEvents): void => {
     if (!reads.areAnswered) return;
     events.onMessage(new Uint8Array());
     events.onEnd({ code: 0, message: "" });
   };
-  const host: ClientHost = {
-    nowMs: () => clock.nowMs(),
-    after: (ms, fn) => clock.after(ms, fn),
-    random: () => 0,
-    dial: (endpoint) =>
-      Promise.resolve({
-        endpoint,
-        isUsable: true,
-        openCalls: 0,
-        onLeave: nothing,
-        retire: nothing,
-        close: nothing,
-        open: ({ path }, events) => {
-          if (path === methods.watch.path) server = events;
-          else queueMicrotask(() => answerRead(events));
-          if (path === methods.range.path) reads.count++;
-          return {
-            send,
-            sendLast: nothing,
-            halfClose: nothing,
-            cancel: nothing,
-            pause: nothing,
-            resume: nothing,
-          };
-        },
-      }),
-  };
+  const host = scriptedHost(clock, ({ path }, events) => {
+    if (path === methods.watch.path) server = events;
+    else queueMicrotask(() => answerRead(events));
+    if (path === methods.range.path) reads.count++;
+    return { send };
+  });
   const wire = new Wire({ endpoints: ["a:1"], host, credentials });
   t.after(() => wire.close());
   const hub = new ClientWatchHub(wire);

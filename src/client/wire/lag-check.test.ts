@@ -7,12 +7,12 @@ import { Code, errors } from "../../core/errors/index.ts";
 import * as proto from "../../core/proto/index.ts";
 import type { CallEvents, CallStatus } from "../../io/grpc-client/index.ts";
 import { connect } from "../etcd.ts";
-import { type ClientHost, methods } from "./index.ts";
+import { scriptedHost } from "./host.fixture.ts";
+import { methods } from "./index.ts";
 import { LagCheck } from "./lag-check.ts";
 
 const ok = { code: Code.OK, message: "" };
 const nothing = (): void => {};
-const controls = { halfClose: nothing, cancel: nothing, pause: nothing, resume: nothing };
 
 function respondToWatch(events: CallEvents, bytes: Uint8Array): void {
   const created = proto.decodeWatchRequest(bytes).requestUnion?.case === "createRequest";
@@ -30,44 +30,30 @@ function watching(
   const clock = new ManualClock();
   const watchedAt: string[] = [];
   const tokens: unknown[] = [];
-  const host: ClientHost = {
-    nowMs: () => clock.nowMs(),
-    after: (ms, fn) => clock.after(ms, fn),
-    random: () => 0,
-    dial: (endpoint) =>
-      Promise.resolve({
-        endpoint,
-        isUsable: true,
-        openCalls: 0,
-        onLeave: nothing,
-        retire: nothing,
-        close: nothing,
-        open: ({ path, metadata = {} }, events) => {
-          if (path === methods.watch.path) watchedAt.push(endpoint.text);
-          const poll = (): void => {
-            const status = respond(endpoint.text, clock.now, metadata["token"]);
-            if (status === undefined) clock.after(100, poll);
-            else events.onEnd(status);
-          };
-          const sendLast = (bytes: Uint8Array): void => {
-            const isList = path === methods.memberList.path;
-            if (!isList || !proto.decodeMemberListRequest(bytes).linearizable) {
-              return queueMicrotask(() => {
-                events.onMessage(new Uint8Array());
-                events.onEnd(ok);
-              });
-            }
-            tokens.push(metadata["token"]);
-            queueMicrotask(poll);
-          };
-          const send = (bytes: Uint8Array): boolean => {
-            respondToWatch(events, bytes);
-            return true;
-          };
-          return { send, sendLast, ...controls };
-        },
-      }),
-  };
+  const host = scriptedHost(clock, ({ path, metadata = {} }, events, endpoint) => {
+    if (path === methods.watch.path) watchedAt.push(endpoint.text);
+    const poll = (): void => {
+      const status = respond(endpoint.text, clock.now, metadata["token"]);
+      if (status === undefined) clock.after(100, poll);
+      else events.onEnd(status);
+    };
+    const sendLast = (bytes: Uint8Array): void => {
+      const isList = path === methods.memberList.path;
+      if (!isList || !proto.decodeMemberListRequest(bytes).linearizable) {
+        return queueMicrotask(() => {
+          events.onMessage(new Uint8Array());
+          events.onEnd(ok);
+        });
+      }
+      tokens.push(metadata["token"]);
+      queueMicrotask(poll);
+    };
+    const send = (bytes: Uint8Array): boolean => {
+      respondToWatch(events, bytes);
+      return true;
+    };
+    return { send, sendLast };
+  });
   const etcd = connect({ endpoints, host, token: "t" });
   t.after(() => etcd.close());
   const watch = etcd.watch("a");
