@@ -6,6 +6,7 @@ export type {
   Environment,
   SettingHelp,
 } from "../../configuration/applications/index.ts";
+export type { ImportFormat } from "../../configuration/transfer/index.ts";
 export { type ActionArguments, type ActionName, actionNames } from "./actions/index.ts";
 export type { RowEdit } from "./actions/save-rows.ts";
 export type { Effects } from "./applications/effects.ts";

@@ -1,6 +1,6 @@
 // The buttons that copy, rename, import and export a key or a prefix.
 import { useState } from "preact/hooks";
-import type { Selection } from "../../server/index.ts";
+import type { ImportFormat, Selection } from "../../server/index.ts";
 import { call, download } from "../api.ts";
 import { Action } from "../components/action-dialog.tsx";
 import { Dialog } from "../components/basics.tsx";
@@ -32,18 +32,19 @@ export function MoveButtons({ selection }: { selection: Selection }) {
   );
 }
 
-const importFormats = [
-  "automatic",
-  "list",
-  "etcdctl",
-  "consul",
-  "nested",
-  "env",
-  "properties",
-  "csv",
-  "plain-csv",
-  "toml",
-];
+/** The page cannot load the server's code, so this type makes the compiler check that the list is complete. */
+const importFormats: Record<ImportFormat | "automatic", true> = {
+  automatic: true,
+  list: true,
+  etcdctl: true,
+  consul: true,
+  nested: true,
+  env: true,
+  properties: true,
+  csv: true,
+  "plain-csv": true,
+  toml: true,
+};
 
 export const ImportButton = ({ prefix }: { prefix: string }) => (
   <Action
@@ -58,7 +59,7 @@ export const ImportButton = ({ prefix }: { prefix: string }) => (
         placeholder: "nothing",
         isOptional: true,
       },
-      { name: "format", label: "Read as", input: importFormats },
+      { name: "format", label: "Read as", input: Object.keys(importFormats) },
       { name: "encoding", label: "Encoding", placeholder: "UTF-8", isOptional: true },
       {
         name: "profile",
