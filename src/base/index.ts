@@ -11,6 +11,7 @@ export {
   copyFew,
   emptyBytes,
   equalBytes,
+  hasPrefix,
   hexOf,
   latin1FromBytes,
   ownBytes,

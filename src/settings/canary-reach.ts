@@ -1,5 +1,5 @@
 // Decides how much of a canary's patch reaches a program, and whether it hides another change.
-import { encodeUtf8, equalBytes, latin1FromBytes } from "../base/index.ts";
+import { encodeUtf8, hasPrefix, latin1FromBytes } from "../base/index.ts";
 import type { Patch } from "./canary.ts";
 import type { Layer } from "./layers.ts";
 import { pathOf } from "./names.ts";
@@ -18,7 +18,7 @@ function pathFindersOf(renderer: Renderer): ((key: Uint8Array) => Path | undefin
   return prefixes.map((prefix) => {
     const start = encodeUtf8(prefix);
     return (key) =>
-      equalBytes(key.subarray(0, start.length), start)
+      hasPrefix(key, start)
         ? pathOf(String(Buffer.from(key.subarray(start.length))), separator)
         : undefined;
   });

@@ -2,7 +2,7 @@
 // the settings: a pointer names the request and its revision, and each machine of the group patches the
 // keys that it has read. The approval writes the same patch over the same keys, so production gets what
 // the canary got. docs/reference/requests.md describes the pointer's format.
-import { compareBytes, encodeUtf8, equalBytes, latin1FromBytes } from "../base/index.ts";
+import { compareBytes, encodeUtf8, equalBytes, hasPrefix, latin1FromBytes } from "../base/index.ts";
 import { keyList } from "../io/text/index.ts";
 import { layerKeysMax, type Source, type StoredKey } from "./layers.ts";
 import { isName, nameRule } from "./report.ts";
@@ -96,7 +96,7 @@ export function patchedKeys(source: Source, keys: readonly StoredKey[], patch: P
   if (keys.length > layerKeysMax) return [...keys];
   const start = encodeUtf8(source.key);
   const changes = patch.filter(({ key }) =>
-    equalBytes(source.kind === "prefix" ? key.subarray(0, start.length) : key, start),
+    source.kind === "prefix" ? hasPrefix(key, start) : equalBytes(key, start),
   );
   const changed = new Set(changes.map(({ key }) => latin1FromBytes(key)));
   const kept = keys.filter(({ key }) => !changed.has(latin1FromBytes(key)));

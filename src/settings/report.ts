@@ -1,6 +1,6 @@
 // The format of a report, which docs/reference/render.md describes for users.
 import { createHash } from "node:crypto";
-import { encodeUtf8, equalBytes, escapeForTerminal } from "../base/index.ts";
+import { encodeUtf8, escapeForTerminal, hasPrefix } from "../base/index.ts";
 import { textOf } from "../io/text/index.ts";
 import type { Source } from "./layers.ts";
 
@@ -87,8 +87,7 @@ export const isFailing = ({ stale, reloadFailed }: DeliveryState): boolean =>
 export const hashOfKey = (key: Uint8Array | string): string =>
   createHash("sha256").update(key).digest("hex");
 
-export const isReportKey = (key: Uint8Array): boolean =>
-  equalBytes(key.subarray(0, prefixBytes.length), prefixBytes);
+export const isReportKey = (key: Uint8Array): boolean => hasPrefix(key, prefixBytes);
 
 export function rendererOf(
   place: Pick<Renderer, "name" | "host" | "file">,

@@ -1,5 +1,5 @@
 // The rules for a valid request. Whoever acts on a request checks it here first, because it is untrusted input.
-import { equalBytes, latin1FromBytes } from "../base/index.ts";
+import { hasPrefix, latin1FromBytes } from "../base/index.ts";
 import { escapeBytes, keyList } from "../io/text/index.ts";
 import { ownPrefix, targetOf } from "./request-ids.ts";
 import type { ChangeRequest, Invalid } from "./request.ts";
@@ -16,7 +16,7 @@ export function whyOutside(
   if (keys.some(({ key }) => key.length === 0)) return "it has an empty key";
   const own = keys.filter(({ key }) => isOwnKey(key));
   if (own.length > 0) return `it changes Quorate's own keys: ${keyList(own)}`;
-  const outside = keys.filter(({ key }) => !equalBytes(key.subarray(0, target.length), target));
+  const outside = keys.filter(({ key }) => !hasPrefix(key, target));
   if (outside.length > 0)
     return `it changes keys outside its target ${escapeBytes(target)}: ${keyList(outside)}`;
   const names = new Set(keys.map(({ key }) => latin1FromBytes(key)));

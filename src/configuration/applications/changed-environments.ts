@@ -1,6 +1,6 @@
 // Combines an environment's prefixes before and after a set of changes. One change can alter other settings
 // than its own, so nothing short of this shows its effect.
-import { compareBytes, latin1FromBytes } from "../../base/index.ts";
+import { compareBytes, hasPrefix, latin1FromBytes } from "../../base/index.ts";
 import { isFolder } from "../../settings/index.ts";
 import { textOf } from "../../values/index.ts";
 import type { Environment } from "./definition.ts";
@@ -8,7 +8,7 @@ import { effectiveOf, type EffectiveSettings } from "./effective.ts";
 import type { Application } from "./list.ts";
 import { settingNameOf } from "./naming.ts";
 import type { PrefixContent, PrefixKey, PrefixReader } from "./prefixes.ts";
-import { readersOf, startsWith } from "./readers.ts";
+import { readersOf } from "./readers.ts";
 
 export interface KeyChange {
   readonly key: Uint8Array;
@@ -62,7 +62,7 @@ function contentAfter(
   prefix: Uint8Array,
   changes: readonly KeyChange[],
 ): PrefixContent {
-  const own = changes.filter(({ key }) => startsWith(key, prefix));
+  const own = changes.filter(({ key }) => hasPrefix(key, prefix));
   if (typeof content === "string" || own.length === 0) return content;
   const keys = new Map<string, PrefixKey>(content.map((each) => [latin1FromBytes(each.key), each]));
   for (const { key, wanted } of own) {

@@ -1,5 +1,5 @@
 // Finds the environments that read a key.
-import { equalBytes } from "../../base/index.ts";
+import { hasPrefix } from "../../base/index.ts";
 import type { Environment } from "./definition.ts";
 import type { Application } from "./list.ts";
 import { markRuleOf } from "./marks.ts";
@@ -11,15 +11,12 @@ export interface Reader {
   readonly prefix: string;
 }
 
-export const startsWith = (key: Uint8Array, prefix: Uint8Array): boolean =>
-  equalBytes(key.subarray(0, prefix.length), prefix);
-
 /** Includes the environments in which a later prefix overrides the key. */
 export function readersOf(applications: readonly Application[], key: Uint8Array): Reader[] {
   // Comparing the texts first spares the encoding of nearly every prefix.
   const text = Buffer.from(key).toString();
   const contains = (prefix: string): boolean =>
-    text.startsWith(prefix) && startsWith(key, Buffer.from(prefix));
+    text.startsWith(prefix) && hasPrefix(key, Buffer.from(prefix));
   const readers: Reader[] = [];
   for (const application of applications) {
     for (const environment of application.definition.environments) {

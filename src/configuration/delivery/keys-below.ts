@@ -1,4 +1,4 @@
-import { compareBytes, equalBytes, firstIndex } from "../../base/index.ts";
+import { compareBytes, firstIndex, hasPrefix } from "../../base/index.ts";
 
 /**
  * Yields the keys that start with the prefix. It uses binary search, because a change can have many
@@ -11,7 +11,7 @@ export function* keysBelow(
   const first = firstIndex(sorted, (key) => compareBytes(key, prefix) >= 0);
   for (let at = first; at < sorted.length; at++) {
     const key = sorted[at]!;
-    if (!equalBytes(key.subarray(0, prefix.length), prefix)) return;
+    if (!hasPrefix(key, prefix)) return;
     yield key;
   }
 }

@@ -1,5 +1,5 @@
 // Copying, renaming and importing keys.
-import { concatBytes, equalBytes, humanSize, keyAfter } from "../../../base/index.ts";
+import { concatBytes, equalBytes, hasPrefix, humanSize, keyAfter } from "../../../base/index.ts";
 import {
   contains,
   keyCount,
@@ -134,7 +134,7 @@ const moveAction =
 /** True for an export, and for any file whose keys are all in the folder already. */
 const hasFullKeys = ({ format, keys }: Imported, folder: Uint8Array): boolean =>
   ["list", "etcdctl", "consul", "csv"].includes(format) ||
-  keys.every(({ key }) => equalBytes(key.subarray(0, folder.length), folder));
+  keys.every(({ key }) => hasPrefix(key, folder));
 
 /**
  * Parses a file for the open folder. An export must restore its original keys, so the folder is

@@ -1,4 +1,5 @@
 // Whether the machines of each environment have its current settings.
+import { hasPrefix } from "../../../base/index.ts";
 import { isPermissionDenied } from "../../../client/index.ts";
 import type { Definition, Environment } from "../../../configuration/applications/index.ts";
 import {
@@ -174,7 +175,7 @@ function newestReadBy(keys: readonly KeyVersion[]): (report: Report) => number {
     const id = JSON.stringify([prefixes, keyHashes]);
     const starts = prefixes.map((prefix) => Buffer.from(prefix));
     const isRead = ({ key }: KeyVersion): boolean =>
-      starts.some((start) => start.equals(key.subarray(0, start.length))) ||
+      starts.some((start) => hasPrefix(key, start)) ||
       (keyHashes.length > 0 && keyHashes.includes(hashOfKey(key)));
     if (!bySources.has(id))
       bySources.set(
