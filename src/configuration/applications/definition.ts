@@ -32,6 +32,11 @@ export interface Definition {
   readonly files: readonly string[];
 }
 
+/** The prefixes of all environments, each once. */
+export const prefixesOf = ({ environments }: Pick<Definition, "environments">): string[] => [
+  ...new Set(environments.flatMap(({ prefixes }) => prefixes)),
+];
+
 const defaults = { differ: [], format: "json", separator: "/", keepCase: false, files: [] };
 
 class FormatError extends Error {}

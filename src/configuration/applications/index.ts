@@ -10,6 +10,7 @@ export {
   encodeDefinition,
   type Environment,
   parseDefinition,
+  prefixesOf,
 } from "./definition.ts";
 export { type Cell, type EffectiveSetting, type EffectiveSettings } from "./effective.ts";
 export { type AlteredSetting, type EnvironmentEffect, readEffects } from "./effects.ts";

@@ -1,7 +1,7 @@
 // Decides which stored keys a schema marks as secrets. Unlike the check, this errs towards a match: it follows
 // every alternative, ignores case and punctuation, and also reads a schema that is too broken for a check.
 import { pathOf } from "../../../settings/index.ts";
-import type { Definition } from "../definition.ts";
+import { type Definition, prefixesOf } from "../definition.ts";
 import { type Fields, isObject, parseObject } from "../json.ts";
 import { fileRuleOf, lettersOf, settingNameOf } from "../naming.ts";
 import { resolveReference } from "./references.ts";
@@ -114,7 +114,7 @@ export function writeOnlyRuleOf(definition: Definition, schemaBytes: Uint8Array)
   const root = "problem" in parsed ? {} : parsed.fields;
   const graph = secretGraphOf(root);
   if (!graph.has(root)) return () => false;
-  const prefixes = [...new Set(definition.environments.flatMap((each) => each.prefixes))];
+  const prefixes = prefixesOf(definition);
   const isFile = fileRuleOf(definition);
   return (key, value) => {
     const text = Buffer.from(key).toString();

@@ -11,6 +11,7 @@ import {
   markRuleOf,
   parseDefinition,
   parseSchema,
+  prefixesOf,
   schemaKeyOf,
   whyInvalidName,
 } from "../../../configuration/applications/index.ts";
@@ -93,7 +94,7 @@ async function prefixWarnings(
   permissions: Permissions | undefined,
 ): Promise<string[]> {
   const warnings: string[] = [];
-  for (const prefix of new Set(environments.flatMap(({ prefixes }) => prefixes))) {
+  for (const prefix of prefixesOf({ environments })) {
     if (mayHideKeys({ prefix }, permissions))
       warnings.push(`You may not read all of ${shown(prefix)}`);
     else if ((await etcd.count({ prefix }, { signal })) === 0)

@@ -3,6 +3,7 @@ import {
   checkChanges,
   type Check,
   type KeyChange,
+  prefixesOf,
   readersOf,
 } from "../../../configuration/applications/index.ts";
 import { intersect, listRanges, rangeOf, unionOf } from "../../../configuration/history/index.ts";
@@ -29,9 +30,7 @@ async function changesOf(
 ): Promise<KeyChange[] | undefined> {
   if ("changes" in writes)
     return writes.changes.filter(({ key }) => readersOf(known.applications, key).length > 0);
-  const prefixes = known.applications.flatMap(({ definition }) =>
-    definition.environments.flatMap((environment) => environment.prefixes),
-  );
+  const prefixes = known.applications.flatMap(({ definition }) => prefixesOf(definition));
   const read = unionOf(prefixes.map((prefix) => rangeOf({ prefix })));
   const ranges = writes.deleted.flatMap((range) => intersect(read, range));
   const changes: KeyChange[] = [];

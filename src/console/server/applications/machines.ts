@@ -1,7 +1,11 @@
 // Whether the machines of each environment have its current settings.
 import { hasPrefix } from "../../../base/index.ts";
 import { isPermissionDenied } from "../../../client/index.ts";
-import type { Definition, Environment } from "../../../configuration/applications/index.ts";
+import {
+  type Definition,
+  type Environment,
+  prefixesOf,
+} from "../../../configuration/applications/index.ts";
 import {
   deliveryOf,
   readReports,
@@ -78,7 +82,7 @@ export class Machines {
   async of(definition: Definition) {
     const hasReports = this.#reports.live.length + this.#reports.records.length > 0;
     const keys = new Map<string, KeyVersion[] | undefined>();
-    for (const prefix of new Set(definition.environments.flatMap(({ prefixes }) => prefixes)))
+    for (const prefix of prefixesOf(definition))
       keys.set(prefix, hasReports ? await this.#keysOf(prefix) : []);
     const summaries = [];
     for (const environment of definition.environments)

@@ -1,6 +1,7 @@
 // Combines the schemas of all known applications into one rule for hiding values.
 import {
   type Application,
+  prefixesOf,
   schemaKeyOf,
   type WriteOnlyRule,
   writeOnlyRuleOf,
@@ -26,7 +27,7 @@ export async function readRules(
     if (unused.delete(id) || schemaRevision === 0) continue;
     const pair = await etcd.get(schemaKeyOf(name), { signal });
     if (pair === undefined) continue;
-    const prefixes = [...new Set(definition.environments.flatMap((each) => each.prefixes))];
+    const prefixes = prefixesOf(definition);
     rules.set(id, { prefixes, rule: writeOnlyRuleOf(definition, pair.bytes) });
   }
   for (const id of unused) rules.delete(id);
