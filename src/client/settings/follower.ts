@@ -22,7 +22,7 @@ export interface Destination {
   readonly log?: (message: string) => void;
 }
 
-interface FollowerOptions extends Omit<ScheduleOptions, "alwaysPolls"> {
+interface FollowerOptions extends Omit<ScheduleOptions, "isInCanaryGroup"> {
   readonly etcd: Pick<Kv, "watch">;
   readonly sources: readonly Source[];
   /** The pause before a watch that has ended is replaced. */
@@ -84,12 +84,11 @@ export class Follower {
         this.#reporter?.notify();
       },
     };
-    const alwaysPolls = isInProgram !== true || canary !== undefined;
     return keepCurrent(loopHost, {
       name: destination.name,
       settleMs,
       isInProgram,
-      alwaysPolls,
+      isInCanaryGroup: canary !== undefined,
       signal,
     });
   }

@@ -29,8 +29,8 @@ export interface ScheduleOptions {
    * interruption, so that they need to poll only after a read has failed.
    */
   readonly isInProgram?: boolean | undefined;
-  /** Makes a program poll too. Only a read tells a member of a canary group that it has lost a permission. */
-  readonly alwaysPolls?: boolean | undefined;
+  /** A program in a canary group polls too, because only a read tells it that it has lost a permission. */
+  readonly isInCanaryGroup?: boolean | undefined;
 }
 
 export class Schedule {
@@ -44,10 +44,10 @@ export class Schedule {
   #reloadRetryMs = reloadRetryMsMin;
   #hasRendered = false;
 
-  constructor({ settleMs, isInProgram = false, alwaysPolls = !isInProgram }: ScheduleOptions) {
+  constructor({ settleMs, isInProgram = false, isInCanaryGroup = false }: ScheduleOptions) {
     this.#settleMs = settleMs;
     this.#isInProgram = isInProgram;
-    this.#alwaysPolls = alwaysPolls;
+    this.#alwaysPolls = !isInProgram || isInCanaryGroup;
   }
 
   /** True from a render that needs a reload until that reload has succeeded. */
