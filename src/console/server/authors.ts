@@ -9,7 +9,7 @@ import { readVersionDigest } from "./reads/version-digest.ts";
 
 const askedRevisionsMax = 100;
 /** A page of a comparison has two sides for each of its 128 keys. */
-const askedChangesMax = 256;
+export const askedChangesMax = 256;
 
 /** A change as a page shows it. */
 export interface ShownChange {

@@ -36,6 +36,7 @@ import { fingerprintOf } from "../actions/review.ts";
 import { checkOf, reachOf } from "../applications/check.ts";
 import { effectsOf } from "../applications/effects.ts";
 import { writeOnlyRuleOf } from "../applications/known.ts";
+import { askedChangesMax } from "../authors.ts";
 import type { Context } from "../context.ts";
 import { grantedRanges, permissionsOf } from "../permissions.ts";
 import { editOf } from "./edit.ts";
@@ -298,8 +299,6 @@ export async function reasonsOf(
     return [];
   }
 }
-
-const askedChangesMax = 256;
 
 /** Returns those of the changes that have a reason. */
 export async function changeReasons(
