@@ -38,21 +38,21 @@ interface Position {
   readonly onChange: PlanProps["onChange"];
 }
 
+function SecretsButton({ values, onChange }: Pick<PlanProps, "values" | "onChange">) {
+  const isShown = values["showsSecrets"] === true;
+  return (
+    <button type="button" class="quiet whole" onClick={() => onChange({ showsSecrets: !isShown })}>
+      {isShown ? "Hide secrets" : "Show secrets"}
+    </button>
+  );
+}
+
 /** One press shows all secrets of the dialog, because they are confirmed together. */
 function PlannedLines({ edit, request, onChange }: Omit<Position, "start"> & { edit: Edit }) {
-  const isShown = request.args["showsSecrets"] === true;
   return (
     <>
       <DiffLines lines={edit.lines} />
-      {edit.isSecret && (
-        <button
-          type="button"
-          class="quiet whole"
-          onClick={() => onChange({ showsSecrets: !isShown })}
-        >
-          {isShown ? "Hide secrets" : "Show secrets"}
-        </button>
-      )}
+      {edit.isSecret && <SecretsButton values={request.args} onChange={onChange} />}
     </>
   );
 }
@@ -221,17 +221,10 @@ function Override({ plan, values, onChange }: PlanProps) {
 }
 
 function Effects({ plan: { effects, edits }, values, onChange }: PlanProps) {
-  const isShown = values["showsSecrets"] === true;
   return (
     <EffectiveChanges effects={effects}>
       {hasSecretEffects(effects) && edits?.some(({ isSecret }) => isSecret) !== true && (
-        <button
-          type="button"
-          class="quiet whole"
-          onClick={() => onChange({ showsSecrets: !isShown })}
-        >
-          {isShown ? "Hide secrets" : "Show secrets"}
-        </button>
+        <SecretsButton values={values} onChange={onChange} />
       )}
     </EffectiveChanges>
   );
