@@ -1,5 +1,6 @@
 // The requests that wait for a decision: their count, and a mark for each key that one would change.
 import { computed, signal } from "@preact/signals";
+import { counted } from "../../../base/index.ts";
 import type { Answer } from "../api.ts";
 import { useCall } from "../loading.ts";
 import { linkTo } from "../route.ts";
@@ -30,8 +31,18 @@ export function useWaitingCount(): string | undefined {
   return `${data.requests.length}${data.isCut ? "+" : ""}`;
 }
 
-export const linkToRequests = (ids: readonly string[]): string =>
+const linkToRequests = (ids: readonly string[]): string =>
   ids.length === 1 ? linkTo("requests", { id: ids[0]! }) : "#requests";
+
+export function WaitingBadge({ prefixes }: { prefixes: readonly string[] }) {
+  const ids = requestsBelow(prefixes);
+  if (ids.length === 0) return null;
+  return (
+    <a class="badge warn" href={linkToRequests(ids)}>
+      {counted(ids.length, "request")} waiting
+    </a>
+  );
+}
 
 export function WaitingMark({ name }: { name: string }) {
   const ids = requestsFor(name);

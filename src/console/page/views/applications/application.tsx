@@ -2,12 +2,12 @@
 import { useEffect, useState } from "preact/hooks";
 import type { ShownApplication as Application, ShownTable } from "../../../server/index.ts";
 import { Action } from "../../components/action-dialog.tsx";
-import { Choice, counted, Icon, KeyLink, Pending } from "../../components/basics.tsx";
+import { Choice, Icon, KeyLink, Pending } from "../../components/basics.tsx";
 import { CanaryList } from "../../components/canary-list.tsx";
 import { Feed, PauseButton, useFeed } from "../../components/feed.tsx";
 import { Released } from "../../components/released.tsx";
 import { UnsavedRows } from "../../components/row-editor.tsx";
-import { linkToRequests, requestsBelow } from "../../components/waiting.tsx";
+import { requestsBelow, WaitingBadge } from "../../components/waiting.tsx";
 import { refresh, useCall } from "../../loading.ts";
 import { changeSettings, linkTo, setting } from "../../route.ts";
 import { EditDefinitionButton } from "./declare.tsx";
@@ -45,11 +45,7 @@ export function ApplicationPage({ name }: { name: string }) {
           </h1>
         </div>
         <div class="row">
-          {requests.length > 0 && (
-            <a class="badge warn" href={linkToRequests(requests)}>
-              {counted(requests.length, "request")} waiting
-            </a>
-          )}
+          {table && <WaitingBadge prefixes={prefixesOf(table)} />}
           <button onClick={refresh}>Refresh</button>
           {found && table && <EditDefinitionButton {...found} definition={table.definition} />}
         </div>

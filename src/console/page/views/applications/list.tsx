@@ -4,7 +4,7 @@ import { errorText } from "../../../../base/index.ts";
 import { type Answer, login, stream } from "../../api.ts";
 import { counted, Heading, KeyLink, Pending } from "../../components/basics.tsx";
 import { EnvironmentName } from "../../components/effects.tsx";
-import { linkToRequests, requestsBelow } from "../../components/waiting.tsx";
+import { WaitingBadge } from "../../components/waiting.tsx";
 import {
   isVisible,
   refresh,
@@ -178,7 +178,6 @@ function Differences({ summary }: { summary: Summary | undefined }) {
 
 function Card({ item, summary }: { item: Page["items"][number]; summary: Summary | undefined }) {
   const { name, problem, environments, definitionKey } = item;
-  const requests = requestsBelow(environments.flatMap(({ prefixes }) => prefixes));
   return (
     <article class="card stack" aria-label={name}>
       <h2>
@@ -210,11 +209,7 @@ function Card({ item, summary }: { item: Page["items"][number]; summary: Summary
           </ul>
           <div class="row foot">
             <Differences summary={summary} />
-            {requests.length > 0 && (
-              <a class="badge warn" href={linkToRequests(requests)}>
-                {counted(requests.length, "request")} waiting
-              </a>
-            )}
+            <WaitingBadge prefixes={environments.flatMap(({ prefixes }) => prefixes)} />
           </div>
         </>
       )}
