@@ -14,6 +14,7 @@ import type { Context } from "../context.ts";
 import { secrecyOfAll } from "../masking.ts";
 import type { WriteOnlyRule } from "../secrets.ts";
 import type { PlanCheck, Reach } from "./check.ts";
+import { shown } from "./table.ts";
 
 /** For all environments of a preview together. The others are counted. */
 const alteredSettingsMax = 2000;
@@ -42,7 +43,7 @@ function alteredOf({ name, before, after, isSideEffect }: AlteredSetting, maskin
       : cell;
   const label = stored.at(-1)?.keyName ?? name;
   return {
-    name: escapeBytes(Buffer.from(label)),
+    name: shown(label),
     before: sideOf(before),
     after: sideOf(after),
     isSideEffect,
@@ -62,7 +63,7 @@ function environmentOf(effect: EnvironmentEffect, masking: Masking, listedMax: n
     altered: sorted.slice(0, listedMax).map((each) => alteredOf(each, masking)),
     alteredCount: altered.length,
     equalized: effect.equalized.slice(0, checkedKeysMax).map((each) => ({
-      name: escapeBytes(Buffer.from(each.keyName)),
+      name: shown(each.keyName),
       environment: each.environment,
     })),
     overridden: overridden
@@ -72,7 +73,7 @@ function environmentOf(effect: EnvironmentEffect, masking: Masking, listedMax: n
     refusal,
     isRefusalNew: refusal !== undefined && refusal !== refusalBefore,
     endsRefusal: refusal === undefined && refusalBefore !== undefined && unread.length === 0,
-    unread: unread.map(({ prefix, why }) => ({ prefix: escapeBytes(Buffer.from(prefix)), why })),
+    unread: unread.map(({ prefix, why }) => ({ prefix: shown(prefix), why })),
   };
 }
 
@@ -92,7 +93,7 @@ function shownCheckOf({ keys, missing, overrideToken }: PlanCheck) {
     passedCount: keys.filter(({ outcome }) => outcome === "passed").length,
     missing: {
       items: missing.slice(0, checkedKeysMax).map(({ keyName, application, environment }) => ({
-        name: escapeBytes(Buffer.from(keyName)),
+        name: shown(keyName),
         application,
         environment,
       })),
