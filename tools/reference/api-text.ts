@@ -6,8 +6,8 @@ const bareSections = [
   /^#+ Returns\n\n(?:.+\n)+(?=\n#|(?![^]))\n?/,
 ];
 
-/** Nearly every signature has these, so the page's introduction links them. */
-const commonTypes = /^\[`(Bytes|CallOptions|Target)`\]/;
+/** Many signatures have these, so the page's introduction links them. */
+const commonTypes = /^\[`(Bytes|CallOptions|EtcdError|Pair|Target)`\]/;
 
 /** Replaces such sections by one line with their links, which a signature cannot have. */
 function withoutBareSections(text: string): string {
@@ -50,6 +50,14 @@ function withoutInherited(text: string): string {
 const onOneLine = (signature: string): string =>
   signature.replace("(\n   ", "(").replaceAll(", \n   ", ", ").replace("\n)", ")");
 
+/** The signature of a constant, if the table below it has the type of each member too. */
+const tabledSignature =
+  /^```ts\nconst \w+: \{\n(?:.+\n)+?```\n\n(.+\n\n)#### Type Declaration\n\n/gm;
+
+/** The table's first column says "Property", so its heading is needed only after other members. */
+const withoutLoneHeading = (type: string): string =>
+  type.includes("\n##### ") ? type : type.replace("#### Properties\n\n", "");
+
 export function shortened(text: string): string {
   const bare = text
     .replaceAll(/<a id="property-[^"]+"><\/a> /g, "")
@@ -63,5 +71,7 @@ export function shortened(text: string): string {
     .replaceAll(/^#+ Throws\n\n(?=`)/gm, "Throws ")
     .replaceAll(/^#+ Throws\n\n/gm, "Throws an error: ")
     .replaceAll(/^#+ Example\n\n/gm, "Example:\n\n")
-    .replaceAll(/^\w.*\(\n(?: {3}\w.*\n)+\)/gm, onOneLine);
+    .replaceAll(/^\w.*\(\n(?: {3}\w.*\n)+\)/gm, onOneLine)
+    .replaceAll(tabledSignature, "$1")
+    .replaceAll(/^### [^]*?(?=^#{2,3} |(?![^]))/gm, withoutLoneHeading);
 }

@@ -31,7 +31,8 @@ const entryPoints = [
     guide: "[Client](../client.md)",
     hint:
       "Begin with [`connect`](#connect), and the [`Etcd`](#etcd) that it returns.\n" +
-      "Most calls are on its [`Namespace`](#namespace). They take keys and values as [`Bytes`](#bytes), ranges as a [`Target`](#target), and [`CallOptions`](#calloptions).",
+      "Most calls are on its [`Namespace`](#namespace). They take keys and values as [`Bytes`](#bytes), ranges as a [`Target`](#target), and [`CallOptions`](#calloptions).\n" +
+      "A read returns a [`Pair`](#pair), and a failed call throws an [`EtcdError`](#etcderror).",
   },
   {
     name: "quorate/testing",
