@@ -20,6 +20,7 @@ export function scaledPlanFrom(options: SwarmOptions): Plan {
       backlogBytesMax: 2 * batchBytesMax,
       commitStepPages: pick(4, 64, 64),
       compactionCopiedBytesMin: pick(1, 1, 16) * KiB,
+      compactionCopiedBytesMax: 8 * batchBytesMax,
       compactionSortedRecordsMax: batchBytesMax / 256,
       checkpointKeysMin: pick(1, 5, 50),
       checkpointLargeBytesMin: pick(0, 64, 1024) * KiB,

@@ -328,6 +328,16 @@ export class FileBackend implements Backend {
     this.#options.wake?.();
   }
 
+  /** Like `commit`, but writers may add only a little to each commit until `done` is called. */
+  commitThrottling(done: Done): void {
+    this.#schedule.isThrottled = true;
+    this.commit((error) => {
+      this.#schedule.isThrottled = false;
+      this.#options.wake?.();
+      done(error);
+    });
+  }
+
   /** Commits, then pins that state for a copy of the file. Closing the copy ends the pin. */
   snapshot(done: (copy: FileImage | Error) => void): void {
     this.commit((error) => {

@@ -8,6 +8,8 @@ import type { BackendOptions } from "./backend-options.ts";
 const batchBytesMax = 16 * 1024 * 1024;
 /** A larger open batch means that the disk cannot keep up with the writes. */
 const backlogBytesMax = 32 * 1024 * 1024;
+/** The share of that limit that writers get while they are slowed down. */
+const throttledShare = 1 / 8;
 /**
  * A commit takes three syncs and rewrites the tree's upper pages. For a batch smaller than this,
  * that fixed cost dominates.
@@ -34,7 +36,9 @@ export class CommitSchedule {
   /** A batch is committed early when it holds this many operations. */
   readonly batchLimit: number;
   readonly batchBytesMax: number;
-  readonly backlogBytesMax: number;
+  /** See `FileBackend.commitThrottling`. */
+  isThrottled = false;
+  readonly #backlogBytesMax: number;
   readonly #thresholds: BackendOptions["thresholds"];
   readonly #intervalMs: number;
   readonly #smallIntervalMs: number;
@@ -52,10 +56,15 @@ export class CommitSchedule {
   constructor(options: BackendOptions) {
     this.batchLimit = options.batchLimit ?? 10_000;
     this.batchBytesMax = options.thresholds?.batchBytesMax ?? batchBytesMax;
-    this.backlogBytesMax = options.thresholds?.backlogBytesMax ?? backlogBytesMax;
+    this.#backlogBytesMax = options.thresholds?.backlogBytesMax ?? backlogBytesMax;
     this.#thresholds = options.thresholds;
     this.#intervalMs = options.batchIntervalMs ?? 100;
     this.#smallIntervalMs = options.smallBatchIntervalMs ?? this.#intervalMs;
+  }
+
+  /** During a commit, writers wait while the open batch holds more than this. */
+  get backlogBytesMax(): number {
+    return this.#backlogBytesMax * (this.isThrottled ? throttledShare : 1);
   }
 
   /** Notes whether the open batch has grown. */

@@ -10,6 +10,7 @@ export interface ThresholdSizes {
   readonly backlogBytesMax: number;
   readonly commitStepPages: number;
   readonly compactionCopiedBytesMin: number;
+  readonly compactionCopiedBytesMax: number;
   readonly compactionSortedRecordsMax: number;
   readonly checkpointKeysMin: number;
   readonly checkpointLargeBytesMin: number;
@@ -20,8 +21,10 @@ export interface ThresholdSizes {
 
 export const thresholdNames = [
   "a write exceeds the quota",
-  "a compaction counts leaves near the quota",
+  "a compaction counts leaves",
+  "a compaction fills a commit",
   "a compaction waits for a commit near the quota",
+  "a late compaction slows the writers",
   "a compaction sorts in several batches",
   "free space falls below the reserve",
   "a commit finds the disk full",

@@ -45,6 +45,8 @@ export interface DurableBackend {
    */
   maybeCommit(nowMs: number): boolean;
   commit(done: BackendDone): void;
+  /** See `FileBackend.commitThrottling`. */
+  commitThrottling(done: BackendDone): void;
   snapshot(done: (copy: BackendCopy | Error) => void): void;
   /** Frees cached pages that were not used since the last call. */
   trimCaches(): void;

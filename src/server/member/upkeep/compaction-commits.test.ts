@@ -48,14 +48,25 @@ test("a compaction makes progress without any room, and speeds up with the write
   assert.equal(deletionsUntilCommit({ written: 2000 }), 2024);
 });
 
-test("a compaction does not wait for commits if the file's growth cannot block any writes", () => {
+test("a commit takes 32 MiB of leaves, whatever the quota and the free space", () => {
   for (const changes of [
     { quota: -1 },
-    { size: 10 * MiB },
+    { quota: 16_384 * MiB },
+    { free: 80 * MiB },
     { isDefragmenting: true },
     { hasAlarm: true, size: 99 * MiB },
   ])
-    assert.equal(deletionsUntilCommit(changes), Infinity);
+    assert.equal(deletionsUntilCommit(changes), 8192);
+});
+
+test("far from the quota, a commit grows with the writers, and takes 1,024 leaves that are not cached", () => {
+  assert.equal(deletionsUntilCommit({ quota: -1, written: 2000 }), 9192);
+  assert.equal(deletionsUntilCommit({ quota: -1, isCached: false }), 1024);
+});
+
+test("a compaction of a small file does not wait for commits", () => {
+  assert.equal(deletionsUntilCommit({ size: 10 * MiB }), Infinity);
+  assert.equal(deletionsUntilCommit({ size: 32 * MiB, quota: -1 }), Infinity);
 });
 
 test("free pages allow larger commits, but an alarm on a file that has room does not", () => {

@@ -1,13 +1,14 @@
-// Keeps a compaction from growing the database file up to the quota.
+// Limits how much work a compaction adds to one commit.
 //
 // The database is copy-on-write: a commit copies every leaf that has lost a record, and the old
-// leaves can be reused only by the next commit. A compaction that deletes too much in one commit
-// therefore makes the file grow, which can raise NOSPACE. So the compaction counts the leaves that
-// it has changed, and waits for a commit before their copies would use too much of the remaining
-// space.
+// leaves can be reused only by the next commit. Deleting a record is cheap, so a compaction could
+// give one commit gigabytes to copy. Writers would have to wait for that commit, and the copies
+// would grow the file, which can raise NOSPACE. So the compaction counts the leaves that it has
+// changed, and waits for a commit when they reach a limit, which is lower near the quota.
 import type { Thresholds } from "../../../io/host/index.ts";
 import type { BackendHost } from "../backend-host.ts";
 
+const copiedBytesMax = 32 * 1024 * 1024;
 /**
  * One commit may use the free pages, plus this fraction of the space between the file's size and
  * the quota.
@@ -19,8 +20,10 @@ const copiedBytesMin = 1024 * 1024;
  * keeps the compaction ahead of the writers.
  */
 const bytesPerWritten = 2048;
-/** The assumed size of a leaf that is not in the system's cache. */
-const unknownLeafBytes = 256 * 1024;
+/** Near the quota, a leaf that is not in the system's cache is assumed to have the largest size. */
+const unknownLeafBytesMax = 256 * 1024;
+/** Otherwise it is assumed to have this size, which allows about 1,000 records, as in etcd. */
+const unknownLeafBytes = 32 * 1024;
 /** A file with less room than the largest usual request counts as full. */
 const fullRoomBytes = 1536 * 1024;
 
@@ -35,7 +38,11 @@ export interface Quota {
 /** Counts the leaves that a compaction has changed, and says when it must wait for a commit. */
 export class CompactionCommits {
   readonly #quota: Quota;
+  readonly #copiedBytesMin: number;
+  readonly #copiedBytesMax: number;
+  /** The likely size of the changed leaves, and the most space that their copies may need. */
   #copiedBytes = 0;
+  #neededBytes = 0;
   #lastLeaf: number | undefined;
   #written = 0;
   /**
@@ -48,36 +55,48 @@ export class CompactionCommits {
 
   constructor(quota: Quota) {
     this.#quota = quota;
+    this.#copiedBytesMin = quota.thresholds?.compactionCopiedBytesMin ?? copiedBytesMin;
+    this.#copiedBytesMax = quota.thresholds?.compactionCopiedBytesMax ?? copiedBytesMax;
   }
 
-  /**
-   * Counts the leaf of a deleted record, and sets `isDue` if the next commit has no room for more.
-   */
+  /** Counts the leaf of a deleted record, and sets `isDue` if the next commit must take no more. */
   deleted(main: number, sub: number): void {
-    const { bytes: quotaBytes, host, isAlarmRaised, thresholds } = this.#quota;
-    const { leaves, isDefragmenting } = host.durable;
-    const size = host.sizeBytes();
-    const isFull = quotaBytes - size < fullRoomBytes && isAlarmRaised();
-    // The quota ignores free pages during a defragmentation, and a full file needs one anyway.
-    if (quotaBytes <= 0 || isDefragmenting || isFull) return;
-    const allowedMin = thresholds?.compactionCopiedBytesMin ?? copiedBytesMin;
-    const allowed = Math.max(allowedMin, (quotaBytes - size) * roomShare);
-    if (size <= allowed) return;
-    thresholds?.crossed("a compaction counts leaves near the quota");
+    const { host, thresholds } = this.#quota;
+    const { leaves } = host.durable;
+    const growthBytes = this.#growthBytesMax();
+    if (host.sizeBytes() <= Math.min(this.#copiedBytesMax, growthBytes)) return;
+    thresholds?.crossed("a compaction counts leaves");
     const leaf = leaves.leafOf(main, sub);
     if (leaf !== undefined && leaf.id === this.#lastLeaf) return;
     this.#lastLeaf = leaf?.id;
-    const bytes = leaf?.bytes ?? unknownLeafBytes;
-    this.#copiedBytes += bytes;
+    const bytes = leaf?.bytes ?? unknownLeafBytesMax;
+    this.#copiedBytes += leaf?.bytes ?? unknownLeafBytes;
+    this.#neededBytes += bytes;
     if (bytes > this.#largestBytes) {
       this.#largestBytes = bytes;
       this.#freeBytes = undefined;
     }
-    const excess = this.#copiedBytes - allowed - bytesPerWritten * this.#written;
+    const allowance = bytesPerWritten * this.#written;
+    if (this.#copiedBytes >= this.#copiedBytesMax + allowance) {
+      thresholds?.crossed("a compaction fills a commit");
+      this.isDue = true;
+      return;
+    }
+    const excess = this.#neededBytes - growthBytes - allowance;
     if (excess < 0) return;
     this.#freeBytes ??= leaves.freeBytesFor(this.#largestBytes);
     this.isDue = excess >= this.#freeBytes;
     if (this.isDue) thresholds?.crossed("a compaction waits for a commit near the quota");
+  }
+
+  /** Returns how much one commit may grow the file. */
+  #growthBytesMax(): number {
+    const { bytes: quotaBytes, host, isAlarmRaised } = this.#quota;
+    const roomBytes = quotaBytes - host.sizeBytes();
+    const isFull = roomBytes < fullRoomBytes && isAlarmRaised();
+    // The quota ignores free pages during a defragmentation, and a full file needs one anyway.
+    if (quotaBytes <= 0 || host.durable.isDefragmenting || isFull) return Infinity;
+    return Math.max(this.#copiedBytesMin, roomBytes * roomShare);
   }
 
   /**
@@ -86,6 +105,7 @@ export class CompactionCommits {
    */
   committed(written: number): void {
     this.#copiedBytes = 0;
+    this.#neededBytes = 0;
     this.#lastLeaf = undefined;
     this.#largestBytes = 1;
     this.#freeBytes = undefined;

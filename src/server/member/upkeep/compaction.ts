@@ -18,6 +18,7 @@ import {
   type Thresholds,
 } from "../../../io/host/index.ts";
 import { type DatabaseSize, sizeFields } from "../../../io/backend/index.ts";
+import type { DurableBackend } from "../backend-host.ts";
 import { CompactionCommits, type Quota } from "./compaction-commits.ts";
 import { CompactionPace } from "./compaction-pace.ts";
 
@@ -30,7 +31,7 @@ export interface CompactionOptions {
   readonly batchLimit?: number | undefined;
   /** Returns the current database, which a snapshot from the leader replaces. */
   readonly backend?: () => DatabaseSize;
-  /** With a quota, the compaction commits often enough to keep the file below it. */
+  /** With this, the compaction keeps its commits small, and the file below the quota. */
   readonly quota?: () => Quota;
   readonly failpoint?: Failpoint | undefined;
   readonly thresholds?: Thresholds | undefined;
@@ -170,10 +171,20 @@ export class CompactionRunner {
       if (step.value === undefined && commits?.isDue === true) {
         const writtenBefore = pace.writtenSoFar();
         // The backend itself reports a failed commit.
-        yield (task) => quota!.host.durable.commit(() => task.resume());
+        yield (task) => this.#commit(quota!.host.durable, () => task.resume());
         commits.committed(pace.writtenSoFar() - writtenBefore);
       } else yield step.value;
     }
+  }
+
+  /**
+   * If the next compaction has been requested already, this one is not keeping up with the writers,
+   * so they are slowed down during its commits.
+   */
+  #commit(durable: DurableBackend, done: () => void): void {
+    if (this.#store().pendingCompactions <= 1) return durable.commit(done);
+    this.#options.thresholds?.crossed("a late compaction slows the writers");
+    durable.commitThrottling(done);
   }
 
   #logFinished(tookMs: number, records: number): void {

@@ -38,6 +38,7 @@ function defragmenting(stopsOnDefrag: boolean) {
     isDefragmenting: false,
     maybeCommit: () => false,
     commit: (done) => done(undefined),
+    commitThrottling: (done) => done(undefined),
     snapshot: (done) => done(new Error("none")),
     isNearBacklog: false,
     openReaders: 0,
