@@ -29,6 +29,7 @@ export const scripts: Readonly<Record<string, readonly [command: string, about: 
   large: ["large/main.ts", "starts, cold reads and copies of a database of many gigabytes"],
   logins: ["logins.ts", "CPU time of the first login, and of one after a quiet minute"],
   mvcc: ["parts/mvcc.ts", "the key-value store alone"],
+  pauses: ["pauses/main.ts", "waits around compactions and deletions in a store of gigabytes"],
   proto: ["parts/proto.ts", "the protobuf codec alone"],
   raft: ["parts/raft.ts", "raft alone"],
   render: ["render.ts", "the delay and the memory of quorate render --watch"],
