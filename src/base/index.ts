@@ -31,6 +31,7 @@ export {
 } from "./id64.ts";
 export { parseInteger } from "./go-integer.ts";
 export { escapeHtml, goList, goString, quoteBytes, quoteCharacter, quoteText } from "./go-quote.ts";
+export { groupBy } from "./group-by.ts";
 export { exponentialBounds, Histogram } from "./histogram.ts";
 export { isLoopbackHost, parseLoopbackAddress } from "./loopback.ts";
 export { MinHeap } from "./min-heap.ts";

@@ -1,7 +1,7 @@
 // A timeline contains the backups of one history of one cluster. Its runs form a tree, because two
 // writers may continue from the same batch. A restore follows one path through the tree, and never
 // mixes branches.
-import { assert, firstIndex } from "../../base/index.ts";
+import { assert, firstIndex, groupBy } from "../../base/index.ts";
 import {
   byPoint,
   type Changes,
@@ -372,15 +372,4 @@ export function timelinesOf(objects: readonly Stored[]): Timeline[] {
     .map((timeline) => ({ timeline, timeMs: timeline.lastWrite.timeMs }))
     .toSorted((a, b) => a.timeMs - b.timeMs)
     .map(({ timeline }) => timeline);
-}
-
-/** Node 20 has no `Map.groupBy`. */
-function groupBy<Item, Key>(items: readonly Item[], keyOf: (item: Item) => Key): Map<Key, Item[]> {
-  const groups = new Map<Key, Item[]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item));
-    if (group === undefined) groups.set(keyOf(item), [item]);
-    else group.push(item);
-  }
-  return groups;
 }

@@ -3,7 +3,7 @@
 // reads, under the user's own login, and reports what the user may not read as unknown. Its messages never
 // contain a stored value.
 export type { KeyChange } from "./changed-environments.ts";
-export { type Check, checkChanges, type CheckedKey } from "./check/changes.ts";
+export { type Check, checkChanges } from "./check/changes.ts";
 export type { Verdict } from "./check/verdict.ts";
 export {
   type Definition,

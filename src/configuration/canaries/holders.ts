@@ -1,6 +1,7 @@
 // Finds the renderers whose programs may have the values of a canary, whether or not it still runs. It does no I/O.
+import { groupBy } from "../../base/index.ts";
 import { type CanaryReport, hasTakenCanary, isProgram } from "../../settings/index.ts";
-import { fileIdOf, groupBy, type Reader, type Readers } from "../delivery/index.ts";
+import { fileIdOf, type Reader, type Readers } from "../delivery/index.ts";
 import { type CanaryRenderer, compareRenderers } from "./judge.ts";
 
 export interface Holder extends CanaryRenderer {
@@ -25,8 +26,8 @@ function stateOf({ report, hasEnded }: Reader): Holder["state"] {
  */
 export function holdersOf({ all, current }: Readers): Holder[] {
   const latest = new Map(
-    groupBy(all.filter(describesFile), fileIdOf).map((readers) => [
-      fileIdOf(readers[0]!),
+    [...groupBy(all.filter(describesFile), fileIdOf)].map(([file, readers]) => [
+      file,
       readers.reduce((a, b) => (b.modRevision > a.modRevision ? b : a)),
     ]),
   );

@@ -1,8 +1,8 @@
 // Decides from the reports how a canary is doing on each machine. It does no I/O.
+import { groupBy } from "../../base/index.ts";
 import { hasTakenCanary, type Report, staleCodes } from "../../settings/index.ts";
 import {
   fileIdOf,
-  groupBy,
   machineIdOf,
   type Reader,
   type Readers,
@@ -100,7 +100,7 @@ export function machinesOf(run: Run, readers: Readers): CanaryMachine[] {
   );
   const listedFiles = new Set(members.map(fileIdOf));
   // These were dismissed, or have returned outside the group.
-  const unlisted = groupBy(exits, fileIdOf)
+  const unlisted = [...groupBy(exits, fileIdOf).values()]
     .map((each) => each.at(-1)!)
     .filter((exit) => !listedFiles.has(fileIdOf(exit)));
   const rendererOf = (reader: Reader): CanaryRenderer => {
@@ -115,7 +115,8 @@ export function machinesOf(run: Run, readers: Readers): CanaryMachine[] {
     const isRestarted = hasCanary && hasExited;
     return { state: isRestarted ? "restarted" : state, report, hasCanary, record: undefined };
   };
-  return groupBy([...members, ...unlisted].map(rendererOf), machineIdOf)
+  const byMachine = groupBy([...members, ...unlisted].map(rendererOf), machineIdOf);
+  return [...byMachine.values()]
     .map((renderers) => ({ renderers: renderers.toSorted(compareRenderers) }))
     .toSorted((a, b) => compareRenderers(a.renderers[0]!, b.renderers[0]!));
 }
@@ -133,9 +134,9 @@ export function groupsOf(
     canary!.state === "denied" && [0, revision].includes(canary!.revision);
   const members = runningReportsOf(readers).filter(({ report }) => report.canary !== undefined);
   const countOf = (chosen: readonly Reader[]): number => new Set(chosen.map(machineIdOf)).size;
-  return groupBy(members, ({ report }) => report.canary!.group)
-    .map((each) => ({
-      group: each[0]!.report.canary!.group,
+  return [...groupBy(members, ({ report }) => report.canary!.group)]
+    .map(([group, each]) => ({
+      group,
       machines: countOf(each),
       denied: countOf(each.filter(isDenied)),
     }))

@@ -1,6 +1,7 @@
 // Decides which machines have a change. It does no I/O.
+import { groupBy } from "../../base/index.ts";
 import { type Report, type StaleCode, staleCodes } from "../../settings/index.ts";
-import { exists, groupBy, machineIdOf, type Reader, readersOf } from "./readers.ts";
+import { exists, machineIdOf, type Reader, readersOf } from "./readers.ts";
 import type { RecordEntry, ReportSet } from "./report-set.ts";
 
 /** The states of a renderer, ordered from the most urgent to the least. */
@@ -91,7 +92,8 @@ export function deliveryOf(
   change: Change,
   { live, ended, records }: Pick<ReportSet, "live" | "ended" | "records">,
 ): Delivery {
-  const machines = groupBy(readersOf(change.keys, { live, ended, records }).current, machineIdOf)
+  const { current } = readersOf(change.keys, { live, ended, records });
+  const machines = [...groupBy(current, machineIdOf).values()]
     .map((entries) => machineOf(entries, change))
     .toSorted((a, b) => compareStates(a, b) || nameOrder.compare(a.name, b.name));
   const invalidKeys = live.filter(({ report }) => report === undefined).map(({ key }) => key);

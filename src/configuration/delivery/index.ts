@@ -9,6 +9,6 @@ export {
   type RendererDelivery,
 } from "./decide.ts";
 export { Overrides } from "./overrides.ts";
-export { fileIdOf, groupBy, machineIdOf, type Reader, type Readers, readersOf } from "./readers.ts";
+export { fileIdOf, machineIdOf, type Reader, type Readers, readersOf } from "./readers.ts";
 export { SkippedKeys } from "./skipped-keys.ts";
 export { readReports, type RecordEntry, ReportSet } from "./report-set.ts";

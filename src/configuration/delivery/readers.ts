@@ -1,5 +1,5 @@
 // Finds the renderers that read some keys, from their reports, their records and the history. It does no I/O.
-import { compareBytes, encodeUtf8 } from "../../base/index.ts";
+import { compareBytes, encodeUtf8, groupBy } from "../../base/index.ts";
 import { hashOfKey, type Report } from "../../settings/index.ts";
 import { keysBelow } from "./keys-below.ts";
 import type { RecordEntry, ReportEntry, ReportSet } from "./report-set.ts";
@@ -8,16 +8,6 @@ export interface Reader extends ReportEntry {
   readonly report: Report;
   readonly hasEnded: boolean;
   readonly record?: RecordEntry | undefined;
-}
-
-export function groupBy<Item>(items: readonly Item[], idOf: (item: Item) => string): Item[][] {
-  const groups = new Map<string, Item[]>();
-  for (const item of items) {
-    const id = idOf(item);
-    if (!groups.has(id)) groups.set(id, []);
-    groups.get(id)!.push(item);
-  }
-  return [...groups.values()];
 }
 
 /**
@@ -119,7 +109,7 @@ export function readersOf(
     all.filter(({ hasEnded, report }) => !hasEnded && readsKeys(report)).map(machineIdOf),
   );
   // A restart may change the prefixes, so restarts are matched before the prefixes are looked at.
-  const current = groupBy(all, fileIdOf)
+  const current = [...groupBy(all, fileIdOf).values()]
     .filter((entries) => !(wasNeverDelivered(entries) && running.has(machineIdOf(entries[0]!))))
     .flatMap(withoutRestarted)
     .filter(({ report }) => readsKeys(report));

@@ -1,5 +1,5 @@
 // Registered instances, locks and elections, live.
-import { latin1FromBytes } from "../../../base/index.ts";
+import { groupBy, latin1FromBytes } from "../../../base/index.ts";
 import type { Pair } from "../../../client/index.ts";
 import { listRanges } from "../../../configuration/history/index.ts";
 import { unescaped } from "../../../values/index.ts";
@@ -15,13 +15,8 @@ const trackedKeysMax = 20_000;
 const groupsMax = 60;
 const groupKeysMax = 100;
 
-/** Node 20 has no `Map.groupBy`. */
 function groupsOf(keys: readonly ServiceKey[]): ServiceKey[][] {
-  const byName = new Map<string, ServiceKey[]>();
-  for (const key of keys) {
-    if (!byName.has(key.group)) byName.set(key.group, []);
-    byName.get(key.group)!.push(key);
-  }
+  const byName = groupBy(keys, ({ group }) => group);
   return [...byName.keys()].toSorted().map((name) => byName.get(name)!);
 }
 

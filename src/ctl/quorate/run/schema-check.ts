@@ -1,12 +1,11 @@
 // Checks the changes of promote and import against the applications' schemas. Without --validate it only
 // warns, and says nothing in a cluster without applications, so that no existing pipeline notices it.
-import { escapeForTerminal } from "../../../base/index.ts";
+import { escapeForTerminal, groupBy } from "../../../base/index.ts";
 import { type Etcd, EtcdError } from "../../../client/index.ts";
 import {
   applicationsPrefix,
   type Check,
   checkChanges,
-  type CheckedKey,
   differsOnPurpose,
   type KeyChange,
   type KnownApplications,
@@ -44,13 +43,14 @@ const brokenSchemaTexts = ({ schemas }: Check): string[] =>
 /** Keys that were not checked for the same reason share a line. */
 function uncheckedTexts(check: Check): string[] {
   const usable = applicationsIn(check, "fine");
-  const groups = new Map<string, CheckedKey[]>();
-  for (const each of check.keys) {
-    if (each.outcome !== "not-checked" || !usable.has(each.application)) continue;
-    const text = `not checked against the schema of ${each.application}, because ${each.reason}`;
-    if (!groups.has(text)) groups.set(text, []);
-    groups.get(text)!.push(each);
-  }
+  const unchecked = check.keys
+    .filter((each) => each.outcome === "not-checked")
+    .filter(({ application }) => usable.has(application));
+  const groups = groupBy(
+    unchecked,
+    ({ application, reason }) =>
+      `not checked against the schema of ${application}, because ${reason}`,
+  );
   return [...groups].map(([text, keys]) => `${text}: ${keyList(keys)}`);
 }
 
