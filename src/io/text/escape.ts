@@ -1,6 +1,6 @@
 // Escapes stored bytes as one line of text. It cannot move the cursor, hide anything or pass for our own
 // output.
-import { escapeForTerminal, hexOf } from "../../base/index.ts";
+import { encodeUtf8, escapeForTerminal, hexOf } from "../../base/index.ts";
 
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
@@ -18,3 +18,6 @@ export function escapeBytes(bytes: Uint8Array): string {
   const text = textOf(bytes);
   return text === undefined ? hexOf(bytes).replaceAll(/../g, "\\x$&") : escapeForTerminal(text);
 }
+
+/** Shows a text as `escapeBytes` shows its UTF-8 form, so that it matches the name of a key. */
+export const escapeText = (text: string): string => escapeBytes(encodeUtf8(text));

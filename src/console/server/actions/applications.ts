@@ -23,8 +23,7 @@ import {
   type Permissions,
 } from "../../../configuration/history/index.ts";
 import { OperationError } from "../../../connection/index.ts";
-import { textOf, unescaped } from "../../../values/index.ts";
-import { shown } from "../applications/table.ts";
+import { escapeText, textOf, unescaped } from "../../../values/index.ts";
 import { type Context, currentRevision } from "../context.ts";
 import { permissionsOf } from "../permissions.ts";
 import { describeChanges, recipeOf } from "./key-changes.ts";
@@ -96,9 +95,9 @@ async function prefixWarnings(
   const warnings: string[] = [];
   for (const prefix of prefixesOf({ environments })) {
     if (mayHideKeys({ prefix }, permissions))
-      warnings.push(`You may not read all of ${shown(prefix)}`);
+      warnings.push(`You may not read all of ${escapeText(prefix)}`);
     else if ((await etcd.count({ prefix }, { signal })) === 0)
-      warnings.push(`No key begins with ${shown(prefix)}`);
+      warnings.push(`No key begins with ${escapeText(prefix)}`);
   }
   return warnings;
 }

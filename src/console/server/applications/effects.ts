@@ -7,14 +7,13 @@ import {
   readEffects,
 } from "../../../configuration/applications/index.ts";
 import { namedKeysMax } from "../../../configuration/history/index.ts";
-import { escapeBytes, shortValue } from "../../../values/index.ts";
+import { escapeBytes, escapeText, shortValue } from "../../../values/index.ts";
 import type { Writes } from "../actions/plan.ts";
 import { fingerprintOf } from "../actions/review.ts";
 import type { Context } from "../context.ts";
 import { secrecyOfAll } from "../masking.ts";
 import type { WriteOnlyRule } from "../secrets.ts";
 import type { PlanCheck, Reach } from "./check.ts";
-import { shown } from "./table.ts";
 
 /** For all environments of a preview together. The others are counted. */
 const alteredSettingsMax = 2000;
@@ -43,7 +42,7 @@ function alteredOf({ name, before, after, isSideEffect }: AlteredSetting, maskin
       : cell;
   const label = stored.at(-1)?.keyName ?? name;
   return {
-    name: shown(label),
+    name: escapeText(label),
     before: sideOf(before),
     after: sideOf(after),
     isSideEffect,
@@ -63,7 +62,7 @@ function environmentOf(effect: EnvironmentEffect, masking: Masking, listedMax: n
     altered: sorted.slice(0, listedMax).map((each) => alteredOf(each, masking)),
     alteredCount: altered.length,
     equalized: effect.equalized.slice(0, checkedKeysMax).map((each) => ({
-      name: shown(each.keyName),
+      name: escapeText(each.keyName),
       environment: each.environment,
     })),
     overridden: overridden
@@ -73,7 +72,7 @@ function environmentOf(effect: EnvironmentEffect, masking: Masking, listedMax: n
     refusal,
     isRefusalNew: refusal !== undefined && refusal !== refusalBefore,
     endsRefusal: refusal === undefined && refusalBefore !== undefined && unread.length === 0,
-    unread: unread.map(({ prefix, why }) => ({ prefix: shown(prefix), why })),
+    unread: unread.map(({ prefix, why }) => ({ prefix: escapeText(prefix), why })),
   };
 }
 
@@ -93,7 +92,7 @@ function shownCheckOf({ keys, missing, overrideToken }: PlanCheck) {
     passedCount: keys.filter(({ outcome }) => outcome === "passed").length,
     missing: {
       items: missing.slice(0, checkedKeysMax).map(({ keyName, application, environment }) => ({
-        name: shown(keyName),
+        name: escapeText(keyName),
         application,
         environment,
       })),

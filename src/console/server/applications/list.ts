@@ -1,11 +1,12 @@
 // The list of applications. It comes at once, and the counts of each application follow.
 import { applicationsPrefix, definitionKeyOf } from "../../../configuration/applications/index.ts";
 import { missingGrants } from "../../../configuration/requests/index.ts";
+import { escapeText } from "../../../values/index.ts";
 import type { Context } from "../context.ts";
 import { grantedRanges } from "../permissions.ts";
 import { knownApplications } from "./known.ts";
 import { Machines } from "./machines.ts";
-import { applicationOf, shown, tableOf } from "./table.ts";
+import { applicationOf, tableOf } from "./table.ts";
 
 const applicationsMax = 20;
 
@@ -23,12 +24,12 @@ export async function applications(
   return {
     items: matches.slice(start, start + applicationsMax).map((each) => ({
       name: each.name,
-      definitionKey: shown(definitionKeyOf(each.name)),
+      definitionKey: escapeText(definitionKeyOf(each.name)),
       problem: "problem" in each ? each.problem : undefined,
       environments: ("problem" in each ? [] : each.definition.environments).map(
         ({ name, prefixes }) => ({
           name,
-          prefixes: prefixes.map(shown),
+          prefixes: prefixes.map(escapeText),
         }),
       ),
     })),

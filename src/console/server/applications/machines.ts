@@ -21,10 +21,10 @@ import {
   type Report,
   reportsPrefix,
 } from "../../../settings/index.ts";
+import { escapeText } from "../../../values/index.ts";
 import type { Context } from "../context.ts";
 import { grantedRanges } from "../permissions.ts";
 import { knownApplications } from "./known.ts";
-import { shown } from "./table.ts";
 
 const listedMachinesMax = 100;
 
@@ -113,7 +113,7 @@ export class Machines {
         found.push(await this.#stateOf(renderer, newestRead(renderer.report)));
       if (layers.includes(undefined)) found.push("unknown");
       const state = states.find((each) => found.includes(each))!;
-      rows.push({ name: machine.name, host: shown(machine.host), state });
+      rows.push({ name: machine.name, host: escapeText(machine.host), state });
     }
     const renderers = delivery.machines.flatMap((machine) => machine.renderers);
     const isUnrecorded = renderers.some(

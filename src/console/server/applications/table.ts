@@ -15,7 +15,7 @@ import {
   type SettingsTable,
   type StoredSchema,
 } from "../../../configuration/applications/index.ts";
-import { escapeBytes, shortValue, unescaped } from "../../../values/index.ts";
+import { escapeBytes, escapeText, shortValue, unescaped } from "../../../values/index.ts";
 import type { Context } from "../context.ts";
 import { storedVersionOf } from "../reads/stored-version.ts";
 import { withTimes } from "../reads/times.ts";
@@ -27,9 +27,6 @@ const settingsMax = 10_000;
 const polledCellsMax = 2000;
 const polledBytesMax = 1024 * 1024;
 const askedKeysMax = 20;
-
-/** A definition has plain text, and the page names keys with escapes. */
-export const shown = (text: string): string => escapeBytes(Buffer.from(text));
 
 /** Undefined if the application does not exist, or the user may not read its definition. */
 export async function applicationOf(context: Context, name: string) {
@@ -56,13 +53,14 @@ interface CellFacts {
 /** `ownKey` is the key in the environment's last prefix, which an edit writes. */
 function shownCell(cell: Cell, { environment, keyName, isMissing, isWriteOnly }: CellFacts) {
   const last = environment.prefixes.at(-1)!;
-  if (cell.state !== "set") return { state: cell.state, ownKey: shown(last + keyName), isMissing };
+  if (cell.state !== "set")
+    return { state: cell.state, ownKey: escapeText(last + keyName), isMissing };
   const key = escapeBytes(cell.key);
   return {
     state: cell.state,
     key,
-    ownKey: cell.isInherited ? shown(last + cell.keyName) : key,
-    inheritedFrom: cell.isInherited ? shown(cell.prefix) : undefined,
+    ownKey: cell.isInherited ? escapeText(last + cell.keyName) : key,
+    inheritedFrom: cell.isInherited ? escapeText(cell.prefix) : undefined,
     revision: cell.modRevision,
     /** Undefined for a secret. */
     value: looksSecret(cell.key, cell.value, isWriteOnly) ? undefined : shortValue(cell.value),
@@ -121,7 +119,7 @@ async function shownTable(context: Context, application: Application, at: number
   const { rows, missingNames } = withMissing(application, table, stored);
   const rowOf = ({ name, keyName, path, cells, comparison, differsOnPurpose }: Row) => ({
     id: name,
-    name: shown(keyName),
+    name: escapeText(keyName),
     comparison,
     differsOnPurpose,
     help: stored.state === "fine" ? helpOf(stored.schema, definition, path) : undefined,
@@ -139,9 +137,9 @@ async function shownTable(context: Context, application: Application, at: number
     definition,
     environments: table.environments.map(({ environment, unread, emptyPrefixes, refusal }) => ({
       name: environment.name,
-      prefixes: environment.prefixes.map(shown),
-      unread: unread.map(({ prefix, why }) => ({ prefix: shown(prefix), why })),
-      emptyPrefixes: emptyPrefixes.map(shown),
+      prefixes: environment.prefixes.map(escapeText),
+      unread: unread.map(({ prefix, why }) => ({ prefix: escapeText(prefix), why })),
+      emptyPrefixes: emptyPrefixes.map(escapeText),
       refusal,
     })),
     schema: {
@@ -163,8 +161,8 @@ export async function application(context: Context, { name }: { name: string }) 
   if (found === undefined) return null;
   return {
     name,
-    definitionKey: shown(definitionKeyOf(name)),
-    schemaKey: shown(schemaKeyOf(name)),
+    definitionKey: escapeText(definitionKeyOf(name)),
+    schemaKey: escapeText(schemaKeyOf(name)),
     modRevision: found.modRevision,
     problem: "problem" in found ? found.problem : undefined,
     table: "problem" in found ? undefined : await shownTable(context, found, found.revision),

@@ -1,5 +1,4 @@
 // The canaries that are running, for the lists on which a forgotten one must be seen.
-import { encodeUtf8 } from "../../../base/index.ts";
 import {
   type Canary,
   canaryOf,
@@ -8,7 +7,7 @@ import {
 } from "../../../configuration/canaries/index.ts";
 import type { Permissions } from "../../../configuration/history/index.ts";
 import { canariesPrefix, targetOf } from "../../../settings/index.ts";
-import { escapeBytes } from "../../../values/index.ts";
+import { escapeBytes, escapeText } from "../../../values/index.ts";
 import type { Context } from "../context.ts";
 import { grantedRanges, permissionsOf } from "../permissions.ts";
 
@@ -32,7 +31,7 @@ export const summaryOf = ({ group, startedAt, pointer, status }: Canary) => ({
   startedAt,
   id: escapeBytes(pointer.id),
   target: escapeBytes(targetOf(pointer.id)),
-  by: pointer.by ? escapeBytes(encodeUtf8(pointer.by)) : undefined,
+  by: pointer.by ? escapeText(pointer.by) : undefined,
   time: pointer.time,
   /** Why no machine gets the request at present. */
   whySuspended: status.kind === "active" ? undefined : status.reason,

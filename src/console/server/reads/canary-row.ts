@@ -1,17 +1,14 @@
 // A machine's row in the lists about canaries.
-import { encodeUtf8 } from "../../../base/index.ts";
 import type { CanaryRenderer } from "../../../configuration/canaries/index.ts";
 import { staleCodes } from "../../../settings/index.ts";
-import { escapeBytes } from "../../../values/index.ts";
+import { escapeText } from "../../../values/index.ts";
 import { dismissalOf } from "./delivery.ts";
-
-const shown = (text: string): string => escapeBytes(encodeUtf8(text));
 
 export const canaryRowOf = ({ state, report, record }: CanaryRenderer, keys: string[] = []) => ({
   state,
   name: report.name,
-  host: shown(report.host),
-  file: shown(report.file),
+  host: escapeText(report.host),
+  file: escapeText(report.file),
   /** It can explain why a renderer has exited, or why it still has the requested values. */
   failure:
     staleCodes.find((code) => code === report.stale) ??

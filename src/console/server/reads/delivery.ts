@@ -1,6 +1,5 @@
 // Which machines have a change, from the reports of `render --watch --report`.
 import { createHash } from "node:crypto";
-import { encodeUtf8 } from "../../../base/index.ts";
 import { isCompacted } from "../../../client/index.ts";
 import { CanaryPatches } from "../../../configuration/canaries/index.ts";
 import {
@@ -31,7 +30,7 @@ import {
   reportsPrefix,
   staleCodes,
 } from "../../../settings/index.ts";
-import { escapeBytes } from "../../../values/index.ts";
+import { escapeBytes, escapeText } from "../../../values/index.ts";
 import { RemainingKeys } from "./remaining-keys.ts";
 
 /** A renderer that has exited without leaving a record is shown for this long, if the server records times. */
@@ -119,8 +118,6 @@ function recentRevision({ etcd, clock }: Context): Promise<number> {
   );
 }
 
-const shown = (text: string): string => escapeBytes(encodeUtf8(text));
-
 /** The arguments of the action `dismiss`. */
 export const dismissalOf = ({ key, modRevision }: RecordEntry) => ({
   key: escapeBytes(key),
@@ -140,9 +137,9 @@ const rowOf = (
 ) => ({
   state,
   name: report.name,
-  host: shown(report.host),
-  file: shown(report.file),
-  prefixes: report.prefixes.map(shown),
+  host: escapeText(report.host),
+  file: escapeText(report.file),
+  prefixes: report.prefixes.map(escapeText),
   overriddenBy: overrides.keysOf(report).slice(0, namedKeysMax).map(escapeBytes),
   skippedKeys: (skipped.of(report) ?? []).slice(0, namedKeysMax).map(escapeBytes),
   /** A renderer that has exited may have delivered the change before. */
