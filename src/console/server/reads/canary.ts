@@ -36,13 +36,13 @@ import {
   requestKeyOf,
   targetOf,
 } from "../../../settings/index.ts";
-import { escapeBytes, unescaped } from "../../../values/index.ts";
+import { escapeBytes, namedKeysMax, unescaped } from "../../../values/index.ts";
 import { type Context, currentRevision } from "../context.ts";
 import { liveAnswers } from "../live.ts";
 import { grantedRanges, mayRead, permissionsOf, readableRanges } from "../permissions.ts";
 import { pointersMax, readGrantedPointers, summaryOf } from "./canaries.ts";
 import { type CanaryRow, canaryRowOf } from "./canary-row.ts";
-import { namedKeysMax, readRecentReports, rowsMax } from "./delivery.ts";
+import { readRecentReports, rowsMax } from "./delivery.ts";
 import { lingeringOf, lingeringRowsOf } from "./lingering.ts";
 import { readReview } from "./requests.ts";
 

@@ -30,7 +30,7 @@ import {
   reportsPrefix,
   staleCodes,
 } from "../../../settings/index.ts";
-import { escapeBytes, escapeText } from "../../../values/index.ts";
+import { escapeBytes, escapeText, namedKeysMax } from "../../../values/index.ts";
 import { RemainingKeys } from "./remaining-keys.ts";
 
 /** A renderer that has exited without leaving a record is shown for this long, if the server records times. */
@@ -41,7 +41,6 @@ const recentMs = 24 * 60 * 60 * 1000;
  */
 const historyRevisionsMax = 100_000;
 export const rowsMax = 200;
-export const namedKeysMax = 5;
 
 interface Request {
   readonly selection: Selection;
