@@ -3,9 +3,14 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { makeConfState } from "../../src/core/proto/index.ts";
+import { MemoryStorage } from "../../src/core/raft/index.ts";
+import { nodeDisk } from "../../src/io/host/node/index.ts";
+import { LogEnd } from "../../src/server/extensions/healing/log-end.ts";
+import type { Booted } from "../../src/server/member/index.ts";
 import { etcdctl } from "../e2e/command.ts";
 import { backingKind, type ServerProcess } from "../e2e/server-process.ts";
-import { allKeys, ctl, hashOf, keysOf, startOn } from "./released-data.ts";
+import { allKeys, ctl, hashOf, keysOf, releasesSince, startOn } from "./released-data.ts";
 
 const folder = join(import.meta.dirname, "fdd1856");
 
@@ -64,3 +69,18 @@ test("a directory with auth on keeps its passwords and permissions", async () =>
     assert.deepEqual(hashOf(hash), wanted);
   });
 });
+
+for (const release of releasesSince("0.9.0")) {
+  test(`the file ahead of ${release.commit} excuses a short log for its own index only`, () => {
+    const storage = new MemoryStorage();
+    const metadata = { confState: makeConfState(), index: 10, term: 1 };
+    storage.applySnapshot({ data: new Uint8Array(0), metadata });
+    const log: Partial<Booted> = { storage, peers: [], snapshotIndex: 10 };
+    // With a database of ours, it only reads.
+    const logEnd = new LogEnd({ disk: nodeDisk, directory: release.path(".") });
+    const damageAt = (consistentIndex: number): string | undefined =>
+      logEnd.inspect(log as Booted, { consistentIndex, isOurs: true })?.message;
+    assert.equal(damageAt(15), undefined);
+    assert.equal(damageAt(16), "the log ends at entry 10, but entry 16 was committed");
+  });
+}

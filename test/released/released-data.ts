@@ -32,9 +32,13 @@ export class Release {
 /** The first release with revision times, backups and exports. */
 export const withFirstBackups = new Release("f5d0398");
 /** The releases with the autopilot, limits and backups of format 2. Their folders have the same files. */
-export const withAutopilot = [...Object.values(releases), "602dc4df", "b9a033df", "0952a31b", "cdf024aa"].map(
-  (commit) => new Release(folderOf(commit)),
-);
+export const withAutopilot = [
+  ...Object.values(releases),
+  "602dc4df",
+  "b9a033df",
+  "0952a31b",
+  "cdf024aa",
+].map((commit) => new Release(folderOf(commit)));
 
 /** The releases whose data a server or a command opens. CI takes the first and the last. */
 export const openedReleases = sampleOr(

@@ -1,4 +1,4 @@
-// Records what a release's programs store: data directories, backups, the exports and a setup.
+// Records what a release's programs store: data directories, backups, the exports, a renderer's files and a setup.
 // test/released/README.md describes the files.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
@@ -6,12 +6,16 @@ import { once } from "node:events";
 import { copyFileSync, cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
+import { nodeDisk } from "../../src/io/host/node/index.ts";
+import { LogEnd } from "../../src/server/extensions/healing/log-end.ts";
 import { longTimeouts, run } from "../../test/e2e/command.ts";
 import { freePorts, type ServerProcess } from "../../test/e2e/server-process.ts";
 import { untilTrue } from "../../test/until.ts";
 import { output, packFolder, startInstalled, tarFlags } from "./installed.ts";
+import { recordApplications } from "./record-applications.ts";
 import { recordAuthors } from "./record-authors.ts";
 import { recordLosses } from "./record-losses.ts";
+import { recordRenderer } from "./record-renderer.ts";
 import { recordRequests } from "./record-requests.ts";
 import { recordSetup } from "./record-setup.ts";
 
@@ -108,6 +112,8 @@ export async function recordData(folders: Folders): Promise<void> {
   const { installed, previous, folder, scratch } = folders;
   const save: Save = (file, text) => writeFileSync(join(folder, file), text);
   for (const file of carriedOver) copyFileSync(join(previous, file), join(folder, file));
+  // A member keeps `ahead` only for moments after a snapshot from Go's etcd, so the release's sources write it.
+  new LogEnd({ disk: nodeDisk, directory: folder }).excuse(15);
   const stores = join(scratch, "stores");
   mkdirSync(stores);
   await using server = await startInstalled(installed, await freePorts(2), [
@@ -147,6 +153,8 @@ export async function recordData(folders: Folders): Promise<void> {
   );
   await recordAuthors(folders);
   await recordRequests(folders);
+  await recordApplications(folders);
+  await recordRenderer(folders);
   await recordLosses(folders);
   await recordSetup(folders);
 }
