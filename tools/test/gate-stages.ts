@@ -14,6 +14,7 @@ const chosen: Readonly<Record<string, readonly string[]>> = {
     "test/long/etcd-suites/",
     "tools/test/released.ts",
     "test/long/upgrade.",
+    "test/long/mixed-releases.",
     "test/long/old-directories.",
     "test/long/burst-memory.",
     "test/long/flood-memory.",
