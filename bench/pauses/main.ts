@@ -7,6 +7,7 @@ import { parseArgs } from "node:util";
 import { bothKinds, type Kind } from "../../test/e2e/server-process.ts";
 import { TestCluster } from "../../test/e2e/test-cluster.ts";
 import { positiveInteger, positiveNumber } from "../flags.ts";
+import { quantile } from "../report.ts";
 import { workFolder } from "../results.ts";
 import { chosen, type Figures, sideBySide } from "../side-by-side.ts";
 import { LargeStore } from "./store.ts";
@@ -43,7 +44,7 @@ const secondsOf = ({ fromMs, toMs }: Period): number => (toMs - fromMs) / 1000;
 
 function waitFigures(label: string, waitsMs: readonly number[], failures: number): Figures {
   return {
-    [`${label}: p99, ms`]: waitsMs[Math.floor(0.99 * waitsMs.length)]!,
+    [`${label}: p99, ms`]: quantile(waitsMs, 0.99),
     [`${label}: longest wait, ms`]: waitsMs.at(-1)!,
     ...(failures > 0 && { [`${label}: failed puts`]: failures }),
   };
@@ -97,13 +98,18 @@ async function atFullSpeed(store: LargeStore): Promise<Figures> {
   }
   const periods = await Promise.all(compactions);
   await pause(Math.max(0, periods.at(-1)!.toMs + tailMs - performance.now()));
-  const whole = { fromMs: before.fromMs, toMs: performance.now() };
+  const endMs = performance.now();
   await writers.stop();
   const gaps = periods
-    .map(({ toMs }, at) => ({ fromMs: toMs, toMs: periods[at + 1]?.fromMs ?? whole.toMs }))
+    .map(({ toMs }, at) => ({ fromMs: toMs, toMs: periods[at + 1]?.fromMs ?? endMs }))
     .filter((gap) => secondsOf(gap) > 0);
+  // A compaction that waits for the previous one counts from the end of that one.
+  const busy = periods.map(({ fromMs, toMs }, at) => ({
+    fromMs: Math.max(fromMs, periods[at - 1]?.toMs ?? 0),
+    toMs,
+  }));
   const without = writers.putsPerSecond([before, ...gaps]);
-  const during = writers.waitsMs(periods).length / (secondsOf(whole) - sum([before, ...gaps]));
+  const during = writers.putsPerSecond(busy);
   return {
     ...waitFigures("full speed", writers.waitsMs(periods.map(withTail)), writers.failures),
     "full speed: longest wait before the first compaction, ms": writers.waitsMs([before]).at(-1)!,
@@ -114,9 +120,6 @@ async function atFullSpeed(store: LargeStore): Promise<Figures> {
     ...sizes,
   };
 }
-
-const sum = (periods: readonly Period[]): number =>
-  periods.reduce((seconds, period) => seconds + secondsOf(period), 0);
 
 /** Each deletes a third as many keys as the store has. They alternate with other keys in the file. */
 async function deletions(store: LargeStore): Promise<Figures> {
@@ -129,9 +132,13 @@ async function deletions(store: LargeStore): Promise<Figures> {
     store.put(2 * count, (at) => (at % 2 === 0 ? keyOf("/range/", at) : store.randomKey())),
   ]);
   return {
-    ...(await atFixedRate(store, "range deletion", () => etcd.delete({ prefix: "/range/" }))),
+    ...(await atFixedRate(store, "range deletion", () =>
+      store.untilDeleted("/range/", etcd.delete({ prefix: "/range/" })),
+    )),
     ...(await atFixedRate(store, "compaction after the deletion", compact)),
-    ...(await atFixedRate(store, "revocation", () => lease.revoke())),
+    ...(await atFixedRate(store, "revocation", () =>
+      store.untilDeleted("/leased/", lease.revoke()),
+    )),
     ...(await atFixedRate(store, "compaction after the revocation", compact)),
   };
 }

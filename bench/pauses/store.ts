@@ -58,6 +58,17 @@ export class LargeStore {
     return { fromMs, toMs: performance.now() };
   }
 
+  /** A server may report a timeout for a large deletion, and still apply it. */
+  async untilDeleted(prefix: string, deletion: Promise<unknown>): Promise<void> {
+    const error = await deletion.then(
+      () => undefined,
+      (reason: Error) => reason,
+    );
+    if (error === undefined) return;
+    if (!error.message.includes("timed out")) throw error;
+    while ((await this.etcd.count({ prefix })) > 0) await pause(250);
+  }
+
   async gigabytes(): Promise<number> {
     const { databaseBytes } = await this.etcd.maintenance.status({ endpoint: this.endpoint });
     return databaseBytes / 1e9;
