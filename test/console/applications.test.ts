@@ -308,6 +308,13 @@ async function promotesSafely({ releaser, developer, write, state }: Scene): Pro
     [false, false, true],
   );
   assert.match((await state())[definitionKey]!, /"owner"/);
+  await write({ [definitionKey]: JSON.stringify({ ...definition, differ: ["db", "level"] }) });
+  const warningsOf = async (setting: string) =>
+    (await preview(releaser, "markDifference", { name: "shop", setting, differs: false })).warnings;
+  assert.deepEqual(await warningsOf("level"), []);
+  assert.deepEqual(await warningsOf("db/pool"), [
+    "This removes the mark on db, so the other settings that it covers lose it too.",
+  ]);
 }
 
 async function declares({ releaser, write, state }: Scene): Promise<void> {
@@ -347,7 +354,29 @@ async function declares({ releaser, write, state }: Scene): Promise<void> {
   });
 }
 
+async function allowsBusyKeys({ releaser, root, write, state, created }: Scene): Promise<void> {
+  for (const part of ["a", "b"]) {
+    const keys = Array.from({ length: 70 }, (_, at) => `prod/shop/${part}${at}`);
+    await write(Object.fromEntries(keys.map((key) => [key, "1"])));
+  }
+  const args = { selection: { prefix: "prod/shop/" }, to: created, skipsChanged: true };
+  const revert = await releaser.review("revert", args);
+  await write({ "prod/shop/a5": "busy" });
+  await assert.rejects(revert.confirm(), /1 key in the meantime: prod\/shop\/a5/);
+  const left = Object.keys(await state()).filter((key) => /^prod\/shop\/[ab]\d/.test(key));
+  assert.deepEqual(left, ["prod/shop/a5"]);
+
+  const lease = await root.lease({ ttlSeconds: 600, keepAlive: false });
+  await root.put("prod/shop/beat", "1", { lease });
+  const id = lease.id.toString(16).padStart(16, "0");
+  const revocation = await releaser.review("revokeLease", { id });
+  await root.put("prod/shop/beat", "2", { lease });
+  await revocation.confirm();
+  assert.equal(await root.get("prod/shop/beat"), undefined);
+}
+
 const cases = {
+  "a busy key blocks neither a revert that skips it nor a revocation": allowsBusyKeys,
   "the table has the values that a machine would get, as far as the user may read them": showsTable,
   "every action that writes a wrong value needs an override, and a decision records it":
     checksEveryAction,

@@ -106,6 +106,20 @@ async function countsExits(): Promise<void> {
   await becomes(() => returned.value, { a: 1, b: 1 });
 }
 
+async function listsEarlierVersion(): Promise<void> {
+  await using fleet = await startCanaryFleet(backingKind);
+  const web = fleet.render("web", member);
+  await fleet.shows(2, "1 of 1");
+  await fleet.request(id, { "prod/a": "2" });
+  await fleet.start(id);
+  await fleet.judges(id, "green", "web delivered", "0 unchanged");
+  web.child.kill("SIGTERM");
+  await fleet.judges(id, "not green", "web stopped", "0 unchanged");
+  await fleet.request(id, { "prod/a": "3" });
+  await fleet.stop();
+  await fleet.judges(id, "web lingering", "0 unchanged");
+}
+
 async function namesWhatDoesNotArrive(): Promise<void> {
   await using fleet = await startCanaryFleet(backingKind);
   const { etcd, put, judges } = fleet;
@@ -269,6 +283,7 @@ async function runsFromPipeline(kind: Kind): Promise<void> {
 // These tests mostly wait for a poll or a retry.
 describe("a canary", { concurrency: 4 }, () => {
   test("an exit since the start counts against it, and one before does not", countsExits);
+  test("a file that keeps an earlier version of the request is listed", listsEarlierVersion);
   test("skipped, overridden and invalid keys are never a success", namesWhatDoesNotArrive);
   test("a program starts in spite of invalid values, and never caches a canary", protectsPrograms);
   for (const kind of sampled([backingKind], bothKinds)) {

@@ -10,6 +10,7 @@ import { allOf } from "./test-console.ts";
 interface Preview {
   readonly at?: number;
   readonly fingerprint?: string;
+  readonly effects?: { readonly fingerprint: string };
   readonly deletedCount?: number;
   readonly outdated?: string;
   readonly isRefused: boolean;
@@ -20,7 +21,12 @@ interface Preview {
 
 async function review(visitor: Visitor, action: string, args: object) {
   const plan = await visitor.ask<Preview>("preview", { action, args });
-  const request = { action, args: { ...args, at: plan.at }, fingerprint: plan.fingerprint };
+  const request = {
+    action,
+    args: { ...args, at: plan.at },
+    fingerprint: plan.fingerprint,
+    effects: plan.effects?.fingerprint,
+  };
   return {
     ...plan,
     showMore: () => visitor.ask("previewMore", { ...request, start: 0, isWhole: false }),

@@ -25,6 +25,7 @@ export {
   readApplications,
 } from "./list.ts";
 export { markRuleOf } from "./marks.ts";
+export { settingNameOf } from "./naming.ts";
 export type { ReadAtOptions, ReadOptions } from "./read-options.ts";
 export { differsOnPurpose, type Reader, readersOf } from "./readers.ts";
 export { helpOf, type SettingHelp } from "./schema/help.ts";

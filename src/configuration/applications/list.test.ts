@@ -81,3 +81,13 @@ test("a mark covers a folder, and every item of a list", async () => {
     assert.deepEqual([...covered, ...others].filter(isMarked), covered);
   }
 });
+
+test("two underscores separate the levels of a mark only in variables", async () => {
+  const names = ["db__url", "cache__host", "cache__port"];
+  for (const format of ["json", "env"] as const) {
+    await declare(etcd, "shop", { format, differ: ["db", "cache/host"] });
+    const { applications } = await readApplications(etcd);
+    const isMarked = (name: string) => differsOnPurpose(applications, Buffer.from(`prod/${name}`));
+    assert.deepEqual(names.filter(isMarked), format === "env" ? names.slice(0, 2) : []);
+  }
+});

@@ -12,8 +12,11 @@ function namesOf(definition: Definition, property: string): string[] {
   return [nameOf(property), nameOf(property.replaceAll(/\[\d+\]/g, "[0]"))];
 }
 
-const propertyOfKey = ({ separator }: Definition, keyName: string): string =>
-  propertyOf(pathOf(keyName, separator));
+/** In a variable's name, two underscores separate levels, as they do for the schema. */
+function propertyOfKey({ format, separator }: Definition, keyName: string): string {
+  const property = propertyOf(pathOf(keyName, separator));
+  return format === "env" ? property.replaceAll("__", ".") : property;
+}
 
 /** Returns a test for keys without their prefix. A mark covers every spelling, and all that is below it. */
 export function markRuleOf(definition: Definition): (keyName: string) => boolean {

@@ -76,6 +76,12 @@ function Caveats({ run }: { run: Run }) {
           canary afresh, stop it and start it again.
         </p>
       )}
+      {hasState("gone") && (
+        <p class="muted">
+          A process that is gone also counts against the next start, unless it returns or is
+          dismissed. To dismiss it, you need readwrite on its reports in _quorate/delivery/.
+        </p>
+      )}
       {run.mayMissExits && (
         <p class="muted">
           The history since the start is compacted or too long, so a machine that has stopped or

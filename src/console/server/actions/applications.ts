@@ -13,6 +13,7 @@ import {
   parseSchema,
   prefixesOf,
   schemaKeyOf,
+  settingNameOf,
   whyInvalidName,
 } from "../../../configuration/applications/index.ts";
 import {
@@ -149,8 +150,16 @@ async function markDifference(context: Context, args: Marking): Promise<Plan> {
   const isMarked = others.length < definition.differ.length;
   const marked = isMarked ? definition.differ : [...others, setting];
   const differ = args.differs ? marked : others;
+  const name = settingNameOf(definition, setting);
+  const wider = definition.differ.filter(
+    (mark) => !differ.includes(mark) && settingNameOf(definition, mark) !== name,
+  );
   return {
     ...planDefinition(context, stored, encodeDefinition({ differ }, stored.pair.bytes)),
+    warnings: wider.map(
+      (mark) =>
+        `This removes the mark on ${escapeText(mark)}, so the other settings that it covers lose it too.`,
+    ),
     prompt: args.differs
       ? "This setting will not count as a difference, and will be promoted only if somebody ticks it."
       : "This setting will count as a difference again, and can be selected together with the others.",

@@ -170,7 +170,7 @@ export async function* run(context: Context, request: Request): AsyncGenerator<P
   checkFingerprint(plan, request.fingerprint);
   if (plan.forbidden !== undefined) throw new Error(plan.forbidden);
   if (lacksOverride) throw failedCheckError(check!);
-  await checkEffects(context, reach, request.effects);
+  if (plan.allowsBusyKeys !== true) await checkEffects(context, reach, request.effects);
   const running = plan.run(confirmation);
   if (running instanceof Promise) await running;
   else yield* running;

@@ -211,6 +211,7 @@ export async function actionPlanOf(
   return {
     ...describeChanges(changes, permissions, sourceOf),
     changedKeys: skips ? undefined : () => changedKeysOf(context, plan),
+    allowsBusyKeys: skips,
     at: plan.revision,
     warnings: [
       ...refusal,

@@ -42,6 +42,7 @@ async function revokeLease({ etcd }: Context, args: { id: string; at?: number })
     at,
     fingerprint: fingerprintOf(keys),
     // Only newly attached keys count. A process that keeps rewriting its key must not block the revocation.
+    allowsBusyKeys: true,
     async changedKeys() {
       const attached: { key: Uint8Array }[] = [];
       const items = keys.map((key) => ({ key }));

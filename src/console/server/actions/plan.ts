@@ -37,6 +37,8 @@ export interface Plan {
   readonly fingerprint?: string;
   /** Finds the keys of the plan that somebody has changed since revision `at`. Any such key stops the action. */
   readonly changedKeys?: (() => Promise<readonly { readonly key: Uint8Array }[]>) | undefined;
+  /** New values of the plan's keys must not stop the action, so its effects may differ from the preview. */
+  readonly allowsBusyKeys?: boolean;
   /** Why the user's roles do not allow the action. */
   readonly forbidden?: string | undefined;
   /** Lists the changes, with overwrites and deletions before new keys. */

@@ -43,7 +43,7 @@ import { grantedRanges, mayRead, permissionsOf, readableRanges } from "../permis
 import { pointersMax, readGrantedPointers, summaryOf } from "./canaries.ts";
 import { type CanaryRow, canaryRowOf } from "./canary-row.ts";
 import { readRecentReports, rowsMax } from "./delivery.ts";
-import { lingeringOf, lingeringRowsOf } from "./lingering.ts";
+import { lingeringOf, lingeringRowsOf, revisionsOf } from "./lingering.ts";
 import { readReview } from "./requests.ts";
 
 /** What one response is made from. */
@@ -52,6 +52,8 @@ interface Facts {
   readonly readers: Readers;
   readonly pointers: readonly StoredPointer[];
   readonly permissions: Permissions | undefined;
+  /** The request's revisions when the page was opened. A machine may have kept any of them. */
+  readonly revisions: readonly number[];
   /** The first revision whose reports are known. */
   readonly historyStart: number;
   /** Some machines may be missing, because of the user's roles or a limit. */
@@ -138,7 +140,8 @@ async function viewOf(context: Context, facts: Facts) {
       : [{ ...stored, pointer, status: canaryStatusOf(pointer, review) }],
   );
   const groups = running.map(({ group }) => group);
-  const lingering = (await lingeringOf(context, facts, [review.revision])).filter(
+  const revisions = [...facts.revisions, review.revision];
+  const lingering = (await lingeringOf(context, facts, revisions)).filter(
     (holder) => !groups.includes(holder.canary.group),
   );
   const toSee = lingering.map((holder) =>
@@ -157,7 +160,7 @@ async function viewOf(context: Context, facts: Facts) {
 
 export type CanaryView = Awaited<ReturnType<typeof viewOf>>;
 
-interface Followed extends Pick<Facts, "permissions" | "historyStart"> {
+interface Followed extends Pick<Facts, "permissions" | "historyStart" | "revisions"> {
   readonly id: Uint8Array;
   readonly reports: ReportSet;
   readonly hidesReports: boolean;
@@ -165,7 +168,7 @@ interface Followed extends Pick<Facts, "permissions" | "historyStart"> {
 
 /** Returns undefined if the request is no longer open. */
 async function readFacts(context: Context, followed: Followed): Promise<Facts | undefined> {
-  const { id, reports, permissions, hidesReports, historyStart } = followed;
+  const { id, reports, permissions, hidesReports, historyStart, revisions } = followed;
   const review = (await readReview(context, id, permissions))?.review;
   if (review === undefined) return undefined;
   const pointers = await readGrantedPointers(context, permissions);
@@ -175,7 +178,7 @@ async function readFacts(context: Context, followed: Followed): Promise<Facts | 
   );
   const isTruncated = reports.isTruncated || pointers.length > pointersMax;
   const hidesMachines = hidesReports || isTruncated;
-  return { review, readers, pointers, permissions, historyStart, hidesMachines };
+  return { review, readers, pointers, permissions, historyStart, revisions, hidesMachines };
 }
 
 /**
@@ -203,7 +206,9 @@ export async function* canary(
     until,
   });
   const hidesReports = !covers(ranges, allReports);
-  const followed = { id, reports, permissions, hidesReports, historyStart: first };
+  const earlier = await revisionsOf(context, id, { since: first, pointers: [] });
+  const revisions = [...earlier, review.revision];
+  const followed = { id, reports, permissions, hidesReports, historyStart: first, revisions };
   const ofRequest = [rangeOf(requestKeyOf(id)), rangeOf({ prefix: targetOf(id) })];
   let hasChanged = true;
   const answers = liveAnswers<CanaryView | { isClosed: true }>(context, {

@@ -78,8 +78,8 @@ export const lingeringRowsOf = (holders: readonly Holder[]) => ({
   rows: holders.slice(0, rowsMax).map((holder) => canaryRowOf(holder)),
 });
 
-/** Returns the revisions that a closed request had, as far as the history or a leftover pointer has them. */
-async function revisionsOf(
+/** Returns the revisions that a request had, as far as the history or a leftover pointer has them. */
+export async function revisionsOf(
   { etcd, signal }: Context,
   id: Uint8Array,
   { since, pointers }: { since: number; pointers: readonly StoredPointer[] },
