@@ -1,6 +1,6 @@
 // Runs file operations on worker threads, for a member inside another program. That program can
 // fill libuv's pool for minutes, as with password hashes, and the log's syncs would wait behind it.
-import { Worker } from "node:worker_threads";
+import { isMainThread, Worker } from "node:worker_threads";
 import type { Extent } from "../disk.ts";
 import { type BackgroundIo, type IoDone, poolIo, scratchBytes } from "./background-io.ts";
 import { checkThreadDescriptors } from "./thread-descriptors.ts";
@@ -92,6 +92,8 @@ export class IoThreads implements BackgroundIo {
   }
 
   close(descriptor: number, done: IoDone): void {
+    // A worker closes at its exit what it has not closed itself, and the number may be another file's by then.
+    if (!isMainThread) return poolIo.close(descriptor, done);
     this.#call(["close", descriptor], () => poolIo.close(descriptor, done), done);
   }
 

@@ -1,10 +1,20 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
-import { mkdtempSync, readdirSync, readlinkSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { once } from "node:events";
+import {
+  closeSync,
+  fstatSync,
+  mkdtempSync,
+  openSync,
+  readdirSync,
+  readlinkSync,
+  rmSync,
+} from "node:fs";
+import { devNull, tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { setImmediate as turn } from "node:timers/promises";
+import { Worker } from "node:worker_threads";
 import { linuxOnly } from "../../../../test/linux-only.ts";
 import { diskContract } from "../../../../test/contracts/disk.ts";
 import { writeWholeFile } from "../index.ts";
@@ -46,6 +56,27 @@ test("a thread reports the system's error, and a stopped one still finishes its 
     errors.map(({ code }) => code),
     ["EBADF", "EBADF", "EBADF"],
   );
+});
+
+test("a worker that has closed a file does not close its number again at its exit", async () => {
+  const script = `(async () => {
+    const { parentPort, workerData } = require("node:worker_threads");
+    const { IoThreads } = await import(workerData);
+    const threads = new IoThreads(require("node:assert").ifError);
+    const descriptor = require("node:fs").openSync(require("node:os").devNull, "r");
+    await new Promise((done) => threads.close(descriptor, done));
+    parentPort.once("message", () => threads.stop()).postMessage(descriptor);
+  })()`;
+  const workerData = new URL("io-threads.ts", import.meta.url).href;
+  const worker = new Worker(script, { eval: true, workerData });
+  const [closed] = (await once(worker, "message")) as [number];
+  const opened: number[] = [];
+  while ((opened.at(-1) ?? -1) < closed) opened.push(openSync(devNull, "r"));
+  worker.postMessage(null, []);
+  await once(worker, "exit");
+  assert.ok(opened.includes(closed));
+  assert.doesNotThrow(() => fstatSync(closed));
+  for (const descriptor of opened) closeSync(descriptor);
 });
 
 /** Paths under `root` that this process has open, as far as the kernel tells. */
