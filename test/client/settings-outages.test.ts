@@ -142,6 +142,11 @@ for (const kind of kinds) {
       /must allow you to read and write _quorate\/delivery\/web1\//.test(warnings.messages.join()),
     );
 
+    const refusing = { schema: z.object({ missing: z.string() }), report: "web2" };
+    await assert.rejects(app.settings("app/", refusing), /the schema refuses/);
+    await nextTurn();
+    assert.match(warnings.messages.join(), /read and write _quorate\/delivery\/web2\//);
+
     await assert.rejects(
       client({ username: "app", password: "wrong" }).settings("app/", options),
       /authentication failed/,
@@ -160,6 +165,18 @@ for (const kind of kinds) {
     await assert.rejects(app.settings("app/", options), { code: Code.NotFound });
   });
 }
+
+test("processes that create one record at the same time leave no unused lease", async (t) => {
+  const { etcd, client } = await start(t, "quorate");
+  const clients = [client(), client(), client(), client()];
+  await Promise.all(clients.map((each) => each.settings("app/", { report: "web1" })));
+  const keys = { prefix: "_quorate/delivery/web1/" };
+  await untilTrue(
+    "there are four reports and a record",
+    async () => (await etcd.count(keys)) === 5,
+  );
+  assert.equal((await etcd.leases.ids()).length, 5);
+});
 
 test("a cache that is damaged, invalid or somebody else's is not used, and one that cannot be written is a warning", async (t) => {
   const { etcd, folder, cache, options } = await start(t, "etcd");

@@ -106,6 +106,9 @@ export class RecordWriter {
   async #putsFor({ key, stored }: Target, report: Report, signal: AbortSignal): Promise<Put[]> {
     if (stored === undefined && !this.#mayCreate()) return [];
     const lease = stored?.pair.lease ?? (await this.#leaseFor(key, signal));
+    // Another process with the same record may have created it first, with its own lease.
+    const known = this.#leases.get(key);
+    if (known !== undefined && known !== lease) await revokeIfUnused(this.#etcd, known, signal);
     this.#leases.set(key, lease);
     if (stored !== undefined) {
       // A start with a mistyped prefix must not erase the fact that the file depends on the old one.

@@ -105,9 +105,10 @@ export class Reporter {
         await this.#write(state, signal, { stopped: true });
       await this.#lease?.revoke({ signal });
     } catch (error) {
-      // A renderer that never managed to report has logged that already.
+      // A renderer that never managed to report has logged that already, unless this was its first attempt.
       if (this.#written !== undefined)
         this.#host.log(`cannot report the stop: ${this.#reasonOf(error)}`);
+      else if (isPermissionDenied(error)) this.#logFailure(this.#reasonOf(error));
     } finally {
       this.#lease?.release();
       // If this fails, only a lease without keys remains.
