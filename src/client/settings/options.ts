@@ -46,7 +46,8 @@ export interface SettingsOptions<Value = unknown> {
   readonly cache?: string | undefined;
   /**
    * Called once for each refused change, instead of a warning. The error's message names keys and no
-   * values. Its `cause` has the validator's messages, which may quote values.
+   * values. Its `cause` has the validator's messages, which may quote values. At a start from the
+   * cache, it is called before `settings` resolves, so it must not use the result.
    */
   readonly onInvalid?: ((error: CallError) => void) | undefined;
   /** Cancels the start, or limits it like `timeoutMs` if it times out. It has no effect once the call has resolved. */
