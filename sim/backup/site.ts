@@ -68,6 +68,8 @@ export interface WriterOptions {
   /** The writer is `quorate backup`, which cannot read the member's state directly. */
   readonly isCommand?: boolean;
   readonly wallOffsetMs?: number;
+  /** Replaces the connections to the cluster. */
+  readonly connect?: () => Wire;
 }
 
 export class Site {
@@ -191,7 +193,7 @@ export class Site {
     await this.store.put(name, pieces);
   }
 
-  #machine(cluster: Cluster, { isCommand = false, wallOffsetMs = 0 }: WriterOptions) {
+  #machine(cluster: Cluster, { isCommand = false, wallOffsetMs = 0, connect }: WriterOptions) {
     const [{ loop, random }, { member }] = [this, cluster];
     const process = new Process(`writer ${++this.#writers}`);
     const clock = this.#clockOf(process, wallOffsetMs);
@@ -227,7 +229,7 @@ export class Site {
       writer: process.name,
       scratchStem: "/scratch",
       timeoutMs: 5000,
-      connect: () => wires[wires.push(this.#connect(member)) - 1]!,
+      connect: connect ?? (() => wires[wires.push(this.#connect(member)) - 1]!),
       ...(!isCommand && { local: localMember(server) }),
     };
     const kill = (): void => {

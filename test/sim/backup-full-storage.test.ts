@@ -5,9 +5,10 @@ import { restoreContext } from "../../sim/backup/restore-checks.ts";
 import { tryResolve, tryRestore } from "../../sim/backup/restored-state.ts";
 import { Script } from "../../sim/backup/script.ts";
 import { backedUp } from "../../sim/backup/sequence-steps.ts";
-import type { Cluster } from "../../sim/backup/site.ts";
+import type { Cluster, Writer } from "../../sim/backup/site.ts";
 import { readDataLosses } from "../../src/backup/index.ts";
 import { listAll } from "../../src/backup/store/object-store.ts";
+import type { Wire } from "../../src/client/wire/index.ts";
 
 const periodMs = 40_000;
 
@@ -130,6 +131,102 @@ test("a loss is reported on full storage, and outlasts a compaction until there 
   assert.equal(writer!.status.dataLosses, 1);
 });
 
+/** Starts `quorate backup`. `startEmpty` replaces the cluster at its endpoint with an empty one. */
+function startCommand(
+  script: Script,
+  first: Cluster,
+): { writer: Writer; startEmpty: () => Promise<Cluster> } {
+  let current = first;
+  const wire = new Proxy({} as Wire, {
+    get: (_, name: keyof Wire) => {
+      if (name === "close" || typeof name === "symbol") return () => {};
+      const value: unknown = current.client[name];
+      return typeof value === "function" ? (value.bind(current.client) as unknown) : value;
+    },
+  });
+  const startEmpty = async (): Promise<Cluster> => {
+    current = await script.found();
+    first.client.close();
+    return current;
+  };
+  const writer = script.startWriter(first, { isCommand: true, connect: () => wire });
+  return { writer, startEmpty };
+}
+
+for (const waiting of ["its manifest", "its last changes"])
+  test(`a separate writer that cannot store ${waiting} reports a loss, and remembers it`, async () => {
+    const script = new Script(1);
+    const first = await withScheduled(script, Infinity);
+    if (waiting === "its manifest") script.capacityBytes = 0;
+    const { writer, startEmpty } = startCommand(script, first);
+    await script.run(5000);
+    script.capacityBytes = 0;
+    await script.put(first);
+    await script.run(2000);
+    const cluster = await startEmpty();
+    await script.run(70_000);
+    assert.equal(writer.status.dataLosses, 1);
+    assert.equal(script.lines.filter((line) => line.includes("has lost data")).length, 1);
+
+    await script.puts(cluster, revisionOf(first) + 2);
+    await script.compact(cluster);
+    script.capacityBytes = Infinity;
+    await script.run(20_000);
+    const losses = await readDataLosses(restoreContext(script, script.store).archive);
+    assert.equal(losses.length, 1);
+    assert.equal(writer.status.dataLosses, 1);
+    const unsavedCount = waiting === "its manifest" ? 1 : 0;
+    assert.equal(
+      await restoredRevision(script, losses[0]!.timeline),
+      revisionOf(first) - unsavedCount,
+    );
+  });
+
+test("a writer that has waited to store its manifest does not append another history", async () => {
+  const script = new Script(1);
+  const first = await withScheduled(script);
+  const [old] = (await snapshotsIn(script))[0]!.split("/");
+  script.capacityBytes = 0;
+  const { writer, startEmpty } = startCommand(script, first);
+  await script.run(3000);
+  await script.puts(await startEmpty(), revisionOf(first) + 2);
+  script.capacityBytes = Infinity;
+  await script.run(20_000);
+  assert.equal(await restoredRevision(script, old), revisionOf(first));
+  assert.equal(writer.status.dataLosses, 1);
+});
+
+async function breakReadsOfNewest(script: Script): Promise<void> {
+  const part = `${(await snapshotsIn(script)).at(-1)}.0`;
+  const get = script.store.get.bind(script.store);
+  script.store.get = (name) => (name === part ? Promise.reject(new Error("I/O error")) : get(name));
+}
+
+test("uploads continue once there is space, even if a snapshot cannot be read", async () => {
+  const script = new Script(1);
+  const cluster = await withScheduled(script);
+  await breakReadsOfNewest(script);
+  await startWithRetention(script, cluster, 1);
+  assert.equal((await snapshotsIn(script)).length, 4);
+  script.capacityBytes = Infinity;
+  await script.put(cluster);
+  await script.run(10_000);
+  assert.equal(cluster.writers[0]!.status.revision, revisionOf(cluster));
+});
+
+test("a snapshot that cannot be read stops the pruning only until there is a newer one", async () => {
+  const script = new Script(1);
+  const cluster = await withScheduled(script, Infinity);
+  const before = await snapshotsIn(script);
+  await breakReadsOfNewest(script);
+  await startWithRetention(script, cluster, 1);
+  assert.match(script.lines.join("\n"), /I\/O error/);
+  await script.run(periodMs);
+  cluster.writers[0]!.pause(3_600_000);
+  await script.run(3_600_000 + periodMs);
+  assert.ok((await snapshotsIn(script)).every((name) => !before.includes(name)));
+});
+
 for (const storage of ["full", "not full"])
   test(`a damaged snapshot is replaced before a lower retention applies, on storage that is ${storage}`, async () => {
     const script = new Script(1);
@@ -222,6 +319,22 @@ test("a writer stores its parts again if another has removed them during a slow 
   };
   await script.run(5000);
   assert.ok((await listAll(script.store, slowMark!)).includes(`${slowMark}.0`));
+});
+
+test("a slow upload whose parts were removed leaves no mark while they do not fit", async () => {
+  const script = new Script(1);
+  const cluster = await script.found();
+  const put = script.store.put.bind(script.store);
+  const { clock } = script.startWriter(cluster);
+  script.store.put = async (name, pieces) => {
+    if (!/snapshot.*\.0$/.test(name)) return await put(name, pieces);
+    // The part is gone, and only small objects still fit.
+    clock.jumpWall(3_600_000);
+    script.capacityBytes = (await script.storedBytes()) + 400;
+  };
+  await script.run(5000);
+  assert.ok(script.capacityBytes < Infinity);
+  assert.equal(await script.vanish(/snapshot/), 0);
 });
 
 for (const kind of ["scheduled", "saved"] as const) {

@@ -21,6 +21,7 @@ import { type StoreMethod, type StoreCalls, storeCalls, localCalls } from "./sto
  */
 const removalAttemptsMax = 3;
 const removals = new Set<StoreMethod>(["remove", "prune", "removeIncomplete", "removeTimeline"]);
+const briefAttemptsMax = 5;
 
 export class Archive {
   readonly store: StoreCalls;
@@ -67,6 +68,12 @@ export class Archive {
       ),
     );
     return this.#with(store);
+  }
+
+  /** Returns an archive that gives up after seconds, for work that must not hold up other work. */
+  retryingBriefly(signal: AbortSignal | undefined): Archive {
+    const shouldRetry = (_: unknown, failures: number): boolean => failures < briefAttemptsMax;
+    return this.withoutRetries.retrying({ ...(signal && { signal }), shouldRetry });
   }
 
   /** Returns an archive that calls `freeSpace` if the storage is full, and then repeats the upload once. */

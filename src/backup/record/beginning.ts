@@ -21,6 +21,8 @@ import { reportFailure } from "./status.ts";
 /** Writers that begin a timeline at the same moment back off and retry, at most this many times. */
 const newTimelineAttemptsMax = 6;
 const newTimelinePauseMsMax = 500;
+/** If failures of the storage have made a comparison this old, the cluster may have been replaced since. */
+const comparisonAgeMsMax = 2000;
 
 export interface Beginning {
   readonly run: Run;
@@ -53,18 +55,29 @@ export async function findBeginning(
   context: Context,
   { intervalMs }: { intervalMs?: number } = {},
 ): Promise<Beginning> {
-  const { archive, host } = context;
+  const { archive, host, status } = context;
   for (let attempts = 1; ; attempts++) {
+    // After a compaction, the comparison would take those losses for gaps.
+    await addLossRecords(archive, { markers: status.pendingMarkers });
+    status.pendingMarkers = [];
+    const { failures } = status;
     const ids = await archive.store.call("listTimelines");
     const beginning = await chooseBeginning(context, ids, intervalMs);
     const name = await writeManifest(context, beginning.run, beginning.manifest);
-    if (beginning.hasData || attempts === newTimelineAttemptsMax) return beginning;
-    // Check for a concurrent writer. If two each write and then list, at least one sees the other.
-    const known = new Set([beginning.run.timeline, ...ids]);
-    if ((await archive.store.call("listTimelines")).every((id) => known.has(id))) return beginning;
+    if (attempts === newTimelineAttemptsMax) return beginning;
+    const ageMs = host.clock.nowMs() - beginning.asked.nowMs;
+    const isOutdated = status.failures > failures && ageMs > comparisonAgeMsMax;
+    const mustRepeat = beginning.hasData ? isOutdated : await hasRival(context, beginning);
+    if (!mustRepeat && status.pendingMarkers.length === 0) return beginning;
     await archive.remove(name).catch(() => {});
     await sleep(host.clock, host.random.below(newTimelinePauseMsMax));
   }
+}
+
+/** Checks for a concurrent writer. If two each write and then list, at least one sees the other. */
+async function hasRival({ archive }: Context, { run, existingIds }: Beginning): Promise<boolean> {
+  const known = new Set([run.timeline, ...existingIds]);
+  return (await archive.store.call("listTimelines")).some((id) => !known.has(id));
 }
 
 /** Stores a manifest, and returns the name of its object. */
@@ -165,7 +178,7 @@ export const hasUnmarkedLoss = ({ lost }: Choice, { markers }: LossRecords): boo
   lost.some((id) => !markers.some(({ timeline }) => timeline === id));
 
 /** Raises the gauge and logs each loss. This does not wait for an upload, because the storage may be full. */
-async function reportLosses(
+export async function reportLosses(
   { archive, log, source, status }: Context,
   { lost }: Choice,
   comparisons: readonly Compared[],

@@ -18,7 +18,9 @@ export async function firstIntact(
 }
 
 async function readBack(context: Context, snapshot: Snapshot): Promise<void> {
-  const { archive, checks, log, signal } = context;
+  const { checks, log, signal } = context;
+  // The next attempt may have a newer snapshot, which can be read.
+  const archive = context.archive.retryingBriefly(signal);
   try {
     // Another writer may have removed it since the listing, which is not damage.
     if ((await archive.find(snapshotName(snapshot))) === undefined) return;

@@ -8,6 +8,7 @@ import { FullStorage } from "./full-storage.ts";
 import { Journal } from "./journal.ts";
 import { type Beginning, findBeginning } from "./beginning.ts";
 import { BackupSession } from "./backup-session.ts";
+import { LossLookout } from "./loss-lookout.ts";
 import { SnapshotChecks } from "./snapshot-checks.ts";
 import { Source } from "./source.ts";
 import { reportFailure } from "./status.ts";
@@ -81,11 +82,18 @@ export class Recorder {
         scratch,
         checks: this.#checks,
         signal: end.signal,
-        archive: this.#retryingUntil(options.archive, end.signal),
+        // Uploads wait for `freeSpace`, so it must end even if an object cannot be read.
+        archive: options.archive.retryingBriefly(end.signal),
       };
       const { intervalMs, retention } = this.#policy;
       const { freeSpace } = new FullStorage(connected, retention, "scheduled");
-      const archive = options.archive.whenFull(freeSpace);
+      const lookout = new LossLookout(connected, this.#stopping.signal);
+      const archive = options.archive.whenFull(async () => {
+        // A cluster cannot lose its data while a session follows it, or while our member runs.
+        const isFollowing = this.#session !== undefined && !end.signal.aborted;
+        if (local === undefined && !isFollowing) await lookout.lookIfDue();
+        await freeSpace();
+      });
       const context = { ...connected, archive: this.#retryingUntil(archive, end.signal) };
       const beginning = await findBeginning(context, { intervalMs });
       end.signal.throwIfAborted();

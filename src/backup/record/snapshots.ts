@@ -80,11 +80,16 @@ export async function finishUpload(
   const { archive, host, log } = context;
   const { snapshot, mark, bytes } = upload;
   const uploaded = await uploadParts(context, upload, stored);
-  await archive.write(snapshotName(snapshot), [Buffer.from(JSON.stringify(mark))]);
   // Another writer that found the storage full may have taken so slow an upload for an abandoned one.
-  // The mark protects the parts from now on, so one check is enough.
-  if (host.clock.wallMs() >= snapshot.timeMs + activeMs)
-    await uploadParts(context, upload, await storedParts(context, snapshot));
+  const replaceRemovedParts = async (): Promise<void> => {
+    if (host.clock.wallMs() >= snapshot.timeMs + activeMs)
+      await uploadParts(context, upload, await storedParts(context, snapshot));
+  };
+  // A mark without its parts would stop a plain restore, and the parts may not fit again.
+  await replaceRemovedParts();
+  await archive.write(snapshotName(snapshot), [Buffer.from(JSON.stringify(mark))]);
+  // The mark protects the parts from now on, so this is the last check.
+  await replaceRemovedParts();
   if (uploaded === snapshot.parts) context.checks.addStored(snapshot);
   await removeLocalCopy(context);
   log.info("backup stored a snapshot", {

@@ -1,5 +1,6 @@
 // The status of a running backup, and the metrics that expose it.
 import type { Log, LogFields } from "../../io/host/index.ts";
+import type { DataLoss } from "../archive/data-loss.ts";
 
 export class BackupStatus {
   isActive = false;
@@ -19,6 +20,8 @@ export class BackupStatus {
   dataLosses = 0;
   /** True from when a writer finds a loss until the records of that loss are stored. */
   hasUnrecordedLoss = false;
+  /** The losses that were found during a wait for space. The next run stores their markers first. */
+  pendingMarkers: readonly DataLoss[] = [];
   /** How many timelines of other clusters are being written in the same folder. */
   otherClusters = 0;
 }
