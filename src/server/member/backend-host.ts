@@ -37,6 +37,8 @@ export interface DurableBackend {
   readonly measuredInUseBytes: number | undefined;
   /** True if the commit in progress is long and nothing is waiting for it, so it can be slowed down. */
   readonly mayPause: boolean;
+  /** See `FileBackend.fullError`. */
+  readonly fullError?: Error | undefined;
   /** See `FileBackend.authorsStamp`. */
   authorsStamp?: Uint8Array | undefined;
   /**

@@ -20,10 +20,10 @@ const thresholds = {
 
 /** A member's database and compactions. Each turn stands for one millisecond. */
 class Database {
-  readonly #disk = new ManualDisk();
+  readonly disk = new ManualDisk();
   readonly #clock = new ManualClock();
   readonly #random = seededRandom(1);
-  readonly #runner: CompactionRunner;
+  readonly runner: CompactionRunner;
   readonly backend: FileBackend;
   readonly store: Store;
   /** The records that each commit has deleted. */
@@ -33,14 +33,14 @@ class Database {
   turnsPerSync = 1;
 
   constructor(quotaBytes: number) {
-    const options = { disk: this.#disk, path: "db", thresholds, onFailure: assert.ifError };
+    const options = { disk: this.disk, path: "db", thresholds, onFailure: assert.ifError };
     const backend = FileBackend.open(options);
     const sizes = { sizeBytes: () => backend.sizeBytes(), inUseBytes: () => backend.inUseBytes() };
     const host = { backend, durable: backend, ...sizes };
     const quota = () => ({ bytes: quotaBytes, host, thresholds, isAlarmRaised: () => false });
     this.backend = backend;
     this.store = new Store(backend);
-    this.#runner = new CompactionRunner(() => this.store, this.#clock, silentLog, {
+    this.runner = new CompactionRunner(() => this.store, this.#clock, silentLog, {
       sleepMs: 10,
       quota,
     });
@@ -59,13 +59,13 @@ class Database {
     for (; done < puts && !this.backend.isBacklogged; done++) this.#put(this.#random.below(keys));
     this.#clock.advance(1);
     this.backend.maybeCommit(this.#clock.now);
-    if (this.#clock.now % this.turnsPerSync === 0) while (this.#disk.settle());
+    if (this.#clock.now % this.turnsPerSync === 0) while (this.disk.settle());
     return done;
   }
 
   compact(): void {
     this.store.compact(this.store.currentRevision);
-    this.#runner.run();
+    this.runner.run();
   }
 
   #put(key: number): void {
@@ -112,4 +112,25 @@ test("on a disk with slow syncs, compactions keep up with writers that never res
   assert.ok(pendingMax <= 3, `${pendingMax} compactions were unfinished`);
   assert.ok(sizes.at(-1)! <= 1.05 * sizes[14]!, `the file keeps growing: ${sizes.join(", ")}`);
   assert.ok(idleTurnsMax <= 3 * database.turnsPerSync, `no write for ${idleTurnsMax} turns`);
+});
+
+test("on a full disk, a caller does not wait for the compaction, which continues when there is space", () => {
+  const database = new Database(-1);
+  const turns = (count: number): void => {
+    for (let turn = 0; turn < count; turn++) database.turn(0);
+  };
+  for (let turn = 0; turn < 1500; turn++) database.turn(1);
+  database.disk.failEvery("write", "ENOSPC");
+  database.compact();
+  let calls = 0;
+  for (const expected of [1, 2]) {
+    database.runner.whenDone(() => calls++);
+    turns(200);
+    assert.equal(calls, expected);
+  }
+  assert.equal(database.store.pendingCompactions, 1);
+  database.disk.fault = undefined;
+  turns(5000);
+  assert.equal(database.store.compactedRecords, 1500);
+  assert.ok(Math.max(...database.deletions) <= 52, `${Math.max(...database.deletions)} records`);
 });

@@ -79,7 +79,10 @@ export class CompactionRunner {
     return isHurried ? Math.min(sleepMs, awaitedSleepMs) : sleepMs;
   }
 
-  /** Calls back when every compaction accepted so far has deleted what it could. */
+  /**
+   * Calls back when every compaction accepted so far has deleted what it could, or cannot continue
+   * because the disk is full.
+   */
   whenDone(done: () => void): void {
     if (this.#store().pendingCompactions === 0) return done();
     this.#waiting.push({ revision: this.#store().compactedRevision, done });
@@ -123,6 +126,10 @@ export class CompactionRunner {
     this.totals.observe(tookMs);
     this.lastSeconds = Math.trunc(this.#clock.wallMs() / 1000);
     this.#logFinished(tookMs, this.#store().compactedRecords - recordsBefore);
+    this.#callAll();
+  }
+
+  #callAll(): void {
     for (const { done } of this.#waiting.splice(0)) done();
   }
 
@@ -170,21 +177,29 @@ export class CompactionRunner {
       this.#callFinished();
       if (step.value === undefined && commits?.isDue === true) {
         const writtenBefore = pace.writtenSoFar();
-        // The backend itself reports a failed commit.
-        yield (task) => this.#commit(quota!.host.durable, () => task.resume());
+        yield* this.#committing(quota!.host.durable);
         commits.committed(pace.writtenSoFar() - writtenBefore);
       } else yield step.value;
     }
   }
 
   /**
-   * If the next compaction has been requested already, this one is not keeping up with the writers,
-   * so they are slowed down during its commits.
+   * Waits for a commit. If the next compaction has been requested already, this one is not keeping
+   * up with the writers, so they are slowed down meanwhile.
    */
-  #commit(durable: DurableBackend, done: () => void): void {
-    if (this.#store().pendingCompactions <= 1) return durable.commit(done);
-    this.#options.thresholds?.crossed("a late compaction slows the writers");
-    durable.commitThrottling(done);
+  *#committing(durable: DurableBackend): Job {
+    let isOver = false;
+    // The backend itself reports a failed commit.
+    const done = (): void => void (isOver = true);
+    if (this.#store().pendingCompactions > 1) {
+      this.#options.thresholds?.crossed("a late compaction slows the writers");
+      durable.commitThrottling(done);
+    } else durable.commit(done);
+    do {
+      yield;
+      // The backend retries until there is space, but an operator must learn of the full disk now.
+      if (durable.fullError !== undefined) this.#callAll();
+    } while (!isOver);
   }
 
   #logFinished(tookMs: number, records: number): void {
