@@ -82,6 +82,15 @@ test("a mark covers a folder, and every item of a list", async () => {
   }
 });
 
+test("a mark on an item covers the other items of a list in variables", async () => {
+  const covered = ["HOSTS__0", "HOSTS__1", "NODES__2__HOST", "PORTS__1"];
+  const others = ["HOSTS__1X", "NODES__2__PORT"];
+  await declare(etcd, "shop", { format: "env", differ: ["hosts[0]", "NODES__0__HOST", "ports"] });
+  const { applications } = await readApplications(etcd);
+  const isMarked = (name: string) => differsOnPurpose(applications, Buffer.from(`prod/${name}`));
+  assert.deepEqual([...covered, ...others].filter(isMarked), covered);
+});
+
 test("two underscores separate the levels of a mark only in variables", async () => {
   const names = ["db__url", "cache__host", "cache__port"];
   for (const format of ["json", "env"] as const) {

@@ -12,10 +12,11 @@ function namesOf(definition: Definition, property: string): string[] {
   return [nameOf(property), nameOf(property.replaceAll(/\[\d+\]/g, "[0]"))];
 }
 
-/** In a variable's name, two underscores separate levels, as they do for the schema. */
+/** In a variable's name, two underscores separate levels, and `HOSTS__1` is an item, as for the schema. */
 function propertyOfKey({ format, separator }: Definition, keyName: string): string {
   const property = propertyOf(pathOf(keyName, separator));
-  return format === "env" ? property.replaceAll("__", ".") : property;
+  if (format !== "env") return property;
+  return property.replaceAll(/__(\d+)(?=__|\.|$)/g, "[$1]").replaceAll("__", ".");
 }
 
 /** Returns a test for keys without their prefix. A mark covers every spelling, and all that is below it. */
