@@ -176,8 +176,17 @@ export class Site {
     retention: Retention = { count: 0 },
     options: WriterOptions = {},
   ): Promise<void> {
+    await this.until(this.startSave(cluster, options, retention));
+  }
+
+  /** Like `save`, but the caller runs the simulation. */
+  async startSave(
+    cluster: Cluster,
+    options: WriterOptions,
+    retention: Retention = { count: 0 },
+  ): Promise<void> {
     const { backup } = this.#machine(cluster, { ...options, isCommand: true });
-    await this.until(saveSnapshot(backup, retention));
+    await saveSnapshot(backup, retention);
   }
 
   async storedBytes(): Promise<number> {

@@ -131,11 +131,13 @@ test("a loss is reported on full storage, and outlasts a compaction until there 
   assert.equal(writer!.status.dataLosses, 1);
 });
 
-/** Starts `quorate backup`. `startEmpty` replaces the cluster at its endpoint with an empty one. */
-function startCommand(
+type StartEmpty = () => Promise<Cluster>;
+
+/** `startEmpty` replaces the cluster at the endpoint with an empty one. */
+function endpointOf(
   script: Script,
   first: Cluster,
-): { writer: Writer; startEmpty: () => Promise<Cluster> } {
+): { connect: () => Wire; startEmpty: StartEmpty } {
   let current = first;
   const wire = new Proxy({} as Wire, {
     get: (_, name: keyof Wire) => {
@@ -149,8 +151,13 @@ function startCommand(
     first.client.close();
     return current;
   };
-  const writer = script.startWriter(first, { isCommand: true, connect: () => wire });
-  return { writer, startEmpty };
+  return { connect: () => wire, startEmpty };
+}
+
+/** Starts `quorate backup`. */
+function startCommand(script: Script, first: Cluster): { writer: Writer; startEmpty: StartEmpty } {
+  const { connect, startEmpty } = endpointOf(script, first);
+  return { writer: script.startWriter(first, { isCommand: true, connect }), startEmpty };
 }
 
 for (const waiting of ["its manifest", "its last changes"])
@@ -194,6 +201,80 @@ test("a writer that has waited to store its manifest does not append another his
   await script.run(20_000);
   assert.equal(await restoredRevision(script, old), revisionOf(first));
   assert.equal(writer.status.dataLosses, 1);
+});
+
+test("a member keeps its timeline if it compacts while its manifest waits for space", async () => {
+  const script = new Script(1);
+  const cluster = await script.found();
+  // The timeline has no changes, so only its hash can be compared.
+  await script.puts(cluster, 3);
+  script.startWriter(cluster);
+  await script.run(5000);
+  script.killWriters(cluster);
+  script.capacityBytes = 0;
+  const { status } = script.startWriter(cluster);
+  await script.run(3000);
+  await script.compact(cluster, 2);
+  script.capacityBytes = Infinity;
+  await script.run(20_000);
+  assert.equal(status.gaps, 0);
+  assert.equal(status.revision, revisionOf(cluster));
+});
+
+/** Delays all uploads, without a failure, until the returned function is called. */
+function stallUploads({ store }: Script): () => void {
+  const { promise, resolve } = Promise.withResolvers<void>();
+  const put = store.put.bind(store);
+  store.put = (name, pieces) => promise.then(() => put(name, pieces));
+  return resolve;
+}
+
+for (const kind of ["continued timeline", "timeline after a gap", "saved snapshot"])
+  test(`a loss is noticed while the manifest of a ${kind} is slow to upload`, async () => {
+    const script = new Script(1);
+    const first = await withScheduled(script, Infinity);
+    const [old] = (await snapshotsIn(script))[0]!.split("/");
+    const backedUpRevision = revisionOf(first);
+    if (kind === "timeline after a gap") {
+      await script.puts(first, 3);
+      await script.compact(first);
+    }
+    const resume = stallUploads(script);
+    const { connect, startEmpty } = endpointOf(script, first);
+    const options = { isCommand: true, connect };
+    const saving = kind === "saved snapshot" ? script.startSave(first, options) : undefined;
+    if (saving === undefined) script.startWriter(first, options);
+    await script.run(3000);
+    await script.puts(await startEmpty(), revisionOf(first) + 2);
+    resume();
+    await script.run(20_000);
+    await saving;
+    const losses = await readDataLosses(restoreContext(script, script.store).archive);
+    assert.deepEqual(
+      losses.map(({ timeline }) => timeline),
+      [old],
+    );
+    assert.equal(await restoredRevision(script, old), backedUpRevision);
+  });
+
+test("a separate writer reports a loss while full storage has paused its watch", async () => {
+  const script = new Script(1);
+  const first = await withScheduled(script, Infinity);
+  const { writer, startEmpty } = startCommand(script, first);
+  await script.run(5000);
+  script.capacityBytes = 0;
+  for (let at = 0; at < 3; at++) {
+    await script.put(first, { value: "x".repeat(100_000) });
+    await script.run(1000);
+  }
+  await startEmpty();
+  await script.run(70_000);
+  assert.equal(writer.status.dataLosses, 1);
+
+  script.capacityBytes = Infinity;
+  await script.run(20_000);
+  const [loss] = await readDataLosses(restoreContext(script, script.store).archive);
+  assert.equal(await restoredRevision(script, loss!.timeline), revisionOf(first));
 });
 
 async function breakReadsOfNewest(script: Script): Promise<void> {

@@ -21,7 +21,10 @@ import { reportFailure } from "./status.ts";
 /** Writers that begin a timeline at the same moment back off and retry, at most this many times. */
 const newTimelineAttemptsMax = 6;
 const newTimelinePauseMsMax = 500;
-/** If failures of the storage have made a comparison this old, the cluster may have been replaced since. */
+/**
+ * If failures of the storage have made a comparison this old, the cluster may have been replaced since.
+ * A gRPC proxy would hide that from the sentinel.
+ */
 const comparisonAgeMsMax = 2000;
 
 export interface Beginning {
@@ -55,20 +58,24 @@ export async function findBeginning(
   context: Context,
   { intervalMs }: { intervalMs?: number } = {},
 ): Promise<Beginning> {
-  const { archive, host, status } = context;
+  const { archive, host, local, source, status } = context;
   for (let attempts = 1; ; attempts++) {
     // After a compaction, the comparison would take those losses for gaps.
     await addLossRecords(archive, { markers: status.pendingMarkers });
     status.pendingMarkers = [];
     const { failures } = status;
+    // A cluster cannot be replaced while our own member runs.
+    await using sentinel = local === undefined ? await source.openSentinel() : undefined;
     const ids = await archive.store.call("listTimelines");
     const beginning = await chooseBeginning(context, ids, intervalMs);
     const name = await writeManifest(context, beginning.run, beginning.manifest);
     if (attempts === newTimelineAttemptsMax) return beginning;
     const ageMs = host.clock.nowMs() - beginning.asked.nowMs;
-    const isOutdated = status.failures > failures && ageMs > comparisonAgeMsMax;
+    const isOutdated =
+      local === undefined && status.failures > failures && ageMs > comparisonAgeMsMax;
     const mustRepeat = beginning.hasData ? isOutdated : await hasRival(context, beginning);
-    if (!mustRepeat && status.pendingMarkers.length === 0) return beginning;
+    const mayBeReplaced = (await sentinel?.isUnbroken()) === false;
+    if (!mustRepeat && !mayBeReplaced && status.pendingMarkers.length === 0) return beginning;
     await archive.remove(name).catch(() => {});
     await sleep(host.clock, host.random.below(newTimelinePauseMsMax));
   }

@@ -36,11 +36,19 @@ const isCompacted = (error: unknown): boolean =>
 
 type LocalHash = (revision: number) => Promise<KeyValueHash>;
 
+/** The wire reconnects silently, even to a cluster that has replaced the old one, but an idle watch does not. */
+export interface Sentinel extends AsyncDisposable {
+  /** Resolves to false if the member may have restarted since the sentinel was opened. */
+  isUnbroken(): Promise<boolean>;
+}
+
 export class Source {
   readonly endpoint: string;
   readonly #wire: Wire;
   readonly #timeoutMs: number;
   readonly #localHash: LocalHash | undefined;
+  /** The watches whose readers are still busy with the last changes, and so cannot notice their end. */
+  readonly #heldWatches = new Set<{ readonly isOpen: boolean }>();
 
   private constructor(wire: Wire, endpoint: string, timeoutMs: number, localHash?: LocalHash) {
     this.#wire = wire;
@@ -70,6 +78,9 @@ export class Source {
   /** Every write that was acknowledged before this call is at or below the returned revision. */
   async position(): Promise<Position> {
     const { header } = await this.#call(methods.range, { key: zero, countOnly: true });
+    // The response may come from a cluster that has replaced the watched one.
+    if ([...this.#heldWatches].some(({ isOpen }) => !isOpen))
+      throw new Error(`${this.endpoint} closed the watch`);
     return {
       clusterId: id64Hex(header!.clusterId),
       term: header!.raftTerm,
@@ -102,9 +113,29 @@ export class Source {
       const last = held.at(-1)?.revision;
       // A fragment may end in the middle of a revision, so hold its last revision back.
       const whole = fragment ? held.findIndex(({ revision }) => revision === last) : held.length;
-      if (whole > 0) yield held.splice(0, whole);
+      if (whole <= 0) continue;
+      this.#heldWatches.add(stream);
+      try {
+        yield held.splice(0, whole);
+      } finally {
+        this.#heldWatches.delete(stream);
+      }
     }
     throw new Error(`${this.endpoint} closed the watch`);
+  }
+
+  async openSentinel(): Promise<Sentinel> {
+    const stream = this.#wire.stream(methods.watch, { endpoint: this.endpoint });
+    const value = makeWatchCreateRequest({ key: zero });
+    stream.send({ requestUnion: { case: "createRequest", value } });
+    // Until its first response, a stream is repeated on a new connection too.
+    const cancelTimeout = this.#wire.host.after(this.#timeoutMs, () => stream.cancel());
+    await stream[Symbol.asyncIterator]().next().finally(cancelTimeout);
+    return {
+      // Only a round trip reveals a connection to a machine that has rebooted.
+      isUnbroken: () => this.position().then(() => stream.isOpen),
+      [Symbol.asyncDispose]: () => stream[Symbol.asyncDispose](),
+    };
   }
 
   snapshot(): AsyncIterable<SnapshotResponse> {
