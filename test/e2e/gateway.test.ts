@@ -5,6 +5,7 @@ import { type ClientRequest, type IncomingMessage, request as httpRequest } from
 import { createInterface } from "node:readline";
 import { after, before, test } from "node:test";
 import { routes } from "../../src/server/gateway/index.ts";
+import { versionsDecided } from "./progress.ts";
 import { type Kind, ServerProcess } from "./server-process.ts";
 
 const servers = {} as Record<Kind, ServerProcess>;
@@ -13,6 +14,7 @@ before(async () => {
   const kinds: Kind[] = ["etcd", "quorate"];
   const started = await Promise.all(kinds.map((kind) => ServerProcess.start({ kind })));
   for (const server of started) servers[server.kind] = server;
+  for (const server of started) await versionsDecided(server.endpoint);
 });
 after(async () => {
   await Promise.all(Object.values(servers).map((server) => server.dispose()));
