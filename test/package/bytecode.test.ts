@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { readdirSync, rmSync } from "node:fs";
+import { cpSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { projectRoot } from "../project-root.ts";
 import { untilTrue } from "../until.ts";
-import { newFolder } from "./packed.ts";
+import { newFolder, run } from "./packed.ts";
 
 const built = (name: string): string => join(projectRoot, "dist", name);
 const commands = {
@@ -16,6 +16,22 @@ const commands = {
     program: "serve",
   },
 };
+
+/** Leaves out Node's own cache, whose name begins with its version. */
+const scriptsIn = (folder: string): string[] =>
+  readdirSync(folder).flatMap((name) => /^(.+)-v\d+\./.exec(name)?.[1] ?? []);
+
+/** The scripts whose bytecode the build of the container image stores. */
+function scriptsOfImage(): string[] {
+  const folder = newFolder();
+  try {
+    cpSync(join(projectRoot, "dist"), join(folder, "dist"), { recursive: true });
+    run(process.execPath, [join(projectRoot, "tools/package/bytecode.ts")], { cwd: folder });
+    return scriptsIn(join(folder, "dist/bytecode"));
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
 
 for (const [command, { script, ...how }] of Object.entries(commands)) {
   test(`${command} starts from a few dozen scripts, and stores their bytecode`, async (context) => {
@@ -29,7 +45,10 @@ for (const [command, { script, ...how }] of Object.entries(commands)) {
     });
     // The first script is stored last.
     await untilTrue(script, () => readdirSync(cache).some((name) => name.startsWith(script)));
-    const { length } = readdirSync(cache);
-    assert.ok(length > 10 && length <= 60, `${length} scripts`);
+    const stored = scriptsIn(cache);
+    assert.ok(stored.length > 10 && stored.length <= 60, `${stored.length} scripts`);
+    const inImage = new Set(scriptsOfImage());
+    const missing = stored.filter((name) => !inImage.has(name));
+    assert.deepEqual(missing, [], "tools/package/bytecode.ts leaves out scripts of the start");
   });
 }

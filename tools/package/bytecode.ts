@@ -9,7 +9,7 @@ import { setV8Flags } from "../../src/io/node-internals/index.ts";
 const scripts = new Set([
   "./run-etcd.js",
   "./run-serve.js",
-  "./part-start.js",
+  "./part-start-server.js",
   "./part-debugging.js",
 ]);
 const requiredAtOnce = /(?<=^(?:\w+ \S+ = )?require\(")\.\/[^"]+/gm;

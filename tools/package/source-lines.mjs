@@ -25,7 +25,7 @@ function* positionsOf({ code, map }, pattern, firstLine = 0) {
   }
 }
 
-/** For src/io/host/node/log-caller.ts: `{ "part-start.js": { "17": "run/start-server.ts:55" } }` */
+/** For src/io/host/node/log-caller.ts: `{ "part-start-server.js": { "17": "run/start-server.ts:55" } }` */
 export function logCallers(chunks) {
   const tables = {};
   for (const chunk of chunks) {
