@@ -7,6 +7,7 @@ export const releases = {
   "0.6.0": "31e9680fe23edf4260d9ea81d311ff6de97d0797",
   "0.7.0": "020fadf307e5016aa366ff350218d4ac40ec1b67",
   "0.8.0": "18680a7f5499ebd368dc9acf62b57cb1e2bd38d7",
+  "0.9.0": "89e309b6b22e9193e54789286c16150465f8f765",
 };
 
 export const lastRelease = Object.values(releases).at(-1)!;
