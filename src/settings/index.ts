@@ -1,6 +1,12 @@
 // settings: the rules for settings, and the formats of delivery reports and change requests, without any
 // I/O. The client, import, render, run and the console all ask this module, so that they cannot disagree
-// about what a program will get. It is part of the client's bundle, so it imports no library.
+// about what a program will get. It is part of the client's bundle, so its only library is valibot.
+export {
+  applicationsPrefix,
+  definitionKeyOf,
+  schemaKeyOf,
+  whyInvalidName,
+} from "./application-keys.ts";
 export {
   canariesPrefix,
   canaryKeyOf,
@@ -15,6 +21,15 @@ export {
 } from "./canary.ts";
 export { isHiddenByPatch, reachOfPatch, readsPatch } from "./canary-reach.ts";
 export { combineLayers, type Removal } from "./combine.ts";
+export {
+  type Definition,
+  encodeDefinition,
+  type Environment,
+  parseDefinition,
+  prefixesOf,
+  renderFormats,
+  sourcesOf,
+} from "./definition.ts";
 export { checkedTreeOf, jsonText, type NestedOptions, tokensOf } from "./json.ts";
 export {
   isFolder,
@@ -104,5 +119,6 @@ export {
   settingsOf,
   valueText,
 } from "./settings.ts";
+export { type Fields, isObject, jsonOf, parseObject, withoutByteOrderMark } from "./stored-json.ts";
 export { type Tree, treeOf } from "./tree.ts";
 export { isList, isTypedValue, whyText } from "./value-types.ts";

@@ -6,8 +6,12 @@ import { connect, type Etcd } from "../../client/index.ts";
 import { startTestEtcd } from "../../testing/index.ts";
 import { type Permissions, rangeOf } from "../history/index.ts";
 import type { KeyChange } from "./changed-environments.ts";
-import { type Definition, encodeDefinition, parseDefinition } from "./definition.ts";
-import { definitionKeyOf } from "./keys.ts";
+import {
+  type Definition,
+  definitionKeyOf,
+  encodeDefinition,
+  parseDefinition,
+} from "../../settings/index.ts";
 
 /** Each test of the calling file starts without keys. */
 export async function emptyCluster(): Promise<Etcd> {

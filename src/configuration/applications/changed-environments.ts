@@ -1,9 +1,8 @@
 // Combines an environment's prefixes before and after a set of changes. One change can alter other settings
 // than its own, so nothing short of this shows its effect.
 import { compareBytes, hasPrefix, latin1FromBytes } from "../../base/index.ts";
-import { isFolder } from "../../settings/index.ts";
+import { type Environment, isFolder } from "../../settings/index.ts";
 import { textOf } from "../../values/index.ts";
-import type { Environment } from "./definition.ts";
 import { effectiveOf, type EffectiveSettings } from "./effective.ts";
 import type { Application } from "./list.ts";
 import { settingNameOf } from "./naming.ts";

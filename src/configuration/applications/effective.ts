@@ -1,10 +1,15 @@
 // The settings that a machine of one environment would get. The rules for names and overrides, and the
 // reasons for a refusal, are those of the renderer.
 import { OperationError } from "../../base/index.ts";
-import { combineLayers, isFolder, pathOf } from "../../settings/index.ts";
+import {
+  combineLayers,
+  type Definition,
+  type Environment,
+  isFolder,
+  pathOf,
+} from "../../settings/index.ts";
 import { textOf } from "../../values/index.ts";
 import { renderLayers } from "../render/index.ts";
-import type { Definition, Environment } from "./definition.ts";
 import { namingOf } from "./naming.ts";
 import type { PrefixContent, PrefixKey, WhyUnread } from "./prefixes.ts";
 

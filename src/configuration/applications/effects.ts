@@ -8,7 +8,7 @@ import {
   readTransition,
   type Transition,
 } from "./changed-environments.ts";
-import type { Environment } from "./definition.ts";
+import type { Environment } from "../../settings/index.ts";
 import { type Cell, cellOf, type EffectiveSettings } from "./effective.ts";
 import type { Application, KnownApplications } from "./list.ts";
 import { markRuleOf } from "./marks.ts";

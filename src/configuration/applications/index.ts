@@ -1,21 +1,24 @@
 // configuration/applications: a team's applications, their environments and their schemas, stored as ordinary
-// keys on any etcd. Both keys are untrusted input, and neither changes what a machine gets. This module only
+// keys on any etcd. Both keys are untrusted input. This module only
 // reads, under the user's own login, and reports what the user may not read as unknown. Its messages never
 // contain a stored value.
 export type { KeyChange } from "./changed-environments.ts";
 export { type Check, checkChanges } from "./check/changes.ts";
 export type { Verdict } from "./check/verdict.ts";
 export {
+  applicationsPrefix,
   type Definition,
+  definitionKeyOf,
   encodeDefinition,
   type Environment,
+  type Invalid,
   parseDefinition,
   prefixesOf,
-} from "./definition.ts";
+  schemaKeyOf,
+  whyInvalidName,
+} from "../../settings/index.ts";
 export { type Cell, type EffectiveSetting, type EffectiveSettings } from "./effective.ts";
 export { type AlteredSetting, type EnvironmentEffect, readEffects } from "./effects.ts";
-export type { Invalid } from "./json.ts";
-export { applicationsPrefix, definitionKeyOf, schemaKeyOf, whyInvalidName } from "./keys.ts";
 export {
   type Application,
   type ApplicationPage,

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { declare, emptyCluster, mayRead, store } from "./applications.fixture.ts";
-import { applicationsPrefix, definitionKeyOf, schemaKeyOf } from "./keys.ts";
+import { applicationsPrefix, definitionKeyOf, schemaKeyOf } from "../../settings/index.ts";
 import { listApplications, readApplication, readApplications } from "./list.ts";
 import { differsOnPurpose, readersOf } from "./readers.ts";
 

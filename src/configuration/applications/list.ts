@@ -3,9 +3,15 @@ import { hexOf, keyAfter, latin1FromBytes } from "../../base/index.ts";
 import type { Etcd, Pair } from "../../client/index.ts";
 import { escapeBytes, textOf } from "../../values/index.ts";
 import { intersect, type KeyRange, mayHideKeys, rangeOf, withPairs } from "../history/index.ts";
-import { type Definition, parseDefinition } from "./definition.ts";
-import type { Invalid } from "./json.ts";
-import { applicationsPrefix, definitionKeyOf, schemaKeyOf, whyInvalidName } from "./keys.ts";
+import {
+  applicationsPrefix,
+  type Definition,
+  definitionKeyOf,
+  type Invalid,
+  parseDefinition,
+  schemaKeyOf,
+  whyInvalidName,
+} from "../../settings/index.ts";
 import { asDenied, type ReadOptions } from "./read-options.ts";
 
 const pageSize = 100;

@@ -1,6 +1,5 @@
 // Decides which settings a definition's `differ` covers.
-import { pathOf, propertyOf } from "../../settings/index.ts";
-import type { Definition } from "./definition.ts";
+import { type Definition, pathOf, propertyOf } from "../../settings/index.ts";
 import { namingOf } from "./naming.ts";
 
 /** Limits the work for one name, which can have any length. */

@@ -1,6 +1,11 @@
 // The names of an application's settings, by the rules of `render` with the options of its definition.
-import { nameInFormat, type NameOf, pathOf, propertyOf } from "../../settings/index.ts";
-import type { Definition } from "./definition.ts";
+import {
+  type Definition,
+  nameInFormat,
+  type NameOf,
+  pathOf,
+  propertyOf,
+} from "../../settings/index.ts";
 
 export const namingOf = ({ format, keepCase }: Definition): NameOf =>
   nameInFormat({ format, keepsCase: keepCase });

@@ -1,6 +1,6 @@
 // Finds the environments that read a key.
 import { hasPrefix } from "../../base/index.ts";
-import type { Environment } from "./definition.ts";
+import type { Environment } from "../../settings/index.ts";
 import type { Application } from "./list.ts";
 import { markRuleOf } from "./marks.ts";
 

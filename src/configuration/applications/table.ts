@@ -1,7 +1,7 @@
 // An application's settings by environment.
 import { equalBytes } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
-import type { Definition } from "./definition.ts";
+import type { Definition } from "../../settings/index.ts";
 import {
   type Cell,
   cellOf,

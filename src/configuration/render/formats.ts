@@ -8,6 +8,7 @@ import {
   type Layer,
   nameInFormat,
   quotedKey,
+  renderFormats,
   type Setting,
   type Settings,
   settingsOf,
@@ -19,7 +20,7 @@ import { propertiesText } from "./properties.ts";
 import type { VariableOptions } from "./variables.ts";
 import { yamlText } from "./yaml.ts";
 
-export const renderFormats = ["env", "properties", "json", "yaml", "raw"] as const;
+export { renderFormats };
 type RenderFormat = (typeof renderFormats)[number];
 
 export interface RenderOptions extends VariableOptions {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { changesOf, declare, emptyCluster, mayRead, store, text } from "../applications.fixture.ts";
-import { definitionKeyOf, schemaKeyOf } from "../keys.ts";
+import { definitionKeyOf, schemaKeyOf } from "../../../settings/index.ts";
 import { readApplications } from "../list.ts";
 import { bytesOf, fromPydantic, fromZod } from "../schema/schemas.fixture.ts";
 import { checkChanges } from "./changes.ts";

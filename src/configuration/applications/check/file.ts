@@ -1,8 +1,7 @@
 // Checks a key that holds a whole JSON or YAML file.
 import { parseAllDocuments } from "yaml";
 import { formatOfFile } from "../../render/index.ts";
-import type { Definition } from "../definition.ts";
-import { jsonOf, withoutByteOrderMark } from "../json.ts";
+import { type Definition, jsonOf, withoutByteOrderMark } from "../../../settings/index.ts";
 import type { Schema } from "../schema/parse.ts";
 import { isDeclared, memberOf, rootRulesOf } from "../schema/rules.ts";
 import { fits, misfitOf } from "./fit.ts";

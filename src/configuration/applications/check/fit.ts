@@ -1,6 +1,6 @@
 // Validates a value with the library, and finds out in which parts it fails.
 import { validate } from "@cfworker/json-schema";
-import { isObject } from "../json.ts";
+import { isObject } from "../../../settings/index.ts";
 import { expectationOf, shown } from "../schema/expectation.ts";
 import { nearestPath } from "../schema/nearest-name.ts";
 import {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { definitionOf } from "../applications.fixture.ts";
-import type { Definition } from "../definition.ts";
+import type { Definition } from "../../../settings/index.ts";
 import { fromPydantic, fromZod, fromZodDraft7, schemaOf } from "../schema/schemas.fixture.ts";
 import { checkSetting } from "./setting.ts";
 

@@ -1,8 +1,7 @@
 // Checks one setting against its application's schema.
 import { unreachable } from "../../../base/index.ts";
 import { textOf } from "../../../values/index.ts";
-import type { Definition } from "../definition.ts";
-import { jsonOf } from "../json.ts";
+import { type Definition, jsonOf } from "../../../settings/index.ts";
 import { shown } from "../schema/expectation.ts";
 import { isSecretPlace } from "../schema/help.ts";
 import { isFlat, locate, type Location, type Place } from "../schema/locate.ts";

@@ -1,7 +1,7 @@
 // Says in our own words what a schema expects. The validator's messages are never used, because they quote
 // the value, which may be a secret.
 import { counted, escapeForTerminal } from "../../../base/index.ts";
-import { isObject } from "../json.ts";
+import { isObject } from "../../../settings/index.ts";
 import type { Subschema } from "./references.ts";
 import { keywordIn, type Rules, rulesOf } from "./rules.ts";
 

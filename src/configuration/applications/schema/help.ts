@@ -1,5 +1,5 @@
 // What a schema tells a person about one setting.
-import type { Definition } from "../definition.ts";
+import type { Definition } from "../../../settings/index.ts";
 import { expectationOf, listedValuesOf, storedTextOf } from "./expectation.ts";
 import { locate, type Place } from "./locate.ts";
 import type { Schema } from "./parse.ts";

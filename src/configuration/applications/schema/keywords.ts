@@ -1,6 +1,6 @@
 // The form that each keyword's value must have. The validator does not check a schema itself, and would
 // for example accept every number under `"minimum": "ten"`.
-import { type Fields, isObject } from "../json.ts";
+import { type Fields, isObject } from "../../../settings/index.ts";
 import { isSubschema } from "./references.ts";
 
 export type Draft = "4" | "7" | "2019-09" | "2020-12";

@@ -1,6 +1,5 @@
 // Finds a setting's place in the schema.
-import type { Definition } from "../definition.ts";
-import type { Fields } from "../json.ts";
+import type { Definition, Fields } from "../../../settings/index.ts";
 import { namingOf, nameOfPath } from "../naming.ts";
 import type { Schema } from "./parse.ts";
 import {

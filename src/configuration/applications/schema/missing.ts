@@ -1,5 +1,5 @@
 // Finds the required settings that an environment lacks.
-import type { Definition } from "../definition.ts";
+import type { Definition } from "../../../settings/index.ts";
 import type { EffectiveSetting, EffectiveSettings } from "../effective.ts";
 import { fileRuleOf, nameOfPath } from "../naming.ts";
 import { isFlat, locate } from "./locate.ts";

@@ -1,6 +1,6 @@
 // Turns a stored value into a schema whose keywords all have the right form.
 import { escapeForTerminal } from "../../../base/index.ts";
-import { type Fields, type Invalid, isObject, parseObject } from "../json.ts";
+import { type Fields, type Invalid, isObject, parseObject } from "../../../settings/index.ts";
 import { type Draft, forms } from "./keywords.ts";
 import { resolveReference, type Subschema } from "./references.ts";
 

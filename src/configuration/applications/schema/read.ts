@@ -1,7 +1,7 @@
 // Reads an application's schema as it is now.
 import type { Etcd } from "../../../client/index.ts";
 import { mayHideKeys } from "../../history/index.ts";
-import { schemaKeyOf } from "../keys.ts";
+import { schemaKeyOf } from "../../../settings/index.ts";
 import { asDenied, type ReadOptions } from "../read-options.ts";
 import { parseSchema, type Schema } from "./parse.ts";
 

@@ -1,5 +1,5 @@
 // Resolves a `$ref` within its own document. Nothing is ever fetched.
-import { type Fields, isObject } from "../json.ts";
+import { type Fields, isObject } from "../../../settings/index.ts";
 
 /** A schema, or one of its subschemas. */
 export type Subschema = Fields | boolean;

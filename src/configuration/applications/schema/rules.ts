@@ -1,6 +1,6 @@
 // What a schema demands at one place of the object, and the step from there to a member or an item.
 // A step follows only what holds whatever the other settings are. It runs no pattern, so it is always quick.
-import { type Fields, isObject } from "../json.ts";
+import { type Fields, isObject } from "../../../settings/index.ts";
 import { assertions } from "./keywords.ts";
 import type { Schema } from "./parse.ts";
 import type { Subschema } from "./references.ts";

@@ -1,8 +1,13 @@
 // Decides which stored keys a schema marks as secrets. Unlike the check, this errs towards a match: it follows
 // every alternative, ignores case and punctuation, and also reads a schema that is too broken for a check.
-import { pathOf } from "../../../settings/index.ts";
-import { type Definition, prefixesOf } from "../definition.ts";
-import { type Fields, isObject, parseObject } from "../json.ts";
+import {
+  type Definition,
+  type Fields,
+  isObject,
+  parseObject,
+  pathOf,
+  prefixesOf,
+} from "../../../settings/index.ts";
 import { fileRuleOf, lettersOf, settingNameOf } from "../naming.ts";
 import { resolveReference } from "./references.ts";
 

@@ -1,5 +1,5 @@
 // The two keys of an application. Their names are a released format.
-import { ownPrefix } from "../../settings/index.ts";
+import { ownPrefix } from "./request-ids.ts";
 
 export const applicationsPrefix = `${ownPrefix}applications/`;
 

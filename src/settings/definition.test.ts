@@ -1,10 +1,21 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { environments, text } from "./applications.fixture.ts";
-import { encodeDefinition, parseDefinition } from "./definition.ts";
+import { encodeDefinition, parseDefinition, sourcesOf } from "./definition.ts";
 
+const environments = [
+  { name: "staging", prefixes: ["common/", "staging/"] },
+  { name: "prod", prefixes: ["common/", "prod/"] },
+];
+const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
 const bytesOf = (fields: object): Uint8Array => Buffer.from(JSON.stringify(fields));
-const defaults = { differ: [], format: "json", separator: "/", keepCase: false, files: [] };
+const defaults = {
+  differ: [],
+  format: "json",
+  separator: "/",
+  keepCase: false,
+  files: [],
+  refuseExpansion: true,
+};
 
 function problemOf(bytes: Uint8Array): string {
   const parsed = parseDefinition(bytes);
@@ -35,6 +46,11 @@ test("an invalid definition is refused with its cause", () => {
     [one(["a/", "a/"]), /"a\/" is listed twice/],
     [one(["_quorate/requests/"]), /Quorate's own keys/],
     [one(["a/"], "pr\u202Eod"), /invisible character/],
+    [{ environments: [{ ...environments[0], optional: "a/" }] }, /"optional" of "staging"/],
+    [{ environments: [{ ...environments[0], secrets: "s" }] }, /must end in a separator/],
+    [{ environments: [{ ...environments[0], secrets: "staging/s/" }] }, /overlaps "staging\/"/],
+    [{ environments: [{ ...environments[0], secrets: "prod/s/" }, environments[1]] }, /overlaps/],
+    [{ refuseExpansion: 0 }, /"refuseExpansion"/],
     [{ format: "toml" }, /"format" must be one of/],
     [{ separator: "" }, /"separator"/],
     [{ keepCase: "true" }, /"keepCase"/],
@@ -82,4 +98,18 @@ test("an edit repairs an unreadable definition, but never overwrites a later ver
   assert.equal(problemOf(encodeDefinition({ environments }, bytesOf({ version: "1" }))), "");
   assert.throws(() => encodeDefinition({ environments }, bytesOf({ version: 2 })), /later release/);
   assert.throws(() => encodeDefinition({ environments: [null!] }), /must be an object/);
+});
+
+test("the secrets are an environment's last source, and an edit that omits them keeps them", () => {
+  const prod = { ...environments[1]!, optional: ["common/", "gone/"], secrets: "secrets/prod/" };
+  const edited = encodeDefinition({ environments }, bytesOf({ version: 1, environments: [prod] }));
+  const parsed = parseDefinition(edited);
+  assert.ok("environments" in parsed);
+  assert.deepEqual(sourcesOf(parsed.environments[1]!), [
+    { kind: "prefix", key: "common/", isOptional: true },
+    { kind: "prefix", key: "prod/", isOptional: false },
+    { kind: "prefix", key: "secrets/prod/", isOptional: true },
+  ]);
+  const cleared = encodeDefinition({ environments: [{ ...prod, secrets: undefined }] }, edited);
+  assert.doesNotMatch(text(cleared), /secrets/);
 });

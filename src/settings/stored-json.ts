@@ -1,12 +1,8 @@
 // Reads the JSON object in a key that a script has stored.
-import { textOf } from "../../values/index.ts";
+import { textOf } from "../io/text/index.ts";
+import type { Invalid } from "./request.ts";
 
 export type Fields = Readonly<Record<string, unknown>>;
-
-/** Why a stored definition or schema cannot be used. */
-export interface Invalid {
-  readonly problem: string;
-}
 
 export const isObject = (value: unknown): value is Fields =>
   typeof value === "object" && value !== null && !Array.isArray(value);
