@@ -111,7 +111,7 @@ async function staleNames(): Promise<Machine> {
   for (const machine of [a, b, c]) await machine.stop();
   // Two pods have swapped their addresses. Both peers of b connect to c for it, and neither restarts.
   publish({ a, b: c, c: b });
-  fleet.start("abc");
+  fleet.start("ac", "abc");
   for (const machine of [a, c]) await machine.ready();
   publish({ a, b, c });
   await b.wipe();
