@@ -4,7 +4,7 @@
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { filesMatching } from "./files.ts";
-import { forwardingPages, indexPages, readIndex } from "./manual/index-page.ts";
+import { indexPages, readIndex } from "./manual/index-page.ts";
 import { anchorsOf, isExternal, linkPattern, withoutFences } from "./manual/markdown.ts";
 
 const pages = filesMatching(["*.md", "docs/**/*.md", "deploy/*.md", "examples/*/*.md"]);
@@ -81,7 +81,6 @@ for (const page of pages) {
 const listed = new Set([
   ...readIndex().flatMap(({ entries }) => entries.map(({ path }) => path)),
   ...indexPages,
-  ...forwardingPages,
 ]);
 for (const page of pages) {
   if (!page.startsWith("docs/") || /^docs\/adr\/\d/.test(page)) continue;

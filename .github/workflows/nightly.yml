@@ -14,8 +14,7 @@ jobs:
       fail-fast: false
       matrix:
         # An entry with several words runs a different one each night.
-        stages:
-          [test/long, released.ts, whole, scaled, no-internals, node-20 node-22 node-24 node-26]
+        stages: [test/long, whole, scaled, no-internals, node-20 node-22 node-24 node-26]
     runs-on: ubuntu-latest
     timeout-minutes: 360
     container:

@@ -6,12 +6,9 @@ import { anchorOf } from "./markdown.ts";
 import { options, searchOptions, sectionsOf } from "./search.ts";
 import settings from "./settings.json";
 
-const { base, outDir, sidebar, forwardingPages } = settings;
+const { base, outDir, sidebar } = settings;
 
-/** A forwarding page would only push the text that it links to down the list of hits. */
 function searchedSections(file) {
-  const path = file.replaceAll("\\", "/");
-  if (forwardingPages.some((page) => path.endsWith(`/${page}`))) return [];
   return sectionsOf(readFileSync(file, "utf8"));
 }
 

@@ -2,7 +2,6 @@
 import { globSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
-import { forwardingPages } from "../../tools/manual/index-page.ts";
 import { options, searchOptions, sectionsOf } from "../../tools/manual/search.ts";
 import { installSiteTools, root } from "../../tools/manual/site-tools.ts";
 import { sitePathOf } from "../../tools/manual/stage-pages.ts";
@@ -24,7 +23,6 @@ export function siteSearch(): (words: string) => string[] {
   ) => Index;
   const index = new MiniSearch({ fields: ["title", "titles", "text"], ...options, searchOptions });
   for (const page of globSync(["*.md", "docs/**/*.md", "deploy/README.md"], { cwd: root })) {
-    if (forwardingPages.includes(page)) continue;
     for (const { anchor, titles, text } of sectionsOf(readFileSync(join(root, page), "utf8"))) {
       const id = `${addressOf(page)}#${anchor}`;
       index.add({ id, text, title: titles.at(-1), titles: titles.slice(0, -1) });

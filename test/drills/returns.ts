@@ -1,6 +1,5 @@
 // Machines that return after a restore, and recoveries that were abandoned at an earlier incident.
 import assert from "node:assert/strict";
-import { releasedBuild } from "../long/released-build.ts";
 import { untilTrue } from "../until.ts";
 import type { Machine } from "./machine.ts";
 import {
@@ -135,25 +134,6 @@ export const returns: Drills = {
     await expectMode(site, "good");
   },
 
-  "a restore, after which members of 0.5.0 return": async (site) => {
-    const [, ...others] = site.machines;
-    const dropIn = "/etc/systemd/system/etcd.service.d/old.conf";
-    const build = await releasedBuild("602dc4df");
-    for (const machine of others)
-      await machine.paste(`mkdir -p /opt/old $(dirname ${dropIn}); cp -a /opt/quorate/. /opt/old
-        rm -r /opt/old/dist; cp -rL ${build}/dist /opt/old; chmod -R go+rX /opt/old
-        printf '[Service]\\nExecStart=\\nExecStart=/opt/old/bin/etcd\\n' > ${dropIn}
-        systemctl daemon-reload; systemctl restart etcd`);
-    const output = await restoreAlone(site);
-    await returnAndStop(site, others);
-    await follow(site, output, others);
-    await expectMode(site, "good");
-    for (const machine of others)
-      await machine.paste(
-        `rm ${dropIn}; systemctl daemon-reload; systemctl restart etcd; rm -r /opt/old`,
-      );
-  },
-
   "recoveries that are abandoned, and the same incidents return": async (site) => {
     const { machines, writer } = site;
     const [m1, ...others] = machines;
@@ -177,16 +157,6 @@ export const returns: Drills = {
       });
       await site.writer.more();
     }
-    const plan = {
-      command: disk,
-      begun: "2026-12-01T00:00:00Z",
-      aside: "aside.1",
-      details: {},
-      done: ["stop", "commit"],
-      isFinished: false,
-    };
-    for (const machine of others)
-      await machine.paste(`echo '${JSON.stringify(plan)}' > /etc/etcd/recovery.json`);
     const restore = 'quorate recover restore --at "1s ago"';
     const stopAll = async (): Promise<number> => {
       await writer.stop();

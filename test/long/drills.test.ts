@@ -6,6 +6,6 @@ test("a setup with the log on its own disk comes through each loss twice", { ski
   runDrills("slow", "--wal-dir /mnt/wal/log"),
 );
 
-test("the layout of 0.3.0, which has no autopilot, comes through each loss twice", { skip }, () =>
+test("a setup without the autopilot comes through each loss twice", { skip }, () =>
   runDrills("slow", "--set data-dir= --set quorate-autopilot="),
 );

@@ -1,14 +1,11 @@
-// Starts Quorate on directories that need etcd 3.4, an early 3.6 or our own last release to make them.
+// Starts Quorate on directories that need etcd 3.4 or an early 3.6 to make them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { AgedCluster, holdFlag, type Program } from "../past/aged-cluster.ts";
 import { type EventName, events, restoreFiles } from "../past/events.ts";
 import { served } from "../past/served.ts";
-import { quorate } from "../past/story.ts";
 import { oldRestoreTool } from "../peers/old-etcd.ts";
 import { untilTrue } from "../until.ts";
-import { releases } from "../released/releases.ts";
-import { releasedServer } from "./released-build.ts";
 
 const sceneOf = (cluster: AgedCluster, program: Program): Parameters<typeof events.write>[0] => ({
   cluster,
@@ -69,28 +66,6 @@ test("a dead member that came back in etcd 3.6 is refused, and a restore mends t
   await events.restore(sceneOf(cluster, "quorate"));
   await served(cluster);
   assert.deepEqual(await keys(), before);
-});
-
-test("directories whose voters 0.4.0 made learners keep opening, and the doctor's advice mends them", async () => {
-  await using cluster = await clusterWith("3.5.16", "grow", "grow", "write");
-  const before = await served(cluster);
-  await cluster.stop(cluster.members);
-  const released = await releasedServer(releases["0.4.0"]);
-  await Promise.all(
-    cluster.members.map(({ server, settings }) => {
-      settings.program = "quorate";
-      server.program = released;
-      return server.restart();
-    }),
-  );
-  for (const [at, member] of cluster.members.entries())
-    Object.assign(member, { isUp: true, isLearner: at > 0 });
-  await cluster.reaches("3.7.0");
-  await cluster.swap(cluster.members, "quorate");
-  const { stdout } = await quorate(cluster, "doctor");
-  assert.equal(stdout.match(/member\s+promote\s+[0-9a-f]+/g)?.length, 2, stdout);
-  for (const learner of cluster.members.slice(1)) await cluster.promote(learner);
-  assert.deepEqual(await served(cluster), before);
 });
 
 for (const version of ["3.5.16", "3.6.18"] as const) {

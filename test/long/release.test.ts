@@ -251,7 +251,7 @@ test(
     const command = ["etcdutl", "snapshot", "restore", "/backups/s.db", "--data-dir", data];
     await using restore = start({ command, volumes, userId: 999, variables: [`HOME=${data}`] });
     assert.equal(await restore.end(), 0, restore.log);
-    // The volume is now as version 0.2.0's image left it: user 999's, with `member` at the top.
+    // The volume now belongs to user 999, and has `member` at the top.
     await using restored = start({ volumes });
     await restored.logs();
     assert.equal(restored.exec(...etcdctl, "get", "a"), "a\n1\n");

@@ -1,4 +1,4 @@
-// Upgrades three members of an earlier release one at a time, and rolls them back, beside writers.
+// Upgrades three members of the last release one at a time, and rolls them back, beside writers.
 import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -75,10 +75,9 @@ async function fill(etcd: Etcd, acknowledged: Map<string, Stored>): Promise<void
   }
 }
 
-async function versionOf({ endpoint }: ServerProcess): Promise<string> {
+async function versionOf({ endpoint }: ServerProcess): Promise<string | undefined> {
   const metrics = await (await fetch(`http://${endpoint}/metrics`)).text();
-  // 0.2.0 lacks the metric.
-  return /^quorate_build_info.*version="(.*?)"/m.exec(metrics)?.[1] ?? "0.2.0";
+  return /^quorate_build_info.*version="(.*?)"/m.exec(metrics)?.[1];
 }
 
 async function contentsOf({ endpoint }: ServerProcess): Promise<Map<string, Stored>> {
@@ -101,58 +100,57 @@ async function compare(cluster: TestCluster, { acknowledged }: Writers): Promise
   await cluster.sameHash();
 }
 
-for (const [version, commit] of Object.entries(releases)) {
-  test(`a rolling upgrade from ${version}, and back, loses no write`, async (t) => {
-    const released = await releasedServer(commit);
-    await using cluster = await TestCluster.start(["quorate", "quorate", "quorate"], {
-      process: { program: released },
-      // A member that returns is then also sent a snapshot by the other version.
-      flags: ["--snapshot-count=100", "--snapshot-catchup-entries=300", steadyLeader],
-    });
-    await using etcd = connect({ endpoints: cluster.endpoints.split(","), timeoutMs: waitMsMax });
-    await using writers = new Writers(etcd);
-    await fill(etcd, writers.acknowledged);
-
-    const stages = [
-      { program: undefined, version: packageJson.version },
-      { program: released, version },
-      { program: undefined, version: packageJson.version },
-    ];
-    for (const stage of stages) {
-      for (const [at, member] of cluster.members.entries()) {
-        // The first leaves as the leader. The second stays away long enough to need a snapshot.
-        if (at === 0) await cluster.moveLeader(member);
-        await member.end("SIGTERM");
-        assert.ok(existsSync(join(member.dataDirectory, "member/db.index")));
-        if (at === 1) await writers.more(600);
-        member.program = stage.program;
-        await member.restart();
-        assert.equal(await versionOf(member), stage.version);
-        // It leads the mixed cluster for a while.
-        await cluster.moveLeader(member);
-        await writers.more(100);
-        await compare(cluster, writers);
-      }
-    }
-    await writers[Symbol.asyncDispose]();
-    await compare(cluster, writers);
-
-    const { acknowledged, failed } = writers;
-    const [first, ...others] = await Promise.all(cluster.members.map(contentsOf));
-    for (const other of others) assert.deepEqual(other, first);
-    const unexplained = [...first!.keys()].filter(
-      (key) => !acknowledged.has(key) && !failed.has(key),
-    );
-    assert.deepEqual(unexplained, []);
-    // Each write took one revision, so none was applied twice.
-    const revisions = new Set([...first!.values()].map(({ revision }) => revision));
-    assert.equal(await cluster.sameHash(), 1 + revisions.size);
-    const snapshots = cluster.members[1]!.log.match(/"msg":"applied snapshot"/g) ?? [];
-    assert.ok(snapshots.length >= stages.length, `${snapshots.length} snapshots were sent`);
-    for (const { log } of cluster.members) assert.doesNotMatch(log, /repaired this member/);
-    t.diagnostic(`${acknowledged.size - oldKeyCount} puts acknowledged, ${failed.size} failed`);
+test("a rolling upgrade from the last release, and back, loses no write", async (t) => {
+  const version = Object.keys(releases).at(-1)!;
+  const released = await releasedServer(lastRelease);
+  await using cluster = await TestCluster.start(["quorate", "quorate", "quorate"], {
+    process: { program: released },
+    // A member that returns is then also sent a snapshot by the other version.
+    flags: ["--snapshot-count=100", "--snapshot-catchup-entries=300", steadyLeader],
   });
-}
+  await using etcd = connect({ endpoints: cluster.endpoints.split(","), timeoutMs: waitMsMax });
+  await using writers = new Writers(etcd);
+  await fill(etcd, writers.acknowledged);
+
+  const stages = [
+    { program: undefined, version: packageJson.version },
+    { program: released, version },
+    { program: undefined, version: packageJson.version },
+  ];
+  for (const stage of stages) {
+    for (const [at, member] of cluster.members.entries()) {
+      // The first leaves as the leader. The second stays away long enough to need a snapshot.
+      if (at === 0) await cluster.moveLeader(member);
+      await member.end("SIGTERM");
+      assert.ok(existsSync(join(member.dataDirectory, "member/db.index")));
+      if (at === 1) await writers.more(600);
+      member.program = stage.program;
+      await member.restart();
+      assert.equal(await versionOf(member), stage.version);
+      // It leads the mixed cluster for a while.
+      await cluster.moveLeader(member);
+      await writers.more(100);
+      await compare(cluster, writers);
+    }
+  }
+  await writers[Symbol.asyncDispose]();
+  await compare(cluster, writers);
+
+  const { acknowledged, failed } = writers;
+  const [first, ...others] = await Promise.all(cluster.members.map(contentsOf));
+  for (const other of others) assert.deepEqual(other, first);
+  const unexplained = [...first!.keys()].filter(
+    (key) => !acknowledged.has(key) && !failed.has(key),
+  );
+  assert.deepEqual(unexplained, []);
+  // Each write took one revision, so none was applied twice.
+  const revisions = new Set([...first!.values()].map(({ revision }) => revision));
+  assert.equal(await cluster.sameHash(), 1 + revisions.size);
+  const snapshots = cluster.members[1]!.log.match(/"msg":"applied snapshot"/g) ?? [];
+  assert.ok(snapshots.length >= stages.length, `${snapshots.length} snapshots were sent`);
+  for (const { log } of cluster.members) assert.doesNotMatch(log, /repaired this member/);
+  t.diagnostic(`${acknowledged.size - oldKeyCount} puts acknowledged, ${failed.size} failed`);
+});
 
 test("with the autopilot, auth and backups, the last release and today's share one timeline", async (t) => {
   const released = await releasedBuild(lastRelease);

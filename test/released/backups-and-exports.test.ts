@@ -1,9 +1,10 @@
 // Releases stored revision times, authors, backups and exports. Every later version reads them whole.
 import assert from "node:assert/strict";
-import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
+import { copyFileSync, readFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test, type TestContext } from "node:test";
+import { parseImport } from "../../src/configuration/transfer/index.ts";
 import { etcdctl } from "../e2e/command.ts";
 import { freePorts, ServerProcess } from "../e2e/server-process.ts";
 import {
@@ -17,6 +18,7 @@ import {
   startOn,
   unpack,
   openedReleases,
+  withAutopilot,
   withFirstBackups,
 } from "./released-data.ts";
 
@@ -133,5 +135,18 @@ for (const file of ["export.ndjson", "export.yaml"]) {
     await quorate("import", withFirstBackups.path(file), ...at(server));
     const imported = await ctl(server, "get", "--prefix", "", "-w", "json");
     assert.deepEqual(pairsOf(imported), pairsOf(withFirstBackups.text("last.keys.json")));
+  });
+}
+
+for (const release of withAutopilot) {
+  test(`each export of ${release.commit} is read as the keys and values that were exported`, () => {
+    const parsed = (name: string) =>
+      parseImport(readFileSync(release.path(name)), { name }).keys.map(({ key, value }) =>
+        [key, value].map((bytes) => Buffer.from(bytes!).toString("hex")),
+      );
+    const stored = parsed("last.keys.json");
+    assert.ok(stored.length > 0);
+    for (const format of ["csv", "ndjson", "yaml"])
+      assert.deepEqual(parsed(`export.${format}`), stored);
   });
 }

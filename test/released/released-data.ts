@@ -38,6 +38,7 @@ export const withAutopilot = [
   "b9a033df",
   "0952a31b",
   "cdf024aa",
+  "a5c794eb",
 ].map((commit) => new Release(folderOf(commit)));
 
 /** The releases whose data a server or a command opens. CI takes the first and the last. */

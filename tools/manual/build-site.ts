@@ -12,7 +12,6 @@ import {
 } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { forwardingPages } from "./index-page.ts";
 import { sidebar } from "./sidebar.ts";
 import { installSiteTools, root } from "./site-tools.ts";
 import { stagePages } from "./stage-pages.ts";
@@ -64,7 +63,7 @@ async function build(folder: string, outDir: string): Promise<void> {
   }
   // Otherwise Vite would read the repository's tsconfig.json, which is too new for it.
   writeFileSync(join(folder, "tsconfig.json"), "{}");
-  const settings = { base: options.base, outDir, sidebar: sidebar(), forwardingPages };
+  const settings = { base: options.base, outDir, sidebar: sidebar() };
   writeFileSync(join(folder, ".vitepress/settings.json"), JSON.stringify(settings));
   node(vitepress, "build", folder);
 }

@@ -8,15 +8,6 @@ export const referenceIndex = "docs/reference/README.md";
 export const maintainersIndex = "docs/internals/README.md";
 export const indexPages = [guidesIndex, referenceIndex, maintainersIndex];
 
-/** Released programs print these addresses. Each page only links to its text, and no index lists it. */
-export const forwardingPages = [
-  "autopilot",
-  "bitnami",
-  "healing",
-  "overload",
-  "recovery-by-hand",
-].map((name) => `docs/${name}.md`);
-
 export interface Section {
   readonly title: string;
   /** Paths are from the repository's root. */

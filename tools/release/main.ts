@@ -10,7 +10,7 @@ import { folderOf, lastRelease, releases } from "../../test/released/releases.ts
 import { lacksNamespaces } from "../../test/released/scratch-machine.ts";
 import { checkRelease, output } from "./installed.ts";
 import { recordData } from "./record-data.ts";
-import { recordNames } from "./record-names.ts";
+import { recordExamples } from "./record-examples.ts";
 import { versionsIn, writeVersions } from "./versions.ts";
 
 class Refusal extends Error {}
@@ -68,8 +68,6 @@ function addFixtures(recorded: string, version: string, commit: string): void {
   edit("test/released/releases.ts", (text) =>
     text.replace(/^\};$/m, `  "${version}": "${commit}",\n};`),
   );
-  for (const list of ["rewordings", "moves"]) edit(`test/released/${list}.json`, () => "{}\n");
-  edit("test/released/exceptions.ts", (text) => text.replace(/(?<=\[\] = )\[[^]*/, "[];\n"));
   node("tools/package/build.mjs", "--types");
   node("--test", "--test-concurrency=1", "--test-reporter=spec", "test/released/*.test.ts");
   git("add", "test/released");
@@ -86,7 +84,6 @@ async function release(version: string, systems: readonly string[]): Promise<voi
   const installed = await checkRelease({ files, version, commit }, scratch);
   const folder = join(scratch, "fixtures");
   mkdirSync(folder);
-  recordNames(installed, folder);
   await recordData({ installed, previous: join(fixtures, folderOf(lastRelease)), folder, scratch });
   // The fixtures change the digest of the code, so this is the last moment to ask.
   const gate = spawnSync(process.execPath, ["tools/test/gate.ts", "--status"], {
@@ -94,6 +91,7 @@ async function release(version: string, systems: readonly string[]): Promise<voi
     encoding: "utf8",
   });
   writeFileSync(join(folder, "gate.txt"), gate.stdout);
+  recordExamples(installed, join(fixtures, "examples"));
   addFixtures(folder, version, commit);
   console.log(`committed: test/released/${folderOf(commit)}`);
   console.log(

@@ -5,10 +5,10 @@ import { pathToFileURL } from "node:url";
 import type * as Client from "../../src/client/index.ts";
 import { longTimeouts } from "../../test/e2e/command.ts";
 import { freePorts } from "../../test/e2e/server-process.ts";
-import { actOnRequest, confirmAction } from "../../test/released/console-actions.ts";
 import { untilTrue } from "../../test/until.ts";
 import { waitMsMax } from "../../test/wait-limit.ts";
 import { output, packFolder, startInstalled } from "./installed.ts";
+import { actOnRequest, confirmAction } from "./console-actions.ts";
 
 const group = "prod/first";
 const schema = { type: "object", properties: { pool: { type: "integer", maximum: 50 } } };

@@ -12,9 +12,7 @@ const tlsAndPackage = ["test/e2e/tls.", "test/integration/tls/", "test/package/b
 const chosen: Readonly<Record<string, readonly string[]>> = {
   "": [
     "test/long/etcd-suites/",
-    "tools/test/released.ts",
     "test/long/upgrade.",
-    "test/long/mixed-releases.",
     "test/long/old-directories.",
     "test/long/burst-memory.",
     "test/long/flood-memory.",
@@ -84,6 +82,7 @@ const whole = stagesMatching("whole", "").filter(
   ({ name }) => !listed.some((stage) => stage.name === name.replace("whole", "scaled")),
 );
 
-export const gateStages: readonly Stage[] = [...listed, ...whole]
-  // With CI set, the runner of the last release's tests refuses a skipped test too.
-  .map((stage) => ({ ...withEnvironment(stage, { CI: "true" }), maySkip: false }));
+export const gateStages: readonly Stage[] = [...listed, ...whole].map((stage) => ({
+  ...withEnvironment(stage, { CI: "true" }),
+  maySkip: false,
+}));

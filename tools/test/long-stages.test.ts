@@ -26,10 +26,9 @@ test("the nightly workflow runs every stage of the long tier", () => {
   );
 });
 
-test("the gate has no stage twice, and runs the last release's tests and etcd's suites alone", () => {
+test("the gate has no stage twice, and runs etcd's suites alone", () => {
   const byName = new Map(gateStages.map((stage) => [stage.name, stage]));
   assert.equal(byName.size, gateStages.length);
-  assert.equal(byName.get("tools/test/released.ts")?.runsAlone, true);
   assert.equal(byName.get("test/long/etcd-suites/suites.test.ts")?.runsAlone, true);
 });
 

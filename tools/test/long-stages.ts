@@ -39,7 +39,7 @@ const comparisons = [
 ];
 
 /** These judge latency, memory or request rates, bind a fixed port, or use every core themselves. */
-const needsQuietMachine = /^(test\/long\/|tools\/test\/released)/;
+const needsQuietMachine = /^test\/long\//;
 
 const socketTests =
   /^(src\/io\/http\/|test\/integration\/(tls|http2\/grpc-interop)|test\/e2e\/(tls|gateway)\.)/;
@@ -60,7 +60,7 @@ const again = (label: string, file: string, environment: Record<string, string>)
 
 export const longStages: readonly Stage[] = [
   ...longTests().map((file) => testStage(file)),
-  ...[...comparisons, "tools/test/released.ts"].map((file) => ({
+  ...comparisons.map((file) => ({
     name: file,
     command: [process.execPath, file],
     isLive: true,

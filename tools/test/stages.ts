@@ -10,8 +10,6 @@ export const root = join(import.meta.dirname, "../..");
 export interface Stage {
   readonly name: string;
   readonly command: readonly string[];
-  /** Default: the repository's root. */
-  readonly directory?: string;
   readonly environment?: Readonly<Record<string, string>>;
   /** Prints each line of output as it comes. Otherwise output is printed only after a failure. */
   readonly isLive?: boolean;
@@ -116,7 +114,7 @@ export async function runStage(stage: Stage, signal?: AbortSignal): Promise<Outc
   const [program = "", ...args] = stage.command;
   const startedMs = performance.now();
   const child = spawn(program, args, {
-    cwd: stage.directory ?? root,
+    cwd: root,
     // Colours would change the output of the programs under test.
     env: { ...process.env, FORCE_COLOR: undefined, NODE_TEST_CONTEXT: undefined, ...environment },
     stdio: ["ignore", "pipe", "pipe"],
