@@ -117,3 +117,6 @@ export function parseHostPort(text: string): { host: string; port: number } | un
   if (port === undefined || Number(port) > portMax) return undefined;
   return { host: bracketed ?? plain ?? "", port: Number(port) };
 }
+
+/** Whether the endpoint's scheme forbids TLS. */
+export const isPlainText = (text: string): boolean => tryParseEndpoint(text)?.security === "none";

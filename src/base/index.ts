@@ -49,6 +49,7 @@ export {
   httpUrlOf,
   invalidEndpointText,
   parseEndpoint,
+  isPlainText,
   parseEndpoints,
   parseHostPort,
   splitUrl,

@@ -108,3 +108,12 @@ test("an instance without an id is refused", async () => {
   await using etcd = connect({ endpoints: "127.0.0.1:1" });
   await assert.rejects(etcd.registry("api").register(undefined as never, "here"), /the id/);
 });
+
+test("tls is refused together with an endpoint in plain text", () => {
+  const tls = { insecureSkipVerify: true };
+  for (const endpoints of ["http://127.0.0.1:1", "https://127.0.0.1:1, HTTP://u:pw@127.0.0.1:2"])
+    assert.throws(() => connect({ endpoints, tls }), /TypeError: .*:\/\/127[^ ]+ is not encrypted/);
+  for (const endpoints of ["https://127.0.0.1:1", "127.0.0.1:1", "unix:///no-server"])
+    connect({ endpoints, tls }).close();
+  connect({ endpoints: "http://127.0.0.1:1", tls: undefined }).close();
+});

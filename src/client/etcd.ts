@@ -1,5 +1,5 @@
 // `connect` and the client that it returns, which adds the cluster-wide APIs to the root namespace.
-import { errorText, parseEndpoints } from "../base/index.ts";
+import { errorText, isPlainText, parseEndpoints } from "../base/index.ts";
 import { Auth } from "./admin/auth.ts";
 import { Authors } from "./admin/authors.ts";
 import { Cluster } from "./admin/cluster.ts";
@@ -191,7 +191,8 @@ export class Etcd extends Namespace implements AsyncDisposable {
 
 /**
  * Creates a client. It returns immediately, and connects when the first request is made.
- * @throws {TypeError} If no endpoint is valid, or an option is wrong or misspelt.
+ * @throws {TypeError} If no endpoint is valid, an option is wrong or misspelt, or `tls` is combined
+ * with an `http://` endpoint.
  * @throws {Error} If there is no endpoint, or a TLS file cannot be read.
  * @example
  * const etcd = connect({ endpoints: ["10.0.0.1:2379", "10.0.0.2:2379", "10.0.0.3:2379"] });
@@ -208,12 +209,14 @@ export function connect(options: ConnectOptions | string | readonly string[]): E
   checkOptions("connect", given, connectRules);
   checkOptions("keepalive", given.keepalive ?? {}, { timeMs: is.number, timeoutMs: is.number });
   const { endpoints, tls, timeoutMs = timeoutMsDefault, autoSyncIntervalMs, ...rest } = given;
+  const list = listOf(endpoints);
+  if (tls !== undefined) checkEncrypted(list);
   const wire = new Wire({
     ...rest,
     failover: true,
     dialTimeoutMs: rest.dialTimeoutMs ?? dialTimeoutMsDefault,
     keepalive: { ...keepaliveDefault, ...rest.keepalive },
-    endpoints: listOf(endpoints),
+    endpoints: list,
     // Without this option, https trusts Node's own roots.
     tls: tls === undefined ? undefined : connectionTls(tls),
     onAttemptFailed: (failure) => {
@@ -222,11 +225,17 @@ export function connect(options: ConnectOptions | string | readonly string[]): E
     },
   });
   warnOfHalfLogin(given);
-  if (tls !== undefined && wire.endpoints.some((endpoint) => endpoint.startsWith("http://")))
-    warnOnce("connect ignores the option tls for an endpoint that begins with http://");
   const etcd = new Etcd(new Session(wire, timeoutMs));
   if (autoSyncIntervalMs !== undefined) syncLater(etcd.cluster, wire, autoSyncIntervalMs);
   return etcd;
+}
+
+function checkEncrypted(endpoints: readonly string[]): void {
+  const plain = endpoints.find(isPlainText);
+  if (plain === undefined) return;
+  throw new TypeError(
+    `connect was given the option tls, but ${plain} is not encrypted: use https://, or remove tls`,
+  );
 }
 
 /**

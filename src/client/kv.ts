@@ -116,6 +116,7 @@ const ifUnchanged = rule("a pair or a revision", (value) =>
   is.count.accepts(isObject(value) ? value["modRevision"] : value),
 );
 const ttlSeconds = rule("a number above 0", (value) => Number.isFinite(value) && Number(value) > 0);
+const sameLease = { keepLease: true, ttlSeconds: undefined, lease: undefined };
 const updateRules = { ...writeRules, ttlSeconds, ...callRules };
 const putRules = { ...updateRules, ifAbsent: is.boolean, ifPresent: is.boolean, ifUnchanged };
 const getRules = { revision: is.integer, serializable: is.boolean, ...callRules };
@@ -222,8 +223,8 @@ export class Kv {
 
   /**
    * Atomically replaces a key's value with the result of `change`. If another client writes the key
-   * in between, `change` is called again. Like any put, this removes the key's lease unless
-   * `keepLease` is set. With `keepLease`, the options `ttlSeconds` and `lease` apply only if the
+   * in between, `change` is called again. The key keeps its lease, unless `ttlSeconds` or `lease` gives
+   * it another, or `keepLease` is false. With `keepLease: true`, those two options apply only if the
    * key does not exist yet.
    * @throws {EtcdError} With `Code.DeadlineExceeded` if it keeps conflicting with other writers,
    * and with `isOutcomeUnknown` if the write may have been applied. It is never applied twice.
@@ -235,11 +236,11 @@ export class Kv {
     options: PutOptions = {},
   ): Promise<Written> {
     checkOptions("update", options, updateRules);
+    const { keepLease = options.ttlSeconds === undefined && options.lease === undefined } = options;
     return await retryOnConflict<Written>(this.session, options, async (signal) => {
       const before = await this.get(key, { ...callOptionsOf(options), signal });
       const value = await abortable(change(before), signal);
-      const keepsLease = options.keepLease === true && before !== undefined;
-      const lease = keepsLease ? { ttlSeconds: undefined, lease: undefined } : { keepLease: false };
+      const lease = keepLease && before !== undefined ? sameLease : { keepLease: false };
       const outcome = await this.put(key, value, {
         ...options,
         ...lease,

@@ -35,7 +35,10 @@ export type LeaseLike = bigint | { readonly id: bigint };
 export interface WriteOptions {
   /** Attaches the key to this lease, so that it is deleted when the lease expires or is revoked. */
   readonly lease?: LeaseLike | undefined;
-  /** Keeps the key's current lease. The key must exist. */
+  /**
+   * Keeps the key's current lease. The key must exist. Default: false, but `update` and `transact`
+   * keep the lease of a key that they have read, unless another is given.
+   */
   readonly keepLease?: boolean | undefined;
   /** Also returns the previous pair. */
   readonly previous?: boolean | undefined;

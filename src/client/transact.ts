@@ -20,6 +20,12 @@ import { Txn } from "./txn.ts";
 import { type Condition, when } from "./conditions.ts";
 import { abortable, methods } from "./wire/index.ts";
 
+interface Put {
+  readonly request: PutRequest;
+  /** The key keeps its stored lease if the draft reads it. */
+  readonly keepsLease: boolean;
+}
+
 /**
  * Collects the reads and writes of one attempt of `transact`. The writes are sent together at the
  * end.
@@ -34,7 +40,7 @@ export class Draft {
   #firstRead: Promise<void> | undefined;
   readonly #conditions = new Map<string, Condition>();
   /** The last put of each key that was not deleted afterwards. */
-  readonly #puts = new Map<string, PutRequest>();
+  readonly #puts = new Map<string, Put>();
   /** The lease of each key that was read, or undefined if the key does not exist. */
   readonly #leases = new Map<string, bigint | undefined>();
   readonly #deletes: KeyRange[] = [];
@@ -48,7 +54,7 @@ export class Draft {
 
   /**
    * Reads a key, including this draft's own writes. A pair that the draft has put has 0 for its
-   * revisions. If it was put with `keepLease`, its lease is known only if the key was read before.
+   * revisions. A lease that it keeps is known only if the key was read before.
    * @throws {EtcdError} If the read fails.
    */
   async get(key: Bytes): Promise<Pair | undefined> {
@@ -57,8 +63,9 @@ export class Draft {
     const id = latin1FromBytes(stored);
     const put = this.#puts.get(id);
     if (put !== undefined) {
-      const lease = put.ignoreLease ? (this.#leases.get(id) ?? 0n) : put.lease;
-      return new Pair(makeKeyValue({ key: stored, value: put.value, lease }), this.#scope);
+      const request = this.#requestOf(put);
+      const lease = request.ignoreLease ? (this.#leases.get(id) ?? 0n) : request.lease;
+      return new Pair(makeKeyValue({ key: stored, value: request.value, lease }), this.#scope);
     }
     if (this.#isDeleted(stored)) return undefined;
     while (this.#firstRead !== undefined) await this.#firstRead;
@@ -77,7 +84,8 @@ export class Draft {
   }
 
   /**
-   * Writes a key at the commit. A later put or delete of the key replaces this one.
+   * Writes a key at the commit. A later put or delete of the key replaces this one. A key that the
+   * draft has read keeps its lease, unless `lease` gives it another, or `keepLease` is false.
    * @throws {TypeError} If an option is wrong or misspelt, or the draft is committed.
    */
   put(key: Bytes, value: Bytes, options: WriteOptions = {}): void {
@@ -86,11 +94,12 @@ export class Draft {
     const request = putRequest(this.#scope, key, value, options);
     const id = latin1FromBytes(request.key);
     const earlier = this.#puts.get(id);
-    const keepsEarlier = request.ignoreLease && earlier !== undefined;
-    // A key that does not exist has no lease to keep, and etcd would refuse the put.
-    const isAbsent = this.#leases.has(id) && this.#leases.get(id) === undefined;
-    if (isAbsent || this.#isDeleted(request.key)) request.ignoreLease = false;
-    this.#puts.set(id, keepsEarlier ? { ...earlier, value: request.value } : request);
+    const { keepLease = options.lease === undefined } = options;
+    if (keepLease && earlier !== undefined)
+      this.#puts.set(id, { ...earlier, request: { ...earlier.request, value: request.value } });
+    else if (this.#isDeleted(request.key))
+      this.#puts.set(id, { request: { ...request, ignoreLease: false }, keepsLease: false });
+    else this.#puts.set(id, { request, keepsLease: keepLease });
   }
 
   /**
@@ -102,7 +111,8 @@ export class Draft {
     checkOptions("draft.delete", {}, {}, target);
     this.#checkOpen();
     const range = this.#scope.range(target);
-    for (const [id, { key }] of this.#puts) if (contains(range, key)) this.#puts.delete(id);
+    for (const [id, { request }] of this.#puts)
+      if (contains(range, request.key)) this.#puts.delete(id);
     this.#deletes.push(range);
   }
 
@@ -112,6 +122,14 @@ export class Draft {
    */
   commit(): Promise<boolean> {
     return (this.#committed ??= this.#send());
+  }
+
+  /** This is decided late, because the read of a key may end after its put. */
+  #requestOf({ request, keepsLease }: Put): PutRequest {
+    const id = latin1FromBytes(request.key);
+    if (!keepsLease || !this.#leases.has(id)) return request;
+    // A key that does not exist has no lease to keep, and etcd would refuse the put.
+    return { ...request, ignoreLease: this.#leases.get(id) !== undefined };
   }
 
   #isDeleted(key: Uint8Array): boolean {
@@ -124,7 +142,7 @@ export class Draft {
   }
 
   async #send(): Promise<boolean> {
-    const puts = [...this.#puts.values()];
+    const puts = [...this.#puts.values()].map((put) => this.#requestOf(put));
     // The reads saw one revision, so without writes there is nothing to check.
     if (puts.length === 0 && this.#deletes.length === 0) return true;
     const keys = puts.map(({ key }) => key).sort(compareBytes);

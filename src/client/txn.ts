@@ -58,13 +58,17 @@ export type TxnResult<Then extends Operations, Else extends Operations> =
       readonly results: OperationResults<Else>;
     };
 
-/** A transaction that is being built. Each method returns a new one, and `commit` sends it. */
+/**
+ * One step of a transaction that is being built. `if`, `then` and `else` return the next step, and
+ * using this one afterwards throws a `TypeError`. The last step can be committed any number of times.
+ */
 export class Txn<Then extends Operations = [], Else extends Operations = []> {
   readonly #session: Session;
   readonly #scope: Scope;
   readonly #conditions: readonly Condition[];
   readonly #then: Then;
   readonly #else: Else;
+  #isContinued = false;
 
   constructor(
     session: Session,
@@ -85,8 +89,7 @@ export class Txn<Then extends Operations = [], Else extends Operations = []> {
    */
   if(...conditions: readonly Condition[]): Txn<Then, Else> {
     for (const condition of conditions) checkArgument("a condition", condition, aCondition);
-    const all = [...this.#conditions, ...conditions];
-    return new Txn(this.#session, this.#scope, all, [this.#then, this.#else]);
+    return this.#continue([...this.#conditions, ...conditions], [this.#then, this.#else]);
   }
 
   /**
@@ -100,8 +103,7 @@ export class Txn<Then extends Operations = [], Else extends Operations = []> {
     if (typeof operations[0] === "function") {
       throw new TypeError("a transaction is not a promise: await its commit()");
     }
-    const branches = [joined(this.#then, operations), this.#else] as const;
-    return new Txn(this.#session, this.#scope, this.#conditions, branches);
+    return this.#continue(this.#conditions, [joined(this.#then, operations), this.#else]);
   }
 
   /**
@@ -109,8 +111,7 @@ export class Txn<Then extends Operations = [], Else extends Operations = []> {
    * @throws {TypeError} If an argument is not an operation.
    */
   else<const More extends Operations>(...operations: More): Txn<Then, [...Else, ...More]> {
-    const branches = [this.#then, joined(this.#else, operations)] as const;
-    return new Txn(this.#session, this.#scope, this.#conditions, branches);
+    return this.#continue(this.#conditions, [this.#then, joined(this.#else, operations)]);
   }
 
   /**
@@ -120,6 +121,7 @@ export class Txn<Then extends Operations = [], Else extends Operations = []> {
    */
   async commit(options: CallOptions = {}): Promise<TxnResult<Then, Else>> {
     checkOptions("commit", options, callRules);
+    this.#checkIsLast();
     return await this.#send(options);
   }
 
@@ -130,6 +132,24 @@ export class Txn<Then extends Operations = [], Else extends Operations = []> {
     options: CallOptions,
   ): Promise<TxnResult<Then, Else>> {
     return txn.#send(options, guardedMetadata[method]);
+  }
+
+  #continue<NextThen extends Operations, NextElse extends Operations>(
+    conditions: readonly Condition[],
+    branches: readonly [NextThen, NextElse],
+  ): Txn<NextThen, NextElse> {
+    this.#checkIsLast();
+    this.#isContinued = true;
+    return new Txn(this.#session, this.#scope, conditions, branches);
+  }
+
+  /** An earlier step lacks the conditions or operations that were added after it. */
+  #checkIsLast(): void {
+    if (!this.#isContinued) return;
+    throw new TypeError(
+      "this transaction was already continued: use the result of if, then or else, " +
+        "as in etcd.txn().if(…).then(…).commit()",
+    );
   }
 
   async #send(

@@ -1,18 +1,30 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { connectWith } from "./cluster-access.ts";
+import { accessAt, connectWith } from "./cluster-access.ts";
+
+const [secure, plain] = ["https://127.0.0.1:1", "http://127.0.0.1:2"];
+const access = {
+  endpoints: [secure],
+  tls: { cert: "", key: "", cacert: "missing.crt", serverName: "", skipsVerification: false },
+  login: { username: "", password: "", token: "" },
+  commandTimeoutMs: 1,
+};
 
 test("a missing certificate is reported by its path", () => {
-  const tls = {
-    cert: "",
-    key: "",
-    cacert: "missing.crt",
-    serverName: "",
-    skipsVerification: false,
-  };
-  const login = { username: "", password: "", token: "" };
-  assert.throws(
-    () => connectWith({ endpoints: ["https://127.0.0.1:1"], tls, login, commandTimeoutMs: 1 }),
-    { name: "OperationError", message: /^cannot read .*missing\.crt/ },
-  );
+  assert.throws(() => connectWith(access), {
+    name: "OperationError",
+    message: /^cannot read .*missing\.crt/,
+  });
+});
+
+test("TLS flags are refused with a given endpoint in plain text", () => {
+  assert.throws(() => connectWith({ ...access, endpoints: [secure, plain] }), {
+    name: "OperationError",
+    message: /:2 is not encrypted.*--cacert/,
+  });
+});
+
+test("of the URLs that members advertise, the encrypted ones are preferred", () => {
+  assert.deepEqual(accessAt(access, [plain, secure]), access);
+  assert.deepEqual(accessAt(access, [plain]), { ...access, endpoints: [plain], tls: undefined });
 });

@@ -1,5 +1,11 @@
 // Where a cluster is, and how to sign in to it.
-import { errorText, escapeForTerminal, OperationError } from "../base/index.ts";
+import {
+  errorText,
+  escapeForTerminal,
+  isPlainText,
+  OperationError,
+  parseEndpoint,
+} from "../base/index.ts";
 import { connect, type Etcd, type TlsOptions } from "../client/index.ts";
 import { defaultRoots } from "../io/http/index.ts";
 
@@ -22,6 +28,12 @@ export interface ClusterAccess {
 
 export function connectWith({ endpoints, login, tls, commandTimeoutMs }: ClusterAccess): Etcd {
   if (endpoints.length === 0) throw new OperationError("etcdclient: no available endpoints");
+  const plain = endpoints.find(isPlainText);
+  if (tls !== undefined && plain !== undefined)
+    throw new OperationError(
+      `TLS was asked for, but ${parseEndpoint(plain).text} is not encrypted: use https://, ` +
+        "or remove the TLS flags, such as --cacert, and their ETCDCTL_ variables",
+    );
   try {
     return connect({
       endpoints,
@@ -39,6 +51,13 @@ export function connectWith({ endpoints, login, tls, commandTimeoutMs }: Cluster
       `cannot read --cacert, --cert or --key: ${escapeForTerminal(errorText(error))}`,
     );
   }
+}
+
+/** The access to client URLs that members advertise. As in etcdctl, `http://` needs no TLS settings. */
+export function accessAt(access: ClusterAccess, urls: readonly string[]): ClusterAccess {
+  const encrypted = urls.filter((url) => !isPlainText(url));
+  if (access.tls !== undefined && encrypted.length > 0) return { ...access, endpoints: encrypted };
+  return { ...access, endpoints: urls, tls: undefined };
 }
 
 /** Without a CA file the machine's roots are trusted, as by etcdctl. */

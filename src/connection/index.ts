@@ -1,6 +1,6 @@
 // connection: what all operations share: a client made from a tool's settings, and the error
 // for work that cannot be done as asked.
 export { OperationError } from "../base/index.ts";
-export { type ClusterAccess, connectWith } from "./cluster-access.ts";
+export { accessAt, type ClusterAccess, connectWith } from "./cluster-access.ts";
 export { userNameOf } from "./user-name.ts";
 export { explainDenied } from "../client/settings/index.ts";

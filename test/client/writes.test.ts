@@ -1,6 +1,13 @@
 // A write is applied once or reports an unknown outcome, and its result is plain data.
 import assert from "node:assert/strict";
-import { Code, isOutcomeUnknown, op, type Pair } from "../../src/client/index.ts";
+import {
+  Code,
+  isOutcomeUnknown,
+  op,
+  type Pair,
+  when,
+  type WriteOptions,
+} from "../../src/client/index.ts";
 import { untilTrue } from "../until.ts";
 import { FaultyProxy, testsOnEachServer } from "./servers.ts";
 
@@ -181,4 +188,60 @@ onEach("a counter that expires keeps its first lease through updates", async (fi
   assert.notEqual(lease, 0n);
   assert.deepEqual([pair?.text, pair?.lease], ["3", lease]);
   assert.equal((await etcd.get("lasting"))?.text, "1");
+});
+
+onEach("update and transact keep a lease, unless it is replaced or removed", async (fixture) => {
+  const etcd = fixture.connect().namespace("leased/");
+  await using first = await etcd.lease({ ttlSeconds: 600 });
+  await using second = await etcd.lease({ ttlSeconds: 600 });
+  const writers: Record<string, (key: string, options: WriteOptions) => Promise<unknown>> = {
+    update: (key, options) => etcd.update(key, () => "new", options),
+    transact: (key, options) =>
+      etcd.transact(async (draft) => {
+        await draft.get(key);
+        draft.put(key, "newer", options);
+        draft.put(key, "new");
+      }),
+    "put during the read": (key, options) =>
+      etcd.transact(async (draft) => {
+        const reading = draft.get(key);
+        draft.put(key, "new", options);
+        await reading;
+      }),
+  };
+  const cases = [
+    { options: {}, kept: first.id, created: 0n },
+    { options: { lease: second }, kept: second.id, created: second.id },
+    { options: { keepLease: false }, kept: 0n, created: 0n },
+  ];
+  for (const [key, write] of Object.entries(writers)) {
+    for (const { options, kept, created } of cases) {
+      await etcd.put(key, "old", { lease: first });
+      await write(key, options);
+      assert.equal((await etcd.get(key))?.lease, kept, key);
+      assert.equal((await etcd.get(key))?.text, "new");
+      await etcd.delete(key);
+      await write(key, options);
+      assert.equal((await etcd.get(key))?.lease, created, key);
+    }
+  }
+  await etcd.put("renewed", "old", { lease: first });
+  await etcd.update("renewed", () => "new", { ttlSeconds: 600 });
+  assert.ok(![0n, first.id].includes((await etcd.get("renewed"))!.lease));
+});
+
+onEach("an earlier step of a transaction throws, and the last commits again", async (fixture) => {
+  const etcd = fixture.connect().namespace("steps/");
+  const start = etcd.txn();
+  assert.throws(() => start.if("wrong" as never), /a condition/);
+  const guarded = start.if(when.absent("a"));
+  const continued = /already continued/;
+  assert.throws(() => start.then(op.put("a", "unguarded")), continued);
+  const whole = guarded.then(op.put("a", "1"));
+  assert.throws(() => guarded.else(op.get("a")), continued);
+  assert.throws(() => guarded.if(when.present("a")), continued);
+  await assert.rejects(guarded.commit(), continued);
+  assert.equal(await etcd.get("a"), undefined);
+  assert.equal((await whole.commit()).succeeded, true);
+  assert.equal((await whole.commit()).succeeded, false);
 });

@@ -62,7 +62,7 @@ export class Cluster {
   /**
    * Replaces the client's endpoints with the client URLs of the voting members, and returns them.
    * While none of those is reachable, the client also falls back to the endpoints that it was
-   * given.
+   * given. A client that uses TLS skips `http://` URLs.
    */
   async sync(options?: CallOptions): Promise<readonly string[]> {
     const voters = (await this.members(options)).filter((one) => one.name !== "" && !one.isLearner);

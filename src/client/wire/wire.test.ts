@@ -247,3 +247,19 @@ test("a stream yields its responses in order, and leaving the loop ends the call
   ended.halfClose();
   for await (const _ of ended) assert.fail("nothing was asked");
 });
+
+test("an encrypted client learns no endpoint in plain text", async () => {
+  const [given, plain, secure] = [
+    "https://127.0.0.1:1",
+    "http://127.0.0.1:2",
+    "https://127.0.0.1:3",
+  ];
+  await using wire = new Wire({ endpoints: [given] });
+  wire.learnEndpoints([plain]);
+  assert.deepEqual(wire.endpoints, [given]);
+  wire.learnEndpoints([plain, secure]);
+  assert.deepEqual(wire.endpoints, [secure]);
+  await using unencrypted = new Wire({ endpoints: ["127.0.0.1:1"] });
+  unencrypted.learnEndpoints([plain]);
+  assert.deepEqual(unencrypted.endpoints, [plain]);
+});

@@ -61,6 +61,7 @@ export class Wire implements AsyncDisposable {
   readonly #others = new Map<string, Balancer>();
   readonly #listeners = new Set<() => void>();
   readonly #closed = new AbortController();
+  readonly #isEncrypted: boolean;
   #given: readonly string[];
   #learned: readonly string[] | undefined;
   /** True while the given endpoints are used in addition to the learned ones. */
@@ -80,7 +81,10 @@ export class Wire implements AsyncDisposable {
     const metadata = (): Readonly<Record<string, string>> => credentials.metadata;
     const balancerDeps = { host: this.host, metadata, onChange: () => this.#notify() };
     this.#given = options.endpoints;
-    this.#balancer = new Balancer(balancerDeps, parseEndpoints(options.endpoints));
+    const endpoints = parseEndpoints(options.endpoints);
+    this.#isEncrypted =
+      tls !== undefined || endpoints.every(({ security }) => security === "required");
+    this.#balancer = new Balancer(balancerDeps, endpoints);
     const authenticateWith =
       (changes: Partial<CallDeps>) => async (name: string, password: string) => {
         const anonymous = { credentials: noCredentials(this.host), tokenCheck: undefined };
@@ -155,10 +159,13 @@ export class Wire implements AsyncDisposable {
 
   /**
    * Uses the endpoints that the members advertise. Behind a port mapping none of them can be reached, so
-   * the given ones are kept in reserve.
+   * the given ones are kept in reserve. An encrypted client never changes to plain text.
    */
   learnEndpoints(endpoints: readonly string[]): void {
-    const learned = parseEndpoints(endpoints).map(({ text }) => text);
+    const learned = parseEndpoints(endpoints)
+      .filter(({ security }) => security !== "none" || !this.#isEncrypted)
+      .map(({ text }) => text);
+    if (learned.length === 0) return;
     const isReached = this.statuses.some(
       (one) => one.state === "ready" && learned.includes(one.endpoint),
     );

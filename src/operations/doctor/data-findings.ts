@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { counted, errorText } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
 import { hashTimeoutMs } from "../../client/wire/index.ts";
-import { type ClusterAccess, connectWith } from "../../connection/index.ts";
+import { accessAt, type ClusterAccess, connectWith } from "../../connection/index.ts";
 import { nameOf, namesOf, refreshMembers } from "../members/index.ts";
 import {
   type Finding,
@@ -91,7 +91,7 @@ async function describeKeys(
   revision: number,
   access: ClusterAccess,
 ): Promise<string> {
-  await using member = connectWith({ ...access, endpoints: [endpoint] });
+  await using member = connectWith(accessAt(access, [endpoint]));
   const [all, options] = [{ prefix: "" }, { revision, serializable: true }];
   const hash = createHash("sha256");
   for await (const pair of member.list(all, { ...options, keysOnly: true })) {

@@ -1,6 +1,6 @@
 // Looks for a recent loss of most keys, as by a wrong `del --prefix`. An overwritten value is not noticed.
 import { Code, EtcdError } from "../../client/index.ts";
-import { type ClusterAccess, connectWith } from "../../connection/index.ts";
+import { accessAt, type ClusterAccess, connectWith } from "../../connection/index.ts";
 import type { SeenMember } from "../members/index.ts";
 import type { Outcome } from "./finding.ts";
 import { answering, type AnsweringMember } from "./observation.ts";
@@ -20,7 +20,7 @@ export async function checkDeletions(
   const [{ endpoint, status }] = answering(members).toSorted(
     (a, b) => b.status.revision - a.status.revision,
   ) as [AnsweringMember];
-  await using etcd = connectWith({ ...access, endpoints: [endpoint] });
+  await using etcd = connectWith(accessAt(access, [endpoint]));
   return await judgeDeletions(status.revision, async (revision) => {
     try {
       return await etcd.count({ prefix: "" }, { revision, serializable: true });

@@ -3,7 +3,7 @@ import { errorText, escapeForTerminal, formatDuration } from "../../base/index.t
 import type { Etcd } from "../../client/index.ts";
 import { nodeClock } from "../../io/host/node/index.ts";
 import type { RunningMember } from "../../server/embed/index.ts";
-import { connectWith } from "../../connection/index.ts";
+import { accessAt, connectWith } from "../../connection/index.ts";
 import { nextPoll } from "../members/index.ts";
 import { compare, type Comparison } from "./compare.ts";
 import { learnerName, startLearner } from "./learner.ts";
@@ -46,7 +46,7 @@ export async function runTrial(
   await checkTrial(given, plan, options);
   // Connect to all voters, so that the learner can be removed even if the member at the given
   // endpoint stops.
-  await using etcd = connectWith({ ...options.access, endpoints: voterEndpoints(plan) });
+  await using etcd = connectWith(accessAt(options.access, voterEndpoints(plan)));
   const flags = await checkFlags(plan.members, options.access);
   throwIfInterrupted(hooks.signal);
   const run = new TrialRun(etcd, plan, options, hooks);
