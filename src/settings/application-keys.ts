@@ -17,3 +17,12 @@ export function whyInvalidName(name: string): string | undefined {
     return "the name contains an invisible character";
   return name.trim() === name ? undefined : "the name begins or ends with a space";
 }
+
+/** One environment of one application. */
+export interface EnvironmentName {
+  readonly app: string;
+  readonly env: string;
+}
+
+/** The folder of an environment's statuses and of its canary. No machine or group has a plus in its name. */
+export const folderOf = ({ app, env }: EnvironmentName): string => `+${app}/${env}/`;

@@ -4,6 +4,7 @@
 // the canary got. docs/reference/requests.md describes the pointer's format.
 import { compareBytes, encodeUtf8, equalBytes, hasPrefix, latin1FromBytes } from "../base/index.ts";
 import { keyList } from "../io/text/index.ts";
+import { type EnvironmentName, folderOf } from "./application-keys.ts";
 import { layerKeysMax, type Source, type StoredKey } from "./layers.ts";
 import { isName, nameRule } from "./report.ts";
 import { whyInvalid } from "./request-check.ts";
@@ -19,6 +20,9 @@ import {
 } from "./request.ts";
 
 export const canariesPrefix = "_quorate/canaries/";
+
+/** A machine of the environment needs read on this prefix, and whoever starts a canary readwrite. */
+export const canariesPrefixOf = (name: EnvironmentName): string => canariesPrefix + folderOf(name);
 
 export const canaryKeyOf = (group: string): Uint8Array => encodeUtf8(canariesPrefix + group);
 

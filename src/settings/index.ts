@@ -4,11 +4,13 @@
 export {
   applicationsPrefix,
   definitionKeyOf,
+  type EnvironmentName,
   schemaKeyOf,
   whyInvalidName,
 } from "./application-keys.ts";
 export {
   canariesPrefix,
+  canariesPrefixOf,
   canaryKeyOf,
   type CanaryPointer,
   type CanaryStatus,
@@ -84,6 +86,7 @@ export {
   reportsPrefix,
   type StaleCode,
   staleCodes,
+  statusesPrefixOf,
   type StoredReport,
   whyCannotReport,
 } from "./report.ts";

@@ -2,6 +2,7 @@
 import { createHash } from "node:crypto";
 import { encodeUtf8, escapeForTerminal, hasPrefix } from "../base/index.ts";
 import { textOf } from "../io/text/index.ts";
+import { type EnvironmentName, folderOf } from "./application-keys.ts";
 import type { Source } from "./layers.ts";
 
 /** A report's key is this prefix, the machine's name, a slash, and an ID that each process chooses. */
@@ -203,3 +204,6 @@ export function decodeReport(stored: StoredReport): Report | undefined {
   // Nobody can have delivered a revision before it existed.
   return report.revision < stored.modRevision ? report : undefined;
 }
+
+/** A machine of the environment needs readwrite on this prefix. */
+export const statusesPrefixOf = (name: EnvironmentName): string => reportsPrefix + folderOf(name);
