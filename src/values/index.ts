@@ -8,4 +8,9 @@ export { type Format, formatted, indentJson, isJson, render } from "./formats.ts
 export { isEncryptedByKubernetes, kubernetesMetadata } from "./kubernetes.ts";
 export { entryReadAsText, isEntryReadAsText } from "./yaml-spaces.ts";
 export { shortValue } from "./short-value.ts";
-export { summarizeValue, describeValue, furtherDifferences } from "./summary.ts";
+export {
+  summarizeValue,
+  describeValue,
+  furtherDifferences,
+  indentedDifference,
+} from "./summary.ts";

@@ -1,6 +1,6 @@
 // A value as one short line for a terminal, chosen so that it shows how the value differs from another.
 import { equalBytes, escapeForTerminal, latin1FromBytes } from "../base/index.ts";
-import { difference, differOnlyInSpaces } from "./difference.ts";
+import { type DiffLine, difference, differOnlyInSpaces } from "./difference.ts";
 import { escapeBytes, textOf } from "../io/text/index.ts";
 import { decodeKubernetes, type KubernetesObject } from "./kubernetes.ts";
 
@@ -49,10 +49,13 @@ export function furtherDifferences(
   if (!lookAlike && !hidesDifference(before, after) && !hidesDifference(after, before)) return "";
   // The summary of a Kubernetes object names or counts all fields that differ.
   if (decodeKubernetes(before) !== undefined && decodeKubernetes(after) !== undefined) return "";
-  return difference(before, after, isFull ? "whole" : "terminal")
+  return indentedDifference(difference(before, after, isFull ? "whole" : "terminal"));
+}
+
+export const indentedDifference = (lines: readonly DiffLine[]): string =>
+  lines
     .map(({ kind, parts }) => `    ${signs[kind]} ${escapeForTerminal(parts.join(""))}\n`)
     .join("");
-}
 
 /** Like `summarizeValue`, but nothing is cut. */
 export const describeValue = (bytes: Uint8Array, other?: Uint8Array): string =>

@@ -20,6 +20,13 @@ export {
 export { type Cell, type EffectiveSetting, type EffectiveSettings } from "./effective.ts";
 export { type AlteredSetting, type EnvironmentEffect, readEffects } from "./effects.ts";
 export {
+  decisionsPrefixOf,
+  environmentSchemaKeyOf,
+  ownPrefixOf,
+  requestsPrefixOf,
+  schemaPrefixOf,
+} from "./environment-keys.ts";
+export {
   type Application,
   type ApplicationPage,
   type InvalidApplication,

@@ -12,6 +12,7 @@ import {
   schemaKeyOf,
   whyInvalidName,
 } from "../../settings/index.ts";
+import { environmentSchemaKeyOf } from "./environment-keys.ts";
 import { asDenied, type ReadOptions } from "./read-options.ts";
 
 const pageSize = 100;
@@ -28,6 +29,8 @@ export interface Application extends StoredDefinition {
   readonly definition: Definition;
   /** The schema's modification revision, or 0 if the user sees no schema. */
   readonly schemaRevision: number;
+  /** The modification revisions of that schema and of the environments' own, by their keys. */
+  readonly schemaRevisions: ReadonlyMap<string, number>;
 }
 
 export type InvalidApplication = StoredDefinition & Invalid;
@@ -100,7 +103,11 @@ function applicationOf(
   const definition = problem === undefined ? parseDefinition(pair.bytes) : { problem };
   if ("problem" in definition) return { ...stored, name, problem: definition.problem };
   const schemaRevision = schemaRevisions.get(schemaKeyOf(name)) ?? 0;
-  return { ...stored, name, definition, schemaRevision };
+  const keys = definition.environments.map((each) => environmentSchemaKeyOf(name, each.name));
+  const own = [schemaKeyOf(name), ...keys]
+    .filter((key) => schemaRevisions.has(key))
+    .map((key) => [key, schemaRevisions.get(key)!] as const);
+  return { ...stored, name, definition, schemaRevision, schemaRevisions: new Map(own) };
 }
 
 async function readPage(
@@ -136,16 +143,16 @@ export async function listApplications(
 export async function readApplication(
   etcd: Etcd,
   name: string,
-  { signal }: ReadOptions = {},
+  { permissions, signal }: ReadOptions = {},
 ): Promise<((Application | InvalidApplication) & { readonly revision: number }) | undefined> {
-  // The two keys are read separately, because a user may have a grant for only one of them.
-  const [definition, schema] = await Promise.all([
+  // The schemas are listed separately, because a user may have a grant for only the definition.
+  const range = rangeOf({ prefix: `${applicationsPrefix}${name}/` });
+  const [definition, found] = await Promise.all([
     etcd.list(definitionKeyOf(name), { signal }).first().catch(asDenied),
-    etcd.list(schemaKeyOf(name), { signal, keysOnly: true }).first().catch(asDenied),
+    findKeys(etcd, range, { permissions, signal, limit: Infinity }).catch(asDenied),
   ]);
   if (definition === "denied" || definition.pairs[0] === undefined) return undefined;
-  const schemas = schema === "denied" ? [] : schema.pairs;
-  const schemaRevisions = new Map(schemas.map(({ key, modRevision }) => [key, modRevision]));
+  const schemaRevisions = found === "denied" ? new Map<string, number>() : found.schemaRevisions;
   return { ...applicationOf(definition.pairs[0], schemaRevisions), revision: definition.revision };
 }
 

@@ -76,7 +76,7 @@ export function readCsv(file: ImportFile, isEscaped: boolean | undefined): "csv"
       if (isOurs === undefined && !literal.equals(decoded))
         file.refuse(
           line,
-          `${quoted(cell)} may contain an escape sequence. ` +
+          "a cell may contain an escape sequence. " +
             "Choose the format csv to decode it as in Quorate's exports, " +
             "or plain-csv to import it as written",
         );

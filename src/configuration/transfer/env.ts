@@ -13,8 +13,7 @@ export function readEnv(file: ImportFile): void {
   for (let [line, offset] = [1, 0]; line <= lines.length;) {
     let text = lines[line - 1]!;
     if (!/^\s*(?:#|$)/.test(text)) {
-      const [start, name = ""] =
-        assignment.exec(text) ?? file.refuse(line, `expected NAME=value, found ${quoted(text)}`);
+      const [start, name = ""] = assignment.exec(text) ?? file.refuse(line, "expected NAME=value");
       const rest = text.slice(start.length);
       let [value, mayExpand] = [rest.replace(/[ \t]#[^]*/, "").trim(), true];
       if (/^\s*["'`]/.test(rest)) {

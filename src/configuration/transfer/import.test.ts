@@ -99,7 +99,7 @@ test("a wrong or ambiguous file is refused with its line and the expected form",
     ['{"kvs":[{"key":"YQ==","create_revision":2}]}', /--keys-only/],
     ['[{"key":"a","flags":0,"value":"not base64!"}]', /the value is not base64/],
     ['{"key":"a","value":"1"\n{"key":"b","value":"1"}', /^f:1: this line is not valid JSON/],
-    ['{\n"a": "1",\n"b": tru\n}', /^f:3: .*expected a value, found "tru"/],
+    ['{\n"a": "1",\n"b": tru\n}', /^f:3: .*expected a value, found other text/],
     ['{\n"a": null}', /^f:2: "a" is null/],
     ["a/b: 1\na:\n  b: 2", /^f:3: the key "a\/b" also appears on line 1/],
     ['{"data":[{"key":"a","value":"1"}]}', /"data" contains records/],
@@ -107,7 +107,7 @@ test("a wrong or ambiguous file is refused with its line and the expected form",
     ["db:\n\u00a0\u00a0host: x", /^f:2: .*no-break/],
     ["db:\n\u3000host: x", /^f:2: .*wide space/],
     ["```json\n{}\n```", /Markdown/],
-    ["{retries:3,delay:250}", /^f:1: "retries:3" would be read as a single name/],
+    ["{retries:3,delay:250}", /^f:1: "retries:…" would be read as a single name/],
     ["{a: 1,\n// why\nb: 2}", /^f:2: "\/\/ why b" would be read as a single name/],
     ["a: &a [*a]", /nested too deeply/],
     ["app/color\ngreen\n", /^f:1: .* is not a key with a value/],
@@ -192,6 +192,6 @@ test("YAML's nulls, booleans and tags keep their meaning", () => {
     a: "[1,2.5,true,null]",
   });
   assert.throws(() => read("a: 1\nb: !!null null"), { message: /^f:2: "b" is null/ });
-  assert.throws(() => read("a: 1\nb: !secret x"), { message: /^f:2: .*!secret/ });
+  assert.throws(() => read("a: 1\nb: !secret x"), { message: /^f:2: .*Unresolved tag/ });
   assert.throws(() => read("a: 1\nb: !!binary /w=="), { message: /^f:2: .*!!binary/ });
 });

@@ -197,7 +197,7 @@ class KeyRecord {
     this.#expected = `. Expected records such as ${examples[format]}${other}`;
     if (tree.kind !== "map")
       this.refuse(
-        `${tree.kind === "list" ? "a list" : quoted(tree.text)} is not a key with a value${this.#expected}`,
+        `${tree.kind === "list" ? "a list" : "this text"} is not a key with a value${this.#expected}`,
       );
     const unknown = tree.entries
       .map(([name]) => name)

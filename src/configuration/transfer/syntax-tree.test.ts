@@ -17,7 +17,7 @@ test("each of thousands of aliases stands for the last anchor before it", () => 
     valuesOf(numbers.map((number) => `- &a ${number}\n- *a\n`).join("")),
     numbers.flatMap((number) => [number, number]),
   );
-  assert.throws(() => valuesOf("- *a\n- &a 1\n"), /there is no anchor/);
+  assert.throws(() => valuesOf("- *a\n- &a 1\n"), /has no anchor/);
 });
 
 test("a no-break space that turns an entry into text gets a warning", () => {

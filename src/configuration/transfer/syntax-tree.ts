@@ -51,7 +51,9 @@ export function jsonTrees(file: ImportFile): Tree[] {
     [token, line] = [next, line + lineFeedsIn(space)];
   };
   const fail = (expected: string): never => {
-    const found = token === "" ? "the end of the file" : `${quoted(token)} on line ${line}`;
+    // Only punctuation is quoted, because anything else may be a secret.
+    const what = /^[{}[\]:,]$/.test(token) ? quoted(token) : "other text";
+    const found = token === "" ? "the end of the file" : `${what} on line ${line}`;
     const isOneLine =
       /\}\s*$/.test(file.text.split("\n", startLine).at(-1)!) || token === "" || token === "{";
     return file.refuse(
@@ -121,11 +123,15 @@ const yamlOptions = {
   uniqueKeys: false,
 };
 
+/** The parser quotes the file after a colon, and a password may begin with `!` or `|`. */
+const withoutQuotation = (message: string): string =>
+  message.replace(/(?<=\w): .*/s, ". If this is a value, put it in quotes");
+
 function refuseYaml(file: ImportFile, line: number, message: string): never {
   const nearby = file.text.split("\n", line + 1).slice(line - 1);
   const why = /^ *\t|:\u00a0/m.test(nearby.join("\n"))
     ? "it has a tab or a no-break space where YAML needs a plain space"
-    : message;
+    : withoutQuotation(message);
   return file.refuse(line, `this is not valid YAML: ${escapeForTerminal(why)}`);
 }
 
@@ -146,7 +152,8 @@ export function yamlTrees(file: ImportFile): Tree[] {
       const inner = (child: unknown): Tree => treeOf(child, line, depth + 1, isAliased);
       if (isAlias(node)) {
         const anchored =
-          anchoredNodes.get(node) ?? file.refuse(line, `there is no anchor ${quoted(node.source)}`);
+          anchoredNodes.get(node) ??
+          file.refuse(line, "this alias has no anchor. If it is a value, put it in quotes");
         return treeOf(anchored, line, depth + 1, true);
       }
       if (isSeq(node)) return { kind: "list", line, items: node.items.map(inner) };
@@ -156,7 +163,7 @@ export function yamlTrees(file: ImportFile): Tree[] {
         if ((value === null && name.includes(":")) || /^\/[/*].*\s/.test(name))
           file.refuse(
             inner(key).line,
-            `${quoted(name)} would be read as a single name. Write JSON, such as {"a":1}, or YAML, such as {a: 1}`,
+            `${quoted(name.replace(/:.*/s, ":…"))} would be read as a single name. Write JSON, such as {"a":1}, or YAML, such as {a: 1}`,
           );
       }
       if (isMap(node))

@@ -1,20 +1,11 @@
 // Reads the arguments and flags that several commands share.
 import { escapeForTerminal } from "../../base/index.ts";
 import type { Etcd, Target } from "../../client/index.ts";
-import { summarizeValue, describeValue, furtherDifferences } from "../../values/index.ts";
 import { type Call, ExitError } from "../../io/command-line/index.ts";
 
 /** The key that a command names, or its prefix with `--prefix`. */
 export const targetOf = ({ arguments: [key = ""], flags }: Call): Target =>
   flags.bool("prefix") ? { prefix: key } : key;
-
-/** How a command shows values: whole with `--full`. */
-export const valueFormatter = ({ flags }: Call): typeof summarizeValue =>
-  flags.bool("full") ? describeValue : summarizeValue;
-
-/** The lines that follow a change of a long value. */
-export const differenceLines = ({ flags }: Call, before?: Uint8Array, after?: Uint8Array): string =>
-  furtherDifferences(before, after, { isFull: flags.bool("full") });
 
 /** For a command that found nothing for a key: says so if the key looks like a prefix. */
 export async function suggestPrefix(call: Call, etcd: Etcd): Promise<void> {

@@ -10,6 +10,7 @@ import {
   type Report,
 } from "../../configuration/history/index.ts";
 import { textOf } from "../../values/index.ts";
+import { isHidden, type ValueCall, versionsOf, versionsOfChange } from "./shown-values.ts";
 
 /** `{ key: "text" }`, or `{ keyBase64: "…" }` for bytes that are not UTF-8. */
 export function bytesJson(name: "key" | "name" | "value", bytes: Uint8Array): object {
@@ -19,28 +20,49 @@ export function bytesJson(name: "key" | "name" | "value", bytes: Uint8Array): ob
     : { [name]: text };
 }
 
-const stateJson = (state: KeyState | undefined): object | null =>
-  state === undefined
-    ? null
-    : {
-        ...bytesJson("value", state.value),
-        lease: state.lease === 0n ? null : leaseText(state.lease),
-      };
+/** A hidden value has no field `value`, so that no script takes a mask for it. */
+function stateJson(
+  state: KeyState | undefined,
+  { isSecret }: { isSecret: boolean },
+): object | null {
+  if (state === undefined) return null;
+  return {
+    ...(isSecret ? { isSecret } : bytesJson("value", state.value)),
+    lease: state.lease === 0n ? null : leaseText(state.lease),
+  };
+}
 
-/** A version of a key, without the key. Null for an absent one. */
-export const versionJson = (pair: Pair | undefined): object | null =>
-  pair === undefined
-    ? null
-    : {
-        ...stateJson({ value: pair.bytes, lease: pair.lease }),
-        modRevision: pair.modRevision,
-        version: pair.version,
-      };
+/** Two versions, each without its key. An absent one is null. */
+export function versionsJson(
+  call: ValueCall,
+  before: Pair | undefined,
+  after: Pair | undefined,
+): { before: object | null; after: object | null } {
+  const isSecret = isHidden(call, versionsOf(before, after));
+  const versionJson = (pair: Pair | undefined): object | null =>
+    pair === undefined
+      ? null
+      : {
+          ...stateJson({ value: pair.bytes, lease: pair.lease }, { isSecret }),
+          modRevision: pair.modRevision,
+          version: pair.version,
+        };
+  return { before: versionJson(before), after: versionJson(after) };
+}
+
+export function changeJson(call: ValueCall, change: Change, source?: Uint8Array): object {
+  const isSecret = isHidden(call, versionsOfChange(change, source));
+  return {
+    ...bytesJson("key", change.key),
+    before: stateJson(change.current, { isSecret }),
+    after: stateJson(change.wanted, { isSecret }),
+  };
+}
 
 const leaseKinds = { leased: "live", expired: "ended", claim: "lock" } as const;
 
 /** Without a report, each change has the status "planned". */
-export function planJson(plan: Plan, report?: Report): object {
+export function planJson(call: ValueCall, plan: Plan, report?: Report): object {
   const statuses = new Map<Change, string>();
   for (const change of report?.done ?? []) statuses.set(change, "done");
   for (const change of report?.conflicts ?? []) statuses.set(change, "conflict");
@@ -50,10 +72,8 @@ export function planJson(plan: Plan, report?: Report): object {
   return {
     revision: plan.revision,
     changes: plan.changes.map((change) => ({
-      ...bytesJson("key", change.key),
+      ...changeJson(call, change),
       status: statuses.get(change) ?? "planned",
-      before: stateJson(change.current),
-      after: stateJson(change.wanted),
       endedLease: change.endedLease === undefined ? undefined : leaseText(change.endedLease),
       isChangedSince: change.isChangedSince || undefined,
     })),

@@ -2,15 +2,12 @@
 import { storeFlagSpecs } from "../backup/index.ts";
 import { atLeast, between, type CommandSpec, exactly, flags } from "../../io/command-line/index.ts";
 import type { ImportFormat } from "../../configuration/transfer/index.ts";
+import { dryRun, json, valueFlags } from "./flags.ts";
 import { render, run } from "./render/commands.ts";
 
 const { bool, int64, string } = flags;
 
-const dryRun = bool("dry-run", "show what would be done, and do nothing");
 const at = string("at", 'the revision or time to look at: 42, "10m ago", 2026-03-01T14:30:00Z');
-const full = bool("full", "do not truncate long values");
-
-const json = bool("json", "print JSON; the same as -w json");
 
 /** The flags of every command that changes keys. */
 const writeFlags = [
@@ -22,7 +19,7 @@ const writeFlags = [
   bool("live-leases", "include keys whose lease is still active, except for locks and elections"),
   flags.strings("exclude", "keys to leave unchanged; a trailing * matches a prefix"),
   bool("force", "overwrite keys that another client has changed in the meantime"),
-  full,
+  ...valueFlags,
   json,
 ];
 
@@ -43,7 +40,7 @@ const history: CommandSpec = {
     ),
     string("since", "begin at this revision or time"),
     bool("no-authors", "do not show who made each change"),
-    full,
+    ...valueFlags,
     json,
   ],
   arguments: exactly(1),
@@ -57,14 +54,12 @@ const diff: CommandSpec = {
     string("from", "the older revision or time"),
     string("to", "the newer revision or time; now by default"),
     string("at", "the revision or time at which two prefixes are compared; now by default"),
-    full,
+    ...valueFlags,
     json,
   ],
   arguments: between(1, 2),
-  run: async (call) =>
-    call.arguments.length === 2
-      ? (await import("./run/environments.ts")).diffPrefixes(call)
-      : (await import("./run/revisions.ts")).diff(call),
+  usageExitCode: 128,
+  run: async (call) => (await import("./run/diff.ts")).diff(call),
 };
 
 const validate = bool(
@@ -89,7 +84,7 @@ const promote: CommandSpec = {
     ),
     validate,
     dryRun,
-    full,
+    ...valueFlags,
     json,
   ],
   arguments: atLeast(2),
@@ -99,7 +94,7 @@ const promote: CommandSpec = {
 const show: CommandSpec = {
   use: "show [options] <prefix>",
   short: "Show the keys below a prefix as they were at a revision",
-  flags: [at, full, json],
+  flags: [at, ...valueFlags, json],
   arguments: exactly(1),
   run: async (call) => (await import("./run/revisions.ts")).show(call),
 };

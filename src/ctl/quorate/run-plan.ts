@@ -24,10 +24,10 @@ import {
 } from "../../configuration/history/index.ts";
 import { escapeBytes } from "../../values/index.ts";
 import { type Call, ExitError } from "../../io/command-line/index.ts";
-import { differenceLines, valueFormatter } from "./arguments.ts";
 import { planJson } from "./json.ts";
 import { isJson, jsonLine, withConnection } from "../printing/index.ts";
 import { exclusionsOf, checkExclusions } from "./exclusions.ts";
+import { shownVersions, type ValueCall, versionsOfChange } from "./shown-values.ts";
 
 /** Reads the flags that all writing commands share. */
 export const planOptionsOf = (call: Call): PlanOptions => ({
@@ -61,7 +61,7 @@ interface RunOptions {
 
 /** Returns the exit code. With `--dry-run` it only shows the plan. */
 export async function runPlan(
-  call: Call,
+  call: ValueCall,
   etcd: Etcd,
   plan: Plan,
   options: RunOptions = {},
@@ -89,7 +89,7 @@ export async function runPlan(
     signal: trap?.signal,
     onProgress: isQuiet || isJson(call) ? undefined : (changes) => call.out(linesOf(call, changes)),
   });
-  if (isJson(call)) call.out(jsonLine({ ...planJson(plan, report), ...options.json }));
+  if (isJson(call)) call.out(jsonLine({ ...planJson(call, plan, report), ...options.json }));
   const [first = 0, ...later] = report.revisions;
   if (later.length > 0)
     call.err(
@@ -128,18 +128,18 @@ function splitHint(plan: Plan): string {
 }
 
 /** Shows a plan that is not applied, and fails. Its changes stay off standard output, except as JSON. */
-export function refusePlan(call: Call, plan: Plan, error: string, hint?: string): never {
-  if (isJson(call)) call.out(jsonLine({ ...planJson(plan), isComplete: false, error }));
+export function refusePlan(call: ValueCall, plan: Plan, error: string, hint?: string): never {
+  if (isJson(call)) call.out(jsonLine({ ...planJson(call, plan), isComplete: false, error }));
   else call.err(linesOf(call, plan.changes));
   printNotes(call, plan);
   throw new ExitError(1, error, hint);
 }
 
-function showPlan(call: Call, plan: Plan, { isQuiet = false, json }: RunOptions): void {
+function showPlan(call: ValueCall, plan: Plan, { isQuiet = false, json }: RunOptions): void {
   const hasValues = !isQuiet || call.flags.bool("full");
   call.out(
     isJson(call)
-      ? jsonLine({ ...planJson(plan), ...json })
+      ? jsonLine({ ...planJson(call, plan), ...json })
       : linesOf(call, plan.changes, { hasValues }),
   );
   printNotes(call, plan);
@@ -153,23 +153,26 @@ function printNotes(call: Call, plan: Plan): void {
   if (plan.changes.length === 0) call.err("nothing to do\n");
 }
 
+interface LineOptions {
+  readonly hasValues?: boolean;
+  /** Returns the key from which a changed key gets its value. */
+  readonly sourceOf?: ((key: Uint8Array) => Uint8Array) | undefined;
+}
+
 export function linesOf(
-  call: Call,
+  call: ValueCall,
   changes: readonly Change[],
-  { hasValues } = { hasValues: true },
+  { hasValues = true, sourceOf }: LineOptions = {},
 ): string {
-  const show = valueFormatter(call);
   const lineOf = (change: Change): string => {
     const { key, current, wanted } = change;
     const lease = leaseNote(change);
     const end = lease === undefined ? "\n" : `  (${lease})\n`;
-    if (wanted === undefined) return `delete ${escapeBytes(key)}  ${show(current!.value)}${end}`;
-    if (!hasValues) return `put ${escapeBytes(key)}${end}`;
-    const now = current === undefined ? "" : `  (now ${show(current.value, wanted.value)})`;
-    return (
-      `put    ${escapeBytes(key)}  ${show(wanted.value, current?.value)}${now}${end}` +
-      differenceLines(call, current?.value, wanted.value)
-    );
+    if (wanted !== undefined && !hasValues) return `put ${escapeBytes(key)}${end}`;
+    const { before, after, lines } = shownVersions(call, versionsOfChange(change, sourceOf?.(key)));
+    if (wanted === undefined) return `delete ${escapeBytes(key)}  ${before}${end}`;
+    const now = current === undefined ? "" : `  (now ${before})`;
+    return `put    ${escapeBytes(key)}  ${after}${now}${end}${lines}`;
   };
   return changes.map(lineOf).join("");
 }
@@ -178,7 +181,11 @@ export function linesOf(
  * Refuses a plan with keys that the user may not write. etcd would reject only the transaction with
  * such a key, after the earlier ones have been written.
  */
-export function checkWritable(call: Call, plan: Plan, permissions: Permissions | undefined): void {
+export function checkWritable(
+  call: ValueCall,
+  plan: Plan,
+  permissions: Permissions | undefined,
+): void {
   const forbidden = unwritable(plan.changes, permissions);
   if (forbidden.length === 0) return;
   const reason = `your roles do not let you write ${keyList(forbidden)}`;

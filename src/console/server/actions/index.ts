@@ -8,7 +8,7 @@ import { checkEffects, effectsOf } from "../applications/effects.ts";
 import { writeOnlyRuleOf } from "../applications/known.ts";
 import type { Context } from "../context.ts";
 import { commandsFor } from "../recipes.ts";
-import { noWriteOnlyRule } from "../secrets.ts";
+import { looksSecret, noWriteOnlyRule } from "../../../configuration/secrets/index.ts";
 import { accessActions } from "./access.ts";
 import { canaryActions } from "./canaries.ts";
 import { applicationActions } from "./applications.ts";
@@ -123,8 +123,8 @@ export async function preview(context: Context, request: Request) {
     recipe !== undefined &&
     !showsSecrets &&
     (hasSecrets?.(isWriteOnly) ?? listed?.some(({ isSecret }) => isSecret));
-  const isHidden = ({ key, isSecret }: TypeWarning): boolean =>
-    !showsSecrets && (isSecret === true || isWriteOnly(unescaped(key)));
+  const isHidden = ({ key, spelling = "" }: TypeWarning): boolean =>
+    !showsSecrets && looksSecret(unescaped(key), Buffer.from(spelling), isWriteOnly);
   return {
     ...plan,
     effects: reach && writes && (await effectsOf(context, reach, { writes, check, showsSecrets })),

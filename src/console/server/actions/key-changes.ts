@@ -26,7 +26,7 @@ import {
 } from "../../../configuration/history/index.ts";
 import { escapeBytes } from "../../../values/index.ts";
 import type { Context } from "../context.ts";
-import { secrecyOfAll } from "../masking.ts";
+import { secrecyOfAll } from "../../../configuration/secrets/index.ts";
 import { editOf } from "../reads/edit.ts";
 import { writesRecipe } from "../recipes.ts";
 import { type Plan, type PlanOption, type Progress } from "./plan.ts";

@@ -2,7 +2,7 @@ import type { KeyChange, SettingHelp } from "../../../configuration/applications
 import type { Change, Permissions, RangeSet } from "../../../configuration/history/index.ts";
 import type { Recipe } from "../../../values/index.ts";
 import type { Edit, EditOptions } from "../reads/edit.ts";
-import type { WriteOnlyRule } from "../secrets.ts";
+import type { WriteOnlyRule } from "../../../configuration/secrets/index.ts";
 import type { TypeWarning } from "./type-warnings.ts";
 
 /** A part of a plan's list of keys: from position `start` up to, but not including, `end`. */

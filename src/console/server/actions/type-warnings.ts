@@ -3,7 +3,6 @@
 import { formatOfFile } from "../../../configuration/render/index.ts";
 import { isTypedValue, whyText } from "../../../settings/index.ts";
 import { escapeBytes, textOf } from "../../../values/index.ts";
-import { looksSecret } from "../secrets.ts";
 
 export interface TypeWarning {
   readonly key: string;
@@ -12,8 +11,6 @@ export interface TypeWarning {
   readonly spelling?: string | undefined;
   /** The stored value is text for the same reason, so this edit makes nothing worse. */
   readonly isMinor: boolean;
-  /** The spelling would show a secret. */
-  readonly isSecret?: boolean;
 }
 
 const typeNames = { list: "a list", number: "a number", boolean: "a boolean" };
@@ -47,7 +44,6 @@ export function typeWarningOf(
     text: `In a rendered JSON or YAML file, ${key} will be text and not ${typeName}.`,
     spelling: why?.spelling,
     isMinor: false,
-    ...(looksSecret(keyBytes, wanted) && { isSecret: true }),
   });
   if (why === undefined) return isTypedValue(before) ? warning(typeNameOf(before)) : undefined;
   const found = warning(typeNames[why.resembles]);

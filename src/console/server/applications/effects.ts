@@ -11,8 +11,7 @@ import { escapeBytes, escapeText, shortValue } from "../../../values/index.ts";
 import type { Writes } from "../actions/plan.ts";
 import { fingerprintOf } from "../actions/review.ts";
 import type { Context } from "../context.ts";
-import { secrecyOfAll } from "../masking.ts";
-import type { WriteOnlyRule } from "../secrets.ts";
+import { secrecyOfAll, type WriteOnlyRule } from "../../../configuration/secrets/index.ts";
 import type { PlanCheck, Reach } from "./check.ts";
 
 /** For all environments of a preview together. The others are counted. */

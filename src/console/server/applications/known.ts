@@ -13,8 +13,12 @@ import { fingerprintOf } from "../actions/review.ts";
 import type { Context } from "../context.ts";
 import { trustedMs } from "../parsed-keys.ts";
 import { grantedRanges, permissionsOf } from "../permissions.ts";
-import type { WriteOnlyRule } from "../secrets.ts";
-import { combinedRule, readRules, type Rules } from "./write-only.ts";
+import {
+  combinedRule,
+  readRules,
+  type Rules,
+  type WriteOnlyRule,
+} from "../../../configuration/secrets/index.ts";
 
 interface Stored extends KnownApplications {
   readonly rules: Rules;
@@ -57,7 +61,7 @@ async function readKnown(context: Context): Promise<Known> {
     cached !== undefined && clock.nowMs() - cached.sinceMs < trustedMs ? cached : undefined;
   if (last?.versions === versions) return { ...last.stored, permissions };
   const known = await readApplications(etcd, { permissions, signal });
-  const rules = await readRules(context, known.applications, last?.stored.rules);
+  const rules = await readRules(etcd, known.applications, { known: last?.stored.rules, signal });
   const stored = { ...known, rules, isWriteOnly: combinedRule(rules) };
   byClient.set(etcd, { versions, sinceMs: last?.sinceMs ?? clock.nowMs(), stored });
   return { ...stored, permissions };

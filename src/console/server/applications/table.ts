@@ -19,7 +19,7 @@ import { escapeBytes, escapeText, shortValue, unescaped } from "../../../values/
 import type { Context } from "../context.ts";
 import { storedVersionOf } from "../reads/stored-version.ts";
 import { withTimes } from "../reads/times.ts";
-import { looksSecret, type WriteOnlyRule } from "../secrets.ts";
+import { looksSecret, type WriteOnlyRule } from "../../../configuration/secrets/index.ts";
 import { knownApplications, schemaOf } from "./known.ts";
 
 const settingsMax = 10_000;

@@ -8,7 +8,7 @@ import { type Context, currentRevision, eventsBetween, rangeOf } from "../contex
 import { liveAnswers } from "../live.ts";
 import { readableRanges } from "../permissions.ts";
 import { commandsFor, watchRecipe } from "../recipes.ts";
-import type { WriteOnlyRule } from "../secrets.ts";
+import type { WriteOnlyRule } from "../../../configuration/secrets/index.ts";
 import { type Edit, editOfVersions } from "./edit.ts";
 import { lastVersions } from "./key-versions.ts";
 import { reasonsOf, type RequestSummary } from "./requests.ts";

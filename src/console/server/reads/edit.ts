@@ -12,8 +12,11 @@ import {
 } from "../../../values/index.ts";
 import type { Context } from "../context.ts";
 import { checkSyntax, layOut, type Layout, type Syntax } from "../syntax.ts";
-import { maskedDifference, secrecyOfAll } from "../masking.ts";
-import type { WriteOnlyRule } from "../secrets.ts";
+import {
+  maskedDifference,
+  secrecyOfAll,
+  type WriteOnlyRule,
+} from "../../../configuration/secrets/index.ts";
 
 export interface Edit {
   readonly key: string;

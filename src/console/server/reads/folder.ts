@@ -12,7 +12,7 @@ import { writeOnlyRuleOf } from "../applications/known.ts";
 import { helpOfKey } from "../applications/help.ts";
 import type { Context } from "../context.ts";
 import { fromCursor, hiddenKeyWarnings, readableRanges } from "../permissions.ts";
-import { looksSecret, type WriteOnlyRule } from "../secrets.ts";
+import { looksSecret, type WriteOnlyRule } from "../../../configuration/secrets/index.ts";
 import { withTimes } from "./times.ts";
 import { versionDigest } from "./version-digest.ts";
 

@@ -15,8 +15,7 @@ import { type Context, currentRevision, rangeOf, type Selection } from "../conte
 import { fromCursor, hiddenKeyWarnings, readableRanges } from "../permissions.ts";
 import { commandsFor, getRecipe } from "../recipes.ts";
 import type { TreeEntry } from "./key-tree.ts";
-import { maskedText } from "../masking.ts";
-import { looksSecret } from "../secrets.ts";
+import { looksSecret, maskedText } from "../../../configuration/secrets/index.ts";
 
 const matchesMax = 100;
 const searchPageMs = 5000;

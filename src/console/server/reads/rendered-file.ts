@@ -6,7 +6,7 @@ import { OperationError } from "../../../connection/index.ts";
 import { writeOnlyRuleOf } from "../applications/known.ts";
 import type { Context } from "../context.ts";
 import { commandsFor } from "../recipes.ts";
-import { looksSecret, type WriteOnlyRule } from "../secrets.ts";
+import { looksSecret, type WriteOnlyRule } from "../../../configuration/secrets/index.ts";
 import { lacksSeparator } from "../../../settings/index.ts";
 import { escapeBytes, render, textOf, unescaped } from "../../../values/index.ts";
 

@@ -7,8 +7,7 @@
 import { id64Hex } from "../../../base/index.ts";
 import type { Pair } from "../../../client/index.ts";
 import { isClaimKey } from "../../../configuration/history/index.ts";
-import { mask } from "../masking.ts";
-import { looksSecret } from "../secrets.ts";
+import { looksSecret, mask, noWriteOnlyRule } from "../../../configuration/secrets/index.ts";
 import { isReportKey } from "../../../settings/index.ts";
 import { escapeBytes, summarizeValue, textOf } from "../../../values/index.ts";
 
@@ -52,8 +51,9 @@ export function serviceKeyOf({
   if (isReportKey(keyBytes)) return undefined;
   const endpoint = endpointOf(bytes);
   if (lease === 0n && endpoint === undefined) return undefined;
+  // A live view outlasts a schema, so it applies the schemas' rule each time that it responds.
   const short = (value: Uint8Array): string =>
-    looksSecret(keyBytes, value) ? mask : summarizeValue(value);
+    looksSecret(keyBytes, value, noWriteOnlyRule) ? mask : summarizeValue(value);
   const key = escapeBytes(keyBytes);
   // An endpoint's id is usually its address, which may contain slashes.
   const ending = `/${endpoint?.address}`;

@@ -6,7 +6,7 @@ import { unescaped } from "../../../values/index.ts";
 import { writeOnlyRuleOf } from "../applications/known.ts";
 import { type Context, currentRevision } from "../context.ts";
 import { liveAnswers } from "../live.ts";
-import { mask } from "../masking.ts";
+import { mask } from "../../../configuration/secrets/index.ts";
 import { readableRanges } from "../permissions.ts";
 import { type ServiceKey, serviceKeyOf } from "./service-keys.ts";
 import { withTimes } from "./times.ts";

@@ -20,9 +20,8 @@ import {
 } from "../../../configuration/history/index.ts";
 import { escapeBytes } from "../../../values/index.ts";
 import { isJson, jsonLine, suggestedCommand } from "../../printing/index.ts";
-import { differenceLines, valueFormatter } from "../arguments.ts";
-import { withEtcd } from "../cluster.ts";
-import { bytesJson, versionJson } from "../json.ts";
+import { shownVersions, versionsOf, withValues } from "../shown-values.ts";
+import { bytesJson, versionsJson } from "../json.ts";
 import { revisionOf } from "../moments.ts";
 import { linesOf } from "../run-plan.ts";
 import { explainDenied } from "../../../connection/index.ts";
@@ -57,7 +56,7 @@ async function* differences(call: Call, etcd: Etcd, environments: Environments, 
 
 /** Exits with 1 where something differs, like diff(1). */
 export const diffPrefixes = (call: Call): Promise<number | void> =>
-  withEtcd(call, async (etcd) => {
+  withValues(call, async (call, etcd) => {
     if (call.flags.isChanged("from") || call.flags.isChanged("to"))
       throw new ExitError(
         128,
@@ -65,20 +64,18 @@ export const diffPrefixes = (call: Call): Promise<number | void> =>
       );
     const environments = environmentsOf(call);
     const revision = await revisionFor(call, etcd, environments);
-    const show = valueFormatter(call);
     let status = 0;
     for await (const { name, source, target } of differences(call, etcd, environments, revision)) {
       status = 1;
       if (isJson(call)) {
-        const sides = { first: versionJson(source), second: versionJson(target) };
-        call.out(jsonLine({ ...bytesJson("name", name), ...sides }));
+        const { before, after } = versionsJson(call, source, target);
+        call.out(jsonLine({ ...bytesJson("name", name), first: before, second: after }));
         continue;
       }
-      if (source)
-        call.out(`- ${escapeBytes(source.keyBytes)}  ${show(source.bytes, target?.bytes)}\n`);
-      if (target)
-        call.out(`+ ${escapeBytes(target.keyBytes)}  ${show(target.bytes, source?.bytes)}\n`);
-      call.out(differenceLines(call, source?.bytes, target?.bytes));
+      const shown = shownVersions(call, versionsOf(source, target));
+      if (source) call.out(`- ${escapeBytes(source.keyBytes)}  ${shown.before}\n`);
+      if (target) call.out(`+ ${escapeBytes(target.keyBytes)}  ${shown.after}\n`);
+      call.out(shown.lines);
     }
     return status;
   });
@@ -151,7 +148,7 @@ function warnOfEqualKeys(
 }
 
 export const promote = (call: Call): Promise<number | void> =>
-  withEtcd(call, async (etcd, settings) => {
+  withValues(call, async (call, etcd, settings) => {
     checkReasonFlags(call);
     const names = call.arguments.slice(2).map((name) => Buffer.from(name));
     if (call.flags.bool("all") === names.length > 0)
@@ -188,12 +185,16 @@ export const promote = (call: Call): Promise<number | void> =>
     const request = writes ? record?.request : undefined;
     // Scripts take a revision to mean that the target has changed.
     const revision = request === undefined ? written : undefined;
+    const sourceOf = (key: Uint8Array): Uint8Array =>
+      Buffer.concat([environments.source, key.subarray(environments.target.length)]);
     const listed = changes.map(({ key, wanted }) => ({
       type: wanted ? "put" : "delete",
       ...bytesJson("key", key),
     }));
     call.out(
-      isJson(call) ? jsonLine({ at, revision, request, changes: listed }) : linesOf(call, changes),
+      isJson(call)
+        ? jsonLine({ at, revision, request, changes: listed })
+        : linesOf(call, changes, { sourceOf }),
     );
     if (changes.length === 0) call.err("nothing to do\n");
     else if (request !== undefined)

@@ -15,9 +15,15 @@ import {
 import type { ReasonLine } from "../../../configuration/requests/index.ts";
 import { escapeBytes } from "../../../values/index.ts";
 import type { Call } from "../../../io/command-line/index.ts";
-import { differenceLines, suggestPrefix, targetOf, valueFormatter } from "../arguments.ts";
-import { withEtcd } from "../cluster.ts";
-import { bytesJson, versionJson } from "../json.ts";
+import { suggestPrefix, targetOf } from "../arguments.ts";
+import {
+  type ShownVersions,
+  shownVersions,
+  type ValueCall,
+  versionsOf,
+  withValues,
+} from "../shown-values.ts";
+import { bytesJson, versionsJson } from "../json.ts";
 import { sinceOf, timeWords } from "../moments.ts";
 import { isJson, jsonLine } from "../../printing/index.ts";
 import { reasonReader, reasonText } from "./reasons.ts";
@@ -42,7 +48,7 @@ async function firstRevision(call: Call, etcd: Etcd): Promise<number> {
 }
 
 export const history = (call: Call): Promise<number | void> =>
-  withEtcd(call, async (etcd, settings) => {
+  withValues(call, async (call, etcd, settings) => {
     const since = await firstRevision(call, etcd);
     const reader = call.flags.bool("no-authors") ? undefined : new AuthorReader(etcd);
     const [timeOf, probe] = await Promise.all([timesFrom(etcd, since), reader?.read([])]);
@@ -50,23 +56,22 @@ export const history = (call: Call): Promise<number | void> =>
     const onCompacted = (oldest: number): void =>
       call.err(`history before revision ${oldest} is compacted\n`);
     const asJson = isJson(call);
-    const wordsOf = wordsFor(call);
     const textOf = (
       version: Version,
       author: Author | undefined,
       reasons?: ReasonLine[],
     ): string => {
       const time = timeOf?.(version.modRevision);
-      if (asJson) return jsonLine({ ...jsonOf(version, time, author), reasons });
+      if (asJson) return jsonLine({ ...jsonOf(call, version, time, author), reasons });
       const timeColumn = timeOf === undefined ? [] : [timeWords(time)];
+      const shown = shownVersions(call, versionsOf(previousOf(version), pairOf(version)));
       const words = [
         version.modRevision,
         ...timeColumn,
-        ...wordsOf(version),
+        ...wordsOf(call, version, shown),
         ...authorWords(author),
       ];
-      const difference = differenceLines(call, previousOf(version)?.bytes, pairOf(version)?.bytes);
-      return `${words.join("  ")}\n${difference}${reasons?.map(reasonText).join("") ?? ""}`;
+      return `${words.join("  ")}\n${shown.lines}${reasons?.map(reasonText).join("") ?? ""}`;
     };
     const readReasons = await reasonReader(call, etcd, settings);
     let count = 0;
@@ -118,21 +123,21 @@ function typeOf(version: Version): string {
   return pair.version === 1 ? "create" : "put";
 }
 
-function wordsFor(call: Call): (version: Version) => string[] {
-  const [show, hasKeys] = [valueFormatter(call), call.flags.bool("prefix")];
-  return (version) => {
-    const words = [typeOf(version).padEnd(6), ...(hasKeys ? [escapeBytes(version.keyBytes)] : [])];
-    const [pair, before] = [pairOf(version), previousOf(version)];
-    if (pair === undefined) return words;
-    words.push(show(pair.bytes, before?.bytes));
-    if (before !== undefined) words.push(`(was ${show(before.bytes, pair.bytes)})`);
-    if (pair.lease !== (before?.lease ?? 0n))
-      words.push(pair.lease === 0n ? "(lease removed)" : `(lease ${leaseText(pair.lease)})`);
-    return words;
-  };
+function wordsOf(call: Call, version: Version, shown: ShownVersions): string[] {
+  const words = [typeOf(version).padEnd(6)];
+  if (call.flags.bool("prefix")) words.push(escapeBytes(version.keyBytes));
+  const pair = pairOf(version);
+  const before = previousOf(version);
+  if (pair === undefined) return words;
+  words.push(shown.after);
+  if (before !== undefined) words.push(`(was ${shown.before})`);
+  if (pair.lease !== (before?.lease ?? 0n))
+    words.push(pair.lease === 0n ? "(lease removed)" : `(lease ${leaseText(pair.lease)})`);
+  return words;
 }
 
 const jsonOf = (
+  call: ValueCall,
   version: Version,
   time: RevisionTime | undefined,
   author: Author | undefined,
@@ -142,7 +147,6 @@ const jsonOf = (
   timeBefore: time?.isExact === false ? timeText(time.latestMs + 1000) : undefined,
   type: typeOf(version),
   ...bytesJson("key", version.keyBytes),
-  before: versionJson(previousOf(version)),
-  after: versionJson(pairOf(version)),
+  ...versionsJson(call, previousOf(version), pairOf(version)),
   author,
 });

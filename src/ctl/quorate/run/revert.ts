@@ -28,7 +28,7 @@ import { type ClusterAccess, userNameOf } from "../../../connection/index.ts";
 import { readNamedStore, type StoredMoment } from "../../backup/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { suggestPrefix, targetOf } from "../arguments.ts";
-import { withEtcd } from "../cluster.ts";
+import { type ValueCall, withValues } from "../shown-values.ts";
 import { deletionList } from "../deletion-list.ts";
 import { neededRevisionOf, revisionOf, sinceOf } from "../moments.ts";
 import { checkWritable, planOptionsOf, refusePlan, runPlan } from "../run-plan.ts";
@@ -47,7 +47,7 @@ async function permissionsFor(
 }
 
 export const revert = (call: Call): Promise<number | void> =>
-  withEtcd(call, async (etcd, settings) => {
+  withValues(call, async (call, etcd, settings) => {
     const { flags } = call;
     const isFromBackup =
       flags.bool("from-backup") ||
@@ -116,7 +116,7 @@ async function mismatchOf(
 }
 
 export const revertNamespace = (call: Call): Promise<number | void> =>
-  withEtcd(call, async (etcd) => {
+  withValues(call, async (call, etcd) => {
     const [namespace = ""] = call.arguments;
     const to = await neededRevisionOf(call, etcd, "to");
     const root = call.flags.string("etcd-prefix");
@@ -134,7 +134,7 @@ const revertHint = (call: Call): string =>
   );
 
 export const undelete = (call: Call): Promise<number | void> =>
-  withEtcd(call, async (etcd, settings) => {
+  withValues(call, async (call, etcd, settings) => {
     const since = call.flags.string("since") === "" ? undefined : await sinceOf(call, etcd);
     const until = await revisionOf(call, etcd, "until");
     if (until !== undefined && until < (since ?? 0))
@@ -153,7 +153,7 @@ export const undelete = (call: Call): Promise<number | void> =>
     }
   });
 
-async function runUndelete(call: Call, etcd: Etcd, plan: UndeletePlan): Promise<number> {
+async function runUndelete(call: ValueCall, etcd: Etcd, plan: UndeletePlan): Promise<number> {
   if (plan.ambiguousSince !== undefined)
     refusePlan(
       call,
@@ -177,7 +177,7 @@ async function runUndelete(call: Call, etcd: Etcd, plan: UndeletePlan): Promise<
 }
 
 export const undo = (call: Call): Promise<number | void> =>
-  withEtcd(call, async (etcd, settings) => {
+  withValues(call, async (call, etcd, settings) => {
     const [text = "", prefix] = call.arguments;
     const moment = parseMoment(text, 0, "UTC");
     if (moment === undefined || !("revision" in moment))

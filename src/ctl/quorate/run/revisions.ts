@@ -3,9 +3,8 @@ import type { Pair } from "../../../client/index.ts";
 import { changesBetween, leaseText } from "../../../configuration/history/index.ts";
 import { escapeBytes } from "../../../values/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { differenceLines, valueFormatter } from "../arguments.ts";
-import { withEtcd } from "../cluster.ts";
-import { bytesJson, versionJson } from "../json.ts";
+import { shownVersions, versionsOf, withValues } from "../shown-values.ts";
+import { bytesJson, versionsJson } from "../json.ts";
 import { neededRevisionOf, pagesAt, revisionOf } from "../moments.ts";
 import { isJson, jsonLine } from "../../printing/index.ts";
 
@@ -14,8 +13,8 @@ import { isJson, jsonLine } from "../../printing/index.ts";
  * form with two prefixes, which takes --at, is `diffPrefixes` in environments.ts. Exit code 128
  * means invalid arguments, as in etcdctl.
  */
-export const diff = (call: Call): Promise<number | void> =>
-  withEtcd(call, async (etcd) => {
+export const diffRevisions = (call: Call): Promise<number | void> =>
+  withValues(call, async (call, etcd) => {
     const [prefix = ""] = call.arguments;
     if (call.flags.isChanged("at"))
       throw new ExitError(
@@ -24,33 +23,41 @@ export const diff = (call: Call): Promise<number | void> =>
       );
     const from = await neededRevisionOf(call, etcd, "from");
     const to = await revisionOf(call, etcd, "to");
-    const show = valueFormatter(call);
-    const lineOf = (sign: string, pair: Pair | undefined, other: Pair | undefined): string => {
+    const lineOf = (
+      sign: string,
+      value: string,
+      pair: Pair | undefined,
+      other: Pair | undefined,
+    ): string => {
       if (pair === undefined) return "";
       const lease = pair.lease === 0n ? "no lease" : `lease ${leaseText(pair.lease)}`;
       const note = other === undefined || other.lease === pair.lease ? "" : `  (${lease})`;
-      return `${sign} ${escapeBytes(pair.keyBytes)}  ${show(pair.bytes, other?.bytes)}${note}\n`;
+      return `${sign} ${escapeBytes(pair.keyBytes)}  ${value}${note}\n`;
     };
     let status = 0;
     for await (const [before, after] of changesBetween(etcd, { prefix }, from, to)) {
       status = 1;
       const key = bytesJson("key", (before ?? after)!.keyBytes);
-      call.out(
-        isJson(call)
-          ? jsonLine({ ...key, before: versionJson(before), after: versionJson(after) })
-          : lineOf("-", before, after) +
-              lineOf("+", after, before) +
-              differenceLines(call, before?.bytes, after?.bytes),
-      );
+      if (isJson(call)) {
+        call.out(jsonLine({ ...key, ...versionsJson(call, before, after) }));
+        continue;
+      }
+      const shown = shownVersions(call, versionsOf(before, after));
+      call.out(lineOf("-", shown.before, before, after));
+      call.out(lineOf("+", shown.after, after, before) + shown.lines);
     }
     return status;
   });
 
 export const show = (call: Call): Promise<number | void> =>
-  withEtcd(call, async (etcd) => {
-    const showValue = valueFormatter(call);
+  withValues(call, async (call, etcd) => {
     const lineOf = isJson(call)
-      ? (pair: Pair) => jsonLine({ ...bytesJson("key", pair.keyBytes), ...versionJson(pair) })
-      : (pair: Pair) => `${escapeBytes(pair.keyBytes)}  ${showValue(pair.bytes)}\n`;
+      ? (pair: Pair) =>
+          jsonLine({
+            ...bytesJson("key", pair.keyBytes),
+            ...versionsJson(call, undefined, pair).after,
+          })
+      : (pair: Pair) =>
+          `${escapeBytes(pair.keyBytes)}  ${shownVersions(call, versionsOf(undefined, pair)).after}\n`;
     for await (const pairs of pagesAt(call, etcd)) call.out(pairs.map(lineOf).join(""));
   });

@@ -33,11 +33,12 @@ import { readPath, readStream } from "../import-input.ts";
 import { exportPages } from "../export-pages.ts";
 import { bytesJson } from "../json.ts";
 import { checkWritable, planOptionsOf, runPlan } from "../run-plan.ts";
+import { withValues } from "../shown-values.ts";
 import { userNameOf } from "../../../connection/index.ts";
 
 /** All files are read and checked before the first key is put. */
 export const importKeys = (call: Call): Promise<number | void> =>
-  withEtcd(call, async (etcd, settings) => {
+  withValues(call, async (call, etcd, settings) => {
     const options = sharedOptionsOf(call);
     const files: Imported[] = [];
     for (const path of call.arguments) files.push(await readImport(call, path));

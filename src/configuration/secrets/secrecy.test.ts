@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { looksSecret } from "./secrets.ts";
+import { looksSecret, noWriteOnlyRule } from "./secrecy.ts";
 
 const isHidden = (key: string, value = "x"): boolean =>
-  looksSecret(Buffer.from(key), Buffer.from(value));
+  looksSecret(Buffer.from(key), Buffer.from(value), noWriteOnlyRule);
 
 test("the usual names of secrets are recognized in every spelling", () => {
   const names = `prod/spring.datasource.password prod/db/passwd PGPASSWORD DB_PASS MYSQL_PWD mail/smtpPass

@@ -1,9 +1,9 @@
-// Guesses which values are secrets, so that no page shows them to everyone near the screen.
+// Guesses which values are secrets, so that no page or log shows them to everyone who sees it.
 // This is not access control: whoever may read a key can ask for its value.
 import { latin1FromBytes } from "../../base/index.ts";
-import type { WriteOnlyRule } from "../../configuration/applications/index.ts";
-import { isRecordKey, requestsPrefix } from "../../configuration/history/index.ts";
-import { parseRequest } from "../../configuration/requests/index.ts";
+import type { WriteOnlyRule } from "../applications/index.ts";
+import { isRecordKey, requestsPrefix } from "../history/index.ts";
+import { parseRequest } from "../requests/index.ts";
 
 export type { WriteOnlyRule };
 
@@ -128,7 +128,7 @@ const limitValue = /^(?:\d{1,12}(?:ms|[smhd])?|true|false)$/;
 const isLimit = (key: string, text: string): boolean =>
   limitValue.test(text) && limitWord.test(wordsOf(key).at(-1) ?? "");
 
-/** For a user who sees no schema. A rule only ever hides more than the guesses of this file do. */
+/** For a user who sees no application. A rule only ever hides more than the guesses of this file do. */
 export const noWriteOnlyRule: WriteOnlyRule = () => false;
 
 /** A change request contains other keys with their values. One that cannot be read may contain anything. */
@@ -146,7 +146,7 @@ function requestsSecret(bytes: Uint8Array, isWriteOnly: WriteOnlyRule): boolean 
 export function secrecyOf(
   keyBytes: Uint8Array,
   value: Uint8Array,
-  isWriteOnly = noWriteOnlyRule,
+  isWriteOnly: WriteOnlyRule,
 ): "whole" | "part" | "none" {
   const key = latin1FromBytes(keyBytes);
   const text = latin1FromBytes(value);
@@ -162,5 +162,5 @@ export function secrecyOf(
 export const looksSecret = (
   key: Uint8Array,
   value: Uint8Array,
-  isWriteOnly = noWriteOnlyRule,
+  isWriteOnly: WriteOnlyRule,
 ): boolean => secrecyOf(key, value, isWriteOnly) !== "none";

@@ -1,4 +1,4 @@
-// What a page gets in place of a value that looks like a secret.
+// What a page or a command shows in place of a value that looks like a secret.
 import { equalBytes } from "../../base/index.ts";
 import { difference, type DiffLine, type DiffSize, formatted, textOf } from "../../values/index.ts";
 import {
@@ -6,10 +6,10 @@ import {
   hasSecretSection,
   isSecretName,
   isWebhookName,
-  noWriteOnlyRule,
   secrecyOf,
   withoutExemptSettings,
-} from "./secrets.ts";
+  type WriteOnlyRule,
+} from "./secrecy.ts";
 
 export const mask = "••••••••";
 
@@ -66,7 +66,7 @@ type Versions = readonly (Uint8Array | undefined)[];
 export function secrecyOfAll(
   keys: readonly Uint8Array[],
   versions: Versions,
-  isWriteOnly = noWriteOnlyRule,
+  isWriteOnly: WriteOnlyRule,
 ): ReturnType<typeof secrecyOf> {
   const values = versions.filter((value) => value !== undefined);
   const found = new Set(
@@ -93,12 +93,12 @@ export function maskedDifference(
   return [...maskedSide("removed", before), ...maskedSide("added", after)];
 }
 
+/** Returns the text of a value that contains a secret in some part. */
+export const maskedDocument = (value: Uint8Array): string =>
+  maskLines(formatted(value).text.trimEnd().split("\n")).join("\n");
+
 /** Returns the text for a value that looks like a secret. */
-export function maskedText(
-  key: Uint8Array,
-  value: Uint8Array,
-  isWriteOnly = noWriteOnlyRule,
-): string {
+export function maskedText(key: Uint8Array, value: Uint8Array, isWriteOnly: WriteOnlyRule): string {
   if (secrecyOfAll([key], [value], isWriteOnly) === "whole") return mask;
-  return maskLines(formatted(value).text.trimEnd().split("\n")).join("\n");
+  return maskedDocument(value);
 }

@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { mask, maskedText } from "./masking.ts";
-import { editOf } from "./reads/edit.ts";
-import { noWriteOnlyRule } from "./secrets.ts";
+import { mask, maskedText, noWriteOnlyRule } from "../../../configuration/secrets/index.ts";
+import { editOf } from "./edit.ts";
 
 const key = Buffer.from("prod/app");
 
@@ -86,7 +85,7 @@ test("no line of a secret is shown, however the file continues it", () => {
   ];
   for (const file of files.flatMap((each) => [each, each.replaceAll("\n", "\r\n")])) {
     const texts = [
-      maskedText(key, Buffer.from(file)),
+      maskedText(key, Buffer.from(file), noWriteOnlyRule),
       shown(["", file]),
       shown([file, file.replaceAll("hush", "hush2")]),
     ];
@@ -97,7 +96,7 @@ test("no line of a secret is shown, however the file continues it", () => {
 test("a file's switches stay readable next to its secret", () => {
   const file = Buffer.from("smtp:\n  auth: true\n  password: hush\n  max-tokens: 5\n");
   assert.equal(
-    maskedText(Buffer.from("prod/file"), file),
+    maskedText(Buffer.from("prod/file"), file, noWriteOnlyRule),
     `smtp:\n  auth: true\n  password: ${mask}\n  max-tokens: 5`,
   );
 });

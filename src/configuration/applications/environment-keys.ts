@@ -1,0 +1,23 @@
+// Where the keys of one environment are filed. Roles are granted on these prefixes, so they are a released format.
+import {
+  applicationsPrefix,
+  decisionsPrefix,
+  type Environment,
+  requestsPrefix,
+} from "../../settings/index.ts";
+
+/** The prefix to which an environment's settings are written. It is also the target of its requests. */
+export const ownPrefixOf = ({ prefixes }: Environment): string => prefixes.at(-1)!;
+
+export const requestsPrefixOf = (environment: Environment): string =>
+  requestsPrefix + ownPrefixOf(environment);
+
+export const decisionsPrefixOf = (environment: Environment): string =>
+  decisionsPrefix + ownPrefixOf(environment);
+
+/** No key of another environment, and none of the application as a whole, begins with this. */
+export const schemaPrefixOf = (application: string, environment: string): string =>
+  `${applicationsPrefix}${application}/environments/${environment}/`;
+
+export const environmentSchemaKeyOf = (application: string, environment: string): string =>
+  `${schemaPrefixOf(application, environment)}schema`;

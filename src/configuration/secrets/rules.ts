@@ -1,0 +1,63 @@
+// Combines what all known applications declare into one rule for hiding values.
+import type { Etcd } from "../../client/index.ts";
+import { parseObject } from "../../settings/index.ts";
+import {
+  type Application,
+  prefixesOf,
+  type WriteOnlyRule,
+  writeOnlyRuleOf,
+} from "../applications/index.ts";
+
+interface Rule {
+  readonly prefixes: readonly string[];
+  /** It is unknown which settings a schema marks if it is not JSON. */
+  readonly rule: WriteOnlyRule | "unknown";
+}
+
+/** The rules of the schemas and of the prefixes for secrets, by their keys and revisions. */
+export type Rules = ReadonlyMap<string, Rule>;
+
+/**
+ * Reads only the schemas that `known` does not have in their present version. The schema of one environment
+ * counts for all of them, because a secret of the next build may already be stored for production.
+ */
+export async function readRules(
+  etcd: Etcd,
+  applications: readonly Application[],
+  { known, signal }: { readonly known?: Rules | undefined; readonly signal?: AbortSignal } = {},
+): Promise<Rules> {
+  const rules = new Map<string, Rule>();
+  for (const { name, definition, modRevision, schemaRevisions } of applications) {
+    const secrets = definition.environments.flatMap((environment) => environment.secrets ?? []);
+    if (secrets.length > 0) rules.set(name, { prefixes: secrets, rule: () => true });
+    for (const [key, revision] of schemaRevisions) {
+      const id = `${key}/${modRevision}/${revision}`;
+      const cached = known?.get(id);
+      if (cached !== undefined) {
+        rules.set(id, cached);
+        continue;
+      }
+      const pair = await etcd.get(key, { signal });
+      if (pair === undefined) continue;
+      const isJson = !("problem" in parseObject(pair.bytes));
+      const rule = isJson ? writeOnlyRuleOf(definition, pair.bytes) : "unknown";
+      rules.set(id, { prefixes: prefixesOf(definition), rule });
+    }
+  }
+  return rules;
+}
+
+function anyOf(rules: readonly Rule[]): WriteOnlyRule {
+  return (key, value) => {
+    // A table asks about thousands of keys, so it must be cheap to pass over hundreds of applications.
+    const text = Buffer.from(key).toString();
+    return rules.some(
+      ({ prefixes, rule }) =>
+        prefixes.some((prefix) => text.startsWith(prefix)) &&
+        (rule === "unknown" || rule(key, value)),
+    );
+  };
+}
+
+/** The rule for hiding: it is true for a key that is declared as a secret, or may be. */
+export const combinedRule = (rules: Rules): WriteOnlyRule => anyOf([...rules.values()]);

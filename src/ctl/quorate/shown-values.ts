@@ -1,0 +1,109 @@
+// How the commands print stored values. Every review, difference and history goes through this file, so
+// none of them shows a secret without --show-secrets.
+import type { Etcd, Pair } from "../../client/index.ts";
+import { readApplications } from "../../configuration/applications/index.ts";
+import { type Change, readPermissions } from "../../configuration/history/index.ts";
+import {
+  combinedRule,
+  mask,
+  maskedDifference,
+  maskedDocument,
+  readRules,
+  secrecyOfAll,
+  type WriteOnlyRule,
+} from "../../configuration/secrets/index.ts";
+import { userNameOf } from "../../connection/index.ts";
+import type { Call } from "../../io/command-line/index.ts";
+import {
+  describeValue,
+  furtherDifferences,
+  indentedDifference,
+  summarizeValue,
+} from "../../values/index.ts";
+import type { Settings } from "../etcdctl/cluster/index.ts";
+import { withEtcd } from "./cluster.ts";
+
+/** The call of a command that prints values. */
+export interface ValueCall extends Call {
+  readonly secrets: "shown" | { readonly isWriteOnly: WriteOnlyRule };
+}
+
+async function secretsOf(
+  call: Call,
+  etcd: Etcd,
+  settings: Settings,
+): Promise<ValueCall["secrets"]> {
+  if (call.flags.bool("show-secrets")) return "shown";
+  const permissions = await readPermissions(etcd, await userNameOf(settings));
+  const { applications } = await readApplications(etcd, { permissions });
+  return { isWriteOnly: combinedRule(await readRules(etcd, applications)) };
+}
+
+/** Like `withEtcd`, for a command that prints values. */
+export const withValues = (
+  call: Call,
+  work: (call: ValueCall, etcd: Etcd, settings: Settings) => Promise<number | void>,
+): Promise<number | void> =>
+  withEtcd(call, async (etcd, settings) =>
+    work({ ...call, secrets: await secretsOf(call, etcd, settings) }, etcd, settings),
+  );
+
+/** Two versions of a value. An undefined one is absent. */
+export interface Versions {
+  /** All keys that have one of the versions. A secret stays hidden, even if its new name is harmless. */
+  readonly keys: readonly Uint8Array[];
+  readonly before?: Uint8Array | undefined;
+  readonly after?: Uint8Array | undefined;
+}
+
+export const versionsOf = (before: Pair | undefined, after: Pair | undefined): Versions => ({
+  keys: [before, after].flatMap((pair) => (pair === undefined ? [] : [pair.keyBytes])),
+  before: before?.bytes,
+  after: after?.bytes,
+});
+
+/** `source` is the key from which the change takes its value. */
+export const versionsOfChange = ({ key, current, wanted }: Change, source = key): Versions => ({
+  keys: [key, source],
+  before: current?.value,
+  after: wanted?.value,
+});
+
+const secrecyOf = ({ secrets }: ValueCall, { keys, before, after }: Versions) =>
+  secrets === "shown" ? "none" : secrecyOfAll(keys, [before, after], secrets.isWriteOnly);
+
+export const isHidden = (call: ValueCall, versions: Versions): boolean =>
+  secrecyOf(call, versions) !== "none";
+
+export interface ShownVersions {
+  /** One line each, which is empty for an absent version. */
+  readonly before: string;
+  readonly after: string;
+  /** The lines that follow a change of a long value. */
+  readonly lines: string;
+}
+
+function summariesOf(call: Call, before?: Uint8Array, after?: Uint8Array) {
+  const show = call.flags.bool("full") ? describeValue : summarizeValue;
+  return { before: before ? show(before, after) : "", after: after ? show(after, before) : "" };
+}
+
+export function shownVersions(call: ValueCall, versions: Versions): ShownVersions {
+  const { before, after } = versions;
+  const isFull = call.flags.bool("full");
+  const secrecy = secrecyOf(call, versions);
+  if (secrecy === "none")
+    return {
+      ...summariesOf(call, before, after),
+      lines: furtherDifferences(before, after, { isFull }),
+    };
+  const masked = (value: Uint8Array | undefined): Uint8Array | undefined => {
+    if (value === undefined || value.length === 0) return value;
+    return Buffer.from(secrecy === "whole" ? mask : maskedDocument(value));
+  };
+  const summaries = summariesOf(call, masked(before), masked(after));
+  if (before === undefined || after === undefined || summaries.after === mask)
+    return { ...summaries, lines: "" };
+  const difference = maskedDifference([before, after], isFull ? "whole" : "terminal", secrecy);
+  return { ...summaries, lines: indentedDifference(difference) };
+}
