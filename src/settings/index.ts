@@ -32,7 +32,7 @@ export {
   renderFormats,
   sourcesOf,
 } from "./definition.ts";
-export { checkedTreeOf, jsonText, type NestedOptions, tokensOf } from "./json.ts";
+export { checkedTreeOf, isPlaceholder, jsonText, type NestedOptions, tokensOf } from "./json.ts";
 export {
   isFolder,
   type KeysVersion,
@@ -42,6 +42,7 @@ export {
   layerKeysMax,
   layerOf,
   NoKeysError,
+  settingKeysOf,
   type Source,
   type StoredKey,
 } from "./layers.ts";
@@ -120,8 +121,35 @@ export {
   type Setting,
   type Settings,
   settingsOf,
+  typedTextOf,
   valueText,
 } from "./settings.ts";
 export { type Fields, isObject, jsonOf, parseObject, withoutByteOrderMark } from "./stored-json.ts";
 export { type Tree, treeOf } from "./tree.ts";
+export {
+  foldMarks,
+  isMark,
+  isSameValue,
+  markChangesOf,
+  markedTypeOf,
+  markKeyOf,
+  markOf,
+  marksIn,
+  marksPrefixOf,
+  storedTypeOf,
+  type TypedBytes,
+  type TypedWrite,
+} from "./type-marks.ts";
+export {
+  type AllowedTypes,
+  jsonValueOf,
+  possibleTypesOf,
+  readAs,
+  type TypedText,
+  typeForSchema,
+  typeNames,
+  typeOf,
+  type ValueType,
+  valueTypes,
+} from "./typed-values.ts";
 export { isList, isTypedValue, whyText } from "./value-types.ts";

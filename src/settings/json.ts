@@ -1,8 +1,11 @@
 // Arranges settings as one JSON object, and refuses those that do not fit into one.
+import { textOf } from "../io/text/index.ts";
 import { quotedKey } from "./names.ts";
-import { refuse, type Setting, valueText } from "./settings.ts";
+import { refuse, type Setting, typedTextOf } from "./settings.ts";
 import { type Tree, treeOf } from "./tree.ts";
-import { isTypedValue, jsonTokens } from "./value-types.ts";
+import type { TypedBytes } from "./type-marks.ts";
+import { jsonValueOf } from "./typed-values.ts";
+import { jsonTokens } from "./value-types.ts";
 
 export interface NestedOptions {
   readonly isAllStrings: boolean;
@@ -19,9 +22,15 @@ export function checkedTreeOf(settings: readonly Setting[]): Tree<Setting> {
   return treeOf(settings, checkPlaceholder);
 }
 
-/** Defaults often have an empty map, such as `resources: {}`, for a later layer to fill. */
+/** Returns true for an empty map or null, which stands where settings may be added, as in `resources: {}`. */
+export function isPlaceholder({ value, type }: TypedBytes): boolean {
+  const text = textOf(value);
+  return text !== undefined && ["{}", "null"].includes(jsonValueOf({ text, type }));
+}
+
+/** A placeholder cannot clear a map of earlier layers, and whoever tries that must hear of it. */
 function checkPlaceholder(leaf: Setting, below: Setting): void {
-  if (leaf.layer < below.layer && valueText(leaf) === "{}") return;
+  if (leaf.layer <= below.layer && isPlaceholder(leaf)) return;
   const remedy = leaf.value.length === 0 ? ". If the first key is an empty section, delete it" : "";
   refuse(
     leaf,
@@ -31,9 +40,8 @@ function checkPlaceholder(leaf: Setting, below: Setting): void {
 
 /** Returns the value as tokens of JSON. */
 export function tokensOf(setting: Setting, { isAllStrings }: NestedOptions): string[] {
-  const text = valueText(setting);
-  const isTyped = !isAllStrings && isTypedValue(text);
-  const tokens = isTyped ? jsonTokens(text) : [JSON.stringify(text)];
+  const typed = typedTextOf(setting);
+  const tokens = jsonTokens(jsonValueOf(isAllStrings ? { ...typed, type: "string" } : typed));
   let depth = setting.path.length;
   for (const token of tokens) {
     if (token === "[" || token === "{") depth++;

@@ -1,5 +1,6 @@
 // The stored keys that settings come from. Each source gives one layer.
 import { escapeForTerminal, OperationError } from "../base/index.ts";
+import { foldMarks, type TypedBytes } from "./type-marks.ts";
 
 export interface Source {
   readonly kind: "prefix" | "key";
@@ -8,11 +9,10 @@ export interface Source {
   readonly isOptional: boolean;
 }
 
-export interface StoredKey {
+export interface StoredKey extends TypedBytes {
   readonly key: Uint8Array;
   /** The key without its prefix. */
   readonly name: Uint8Array;
-  readonly value: Uint8Array;
 }
 
 /** The keys of one source. A later layer overrides an earlier one. */
@@ -42,13 +42,18 @@ export const lacksSeparator = (prefix: string): boolean => /[\p{L}\p{N}]$/u.test
 export const isFolder = ({ key, value }: Omit<StoredKey, "name">): boolean =>
   key.at(-1) === slash && value.length === 0;
 
+/** Returns the keys that are settings, each with the type that its mark names. */
+export const settingKeysOf = <Key extends Omit<StoredKey, "name">>(
+  keys: readonly Key[],
+): (Key & TypedBytes)[] => foldMarks(keys).filter((key) => !isFolder(key));
+
 /** @throws OperationError if the keys exceed the limits, and NoKeysError if a required source has none. */
 export function layerOf(source: Source, keys: readonly StoredKey[]): Layer {
   const subject = `the ${source.kind} "${escapeForTerminal(source.key)}"`;
   const bytes = keys.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
   if (keys.length > layerKeysMax || bytes > layerBytesMax)
     throw new OperationError(`${subject} has more than 100,000 keys or 64 MiB`);
-  const layer = keys.filter((key) => !isFolder(key));
+  const layer = settingKeysOf(keys);
   if (layer.length > 0 || source.isOptional) return layer;
   throw new NoKeysError(`${subject} ${source.kind === "key" ? "does not exist" : "is empty"}`);
 }

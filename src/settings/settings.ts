@@ -4,12 +4,13 @@ import { textOf } from "../io/text/index.ts";
 import { combineLayers, type Removal } from "./combine.ts";
 import type { Layer, StoredKey } from "./layers.ts";
 import { type NameOf, pathOf, propertyOf, quotedKey, variableNameOf } from "./names.ts";
+import type { TypedBytes } from "./type-marks.ts";
+import type { TypedText } from "./typed-values.ts";
 
-interface StoredEntry {
+interface StoredEntry extends TypedBytes {
   readonly key: Uint8Array;
   /** The parts of the key after its prefix. */
   readonly path: readonly string[];
-  readonly value: Uint8Array;
 }
 
 export interface Setting extends StoredEntry {
@@ -38,6 +39,11 @@ export const valueText = (setting: Setting): string =>
   textOf(setting.value) ??
   refuse(setting, "has a value that is not UTF-8 text. Only the raw format supports such values");
 
+export const typedTextOf = (setting: Setting): TypedText => ({
+  text: valueText(setting),
+  type: setting.type,
+});
+
 function entriesOf(keys: Layer, naming: Naming): StoredEntry[] {
   const entries = new Map<string, StoredEntry>();
   for (const stored of keys) {
@@ -51,7 +57,7 @@ function entriesOf(keys: Layer, naming: Naming): StoredEntry[] {
         stored,
         `collides with ${quotedKey(other)}: both are named ${escapeForTerminal(name)}`,
       );
-    entries.set(name, { key: stored.key, path, value: stored.value });
+    entries.set(name, { key: stored.key, path, value: stored.value, type: stored.type });
   }
   return [...entries.values()];
 }

@@ -1,4 +1,4 @@
-// Decides which stored texts become numbers, booleans and lists in JSON and YAML.
+// Decides which stored texts are numbers, booleans and lists by their spelling alone, without a mark.
 
 /** True for a boolean, and for a number that JavaScript, Python and Java all print as it is stored. */
 function isLiteral(text: string): boolean {
@@ -21,7 +21,7 @@ export function isList(text: string): boolean {
 export const jsonTokens = (json: string): string[] =>
   json.match(/"[^"\\]*(?:\\[^][^"\\]*)*"|[\w.+-]+|\S/g) ?? [];
 
-const compactJson = (json: string): string =>
+export const compactJson = (json: string): string =>
   jsonTokens(json)
     .map((token) => (token.startsWith('"') ? JSON.stringify(JSON.parse(token)) : token))
     .join("");

@@ -5,7 +5,13 @@ import { mkdir, open, readFile, rename, rm, stat } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { errorText, escapeForTerminal } from "../../base/index.ts";
 import { textOf } from "../../io/text/index.ts";
-import { type Layer, layerOf, type Source, type StoredKey } from "../../settings/index.ts";
+import {
+  type Layer,
+  layerOf,
+  type Source,
+  type StoredKey,
+  valueTypes,
+} from "../../settings/index.ts";
 import { isObject } from "../options.ts";
 
 const version = 1;
@@ -26,19 +32,22 @@ export function warnOfCache(text: string): void {
 }
 
 /** Names are always text in valid settings, but an overridden value need not be. */
-function encodeKey({ name, value }: StoredKey): object {
+function encodeKey({ name, value, type }: StoredKey): object {
   const text = textOf(value);
-  if (text !== undefined) return { name: textOf(name), value: text };
+  if (text !== undefined) return { name: textOf(name), value: text, type };
   return { name: textOf(name), valueBase64: Buffer.from(value).toString("base64") };
 }
 
 const damaged = (): Error => new Error("it is damaged");
 
 function decodeKey(prefix: string, fields: unknown): StoredKey {
-  const { name, value, valueBase64 } = isObject(fields) ? fields : ({} as Record<string, unknown>);
+  const { name, value, valueBase64, type } = isObject(fields)
+    ? fields
+    : ({} as Record<string, unknown>);
   if (typeof name !== "string") throw damaged();
   const names = { key: Buffer.from(prefix + name), name: Buffer.from(name) };
-  if (typeof value === "string") return { ...names, value: Buffer.from(value) };
+  if (typeof value === "string")
+    return { ...names, value: Buffer.from(value), type: valueTypes.find((each) => each === type) };
   if (typeof valueBase64 === "string")
     return { ...names, value: Buffer.from(valueBase64, "base64") };
   throw damaged();

@@ -1,7 +1,7 @@
 // Combines an environment's prefixes before and after a set of changes. One change can alter other settings
 // than its own, so nothing short of this shows its effect.
 import { compareBytes, hasPrefix, latin1FromBytes } from "../../base/index.ts";
-import { type Environment, isFolder } from "../../settings/index.ts";
+import { type Environment, isFolder, isMark } from "../../settings/index.ts";
 import { textOf } from "../../values/index.ts";
 import { effectiveOf, type EffectiveSettings } from "./effective.ts";
 import type { Application } from "./list.ts";
@@ -18,7 +18,7 @@ export interface KeyChange {
 /** A change as one environment sees it. */
 export interface SettingChange extends KeyChange {
   readonly prefix: string;
-  /** Undefined if the key is not a setting, because it is a folder or has no usable name. */
+  /** Undefined if the key is not a setting, because it is a folder or a mark, or has no usable name. */
   readonly setting: { readonly name: string; readonly keyName: string } | undefined;
 }
 
@@ -34,7 +34,11 @@ function settingChangeOf(
   prefix: string,
 ): SettingChange {
   const keyName = textOf(key.subarray(Buffer.byteLength(prefix))) ?? "";
-  if (keyName === "" || (wanted !== undefined && isFolder({ key, value: wanted.value })))
+  if (
+    keyName === "" ||
+    isMark({ key, value: wanted?.value }) ||
+    (wanted !== undefined && isFolder({ key, value: wanted.value }))
+  )
     return { key, wanted, prefix, setting: undefined };
   return { key, wanted, prefix, setting: { name: settingNameOf(definition, keyName), keyName } };
 }

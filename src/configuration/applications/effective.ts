@@ -5,7 +5,8 @@ import {
   combineLayers,
   type Definition,
   type Environment,
-  isFolder,
+  settingKeysOf,
+  type ValueType,
   pathOf,
 } from "../../settings/index.ts";
 import { textOf } from "../../values/index.ts";
@@ -23,6 +24,8 @@ export interface EffectiveSetting {
   readonly prefix: string;
   readonly keyName: string;
   readonly value: Uint8Array;
+  /** The type that the key's mark names. Without one, the spelling decides. */
+  readonly type?: ValueType | undefined;
   /** 0 for a value that a previewed change would write. */
   readonly modRevision: number;
   readonly lease: bigint;
@@ -84,7 +87,7 @@ export function effectiveOf(
 ): EffectiveSettings {
   const { prefixes } = environment;
   const layers = contents.map((content) =>
-    typeof content === "string" ? [] : content.filter((stored) => !isFolder(stored)),
+    typeof content === "string" ? [] : settingKeysOf(content),
   );
   const lastUnread = contents.findLastIndex((content) => typeof content === "string");
   const entries = layers.map((layer) => entriesOf(layer, definition.separator));
@@ -92,10 +95,10 @@ export function effectiveOf(
   const settings = new Map<string, EffectiveSetting>();
   for (const { entry, first, name, layer } of combined.settings) {
     if (layer < lastUnread) continue;
-    const { key, keyName, value, modRevision, lease } = entry;
+    const { key, keyName, value, type, modRevision, lease } = entry;
     const origin = { key, prefix: prefixes[layer]!, keyName, modRevision, lease };
     const isInherited = layer < prefixes.length - 1;
-    settings.set(name, { ...origin, name, path: first.path, value, isInherited });
+    settings.set(name, { ...origin, name, path: first.path, value, type, isInherited });
   }
   return {
     environment,

@@ -44,3 +44,4 @@ export { parseSchema, type Schema } from "./schema/parse.ts";
 export { readSchema, type StoredSchema } from "./schema/read.ts";
 export { type WriteOnlyRule, writeOnlyRuleOf } from "./schema/write-only.ts";
 export { readTable, type Row, type SettingsTable } from "./table.ts";
+export { allowedTypesIn, readAllowedTypes, type Retyped, withSchemaTypes } from "./typing.ts";

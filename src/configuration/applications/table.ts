@@ -1,6 +1,6 @@
 // An application's settings by environment.
-import { equalBytes } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
+import { isSameValue } from "../../settings/index.ts";
 import type { Definition } from "../../settings/index.ts";
 import {
   type Cell,
@@ -39,7 +39,7 @@ export interface SettingsTable {
 
 export const hasSameValue = (one: Cell, other: Cell): boolean =>
   one.state === "set" && other.state === "set"
-    ? equalBytes(one.value, other.value)
+    ? isSameValue(one, other)
     : one.state === other.state;
 
 function comparisonOf(cells: readonly Cell[]): Row["comparison"] {

@@ -59,3 +59,4 @@ export {
   UnknownRevisionError,
 } from "./revision-times.ts";
 export { storedEvents, storedVersions } from "./stored-history.ts";
+export { foldMarkChanges, readMarks, StoredMarks, withMarkChanges } from "./type-marks.ts";

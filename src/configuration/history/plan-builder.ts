@@ -64,12 +64,32 @@ export class PlanBuilder {
     this.#excluded = (options.exclude ?? []).map(rangeOf);
   }
 
-  async add(asked: WantedKey, pair: Pair | undefined, isChangedSince = false): Promise<void> {
+  /** Like `add`, for a setting. If one of its `marks` changes, the key is put even with the same text. */
+  async addWithMarks(
+    asked: WantedKey,
+    pair: Pair | undefined,
+    marks: readonly Change[],
+  ): Promise<void> {
+    const count = this.changes.length;
+    await this.#add(asked, pair, { isChangedSince: false, isRetyped: marks.length > 0 });
+    if (this.changes.length > count) this.changes.push(...marks);
+  }
+
+  add(asked: WantedKey, pair: Pair | undefined, isChangedSince = false): Promise<void> {
+    return this.#add(asked, pair, { isChangedSince, isRetyped: false });
+  }
+
+  async #add(
+    asked: WantedKey,
+    pair: Pair | undefined,
+    { isChangedSince, isRetyped }: { isChangedSince: boolean; isRetyped: boolean },
+  ): Promise<void> {
+    const isForced = isRetyped && asked.value !== undefined;
     const { key, value, origin } = asked;
     const current = currentOf(pair);
     // Use the wanted lease, or else the one that the key has now.
     const lease = (value === undefined ? undefined : asked.lease) ?? current?.lease ?? 0n;
-    if (this.#skipsEqual(key, current, value && { value, lease })) return;
+    if (!isForced && this.#skipsEqual(key, current, value && { value, lease })) return;
     if (this.#isExcluded(key)) return this.leaveOut(key, "excluded");
     if (this.#isKeptRecord(key)) return this.leaveOut(key, "record");
     const askedLease = value === undefined ? 0n : (asked.lease ?? 0n);
@@ -80,7 +100,7 @@ export class PlanBuilder {
     )
       return;
     const wanted = value && { value, lease: isLeaseGone ? 0n : askedLease };
-    if (this.#skipsEqual(key, current, wanted)) return;
+    if (!isForced && this.#skipsEqual(key, current, wanted)) return;
     const endedLease = isLeaseGone ? askedLease : undefined;
     this.changes.push({ key, current, wanted, endedLease, isChangedSince, origin });
     this.#count(key.length + (value?.length ?? 0) + (current?.value.length ?? 0));

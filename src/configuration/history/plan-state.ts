@@ -1,10 +1,12 @@
 import { equalBytes, latin1FromBytes } from "../../base/index.ts";
 import { type Etcd, isPermissionDenied, type Pair, type Target } from "../../client/index.ts";
+import { markOf } from "../../settings/index.ts";
 import { keyCount, keyList } from "./notes.ts";
 import { splitKeysOf } from "./split-keys.ts";
 import { noOtherKeys, PlanBuilder, wantedAs } from "./plan-builder.ts";
 import type { Plan, PlanOptions, WantedKey } from "./plan.ts";
 import { currentRevision, rangeOf, scan, withPairs } from "./ranges.ts";
+import { readMarks, StoredMarks } from "./type-marks.ts";
 
 export interface StateOptions extends PlanOptions {
   /**
@@ -38,10 +40,18 @@ export async function planState(
   const readable = replace ?? keys[0]?.key;
   if (readable === undefined) return builder.finish(revision ?? 0);
   const at = revision ?? (await currentRevision(etcd, readable));
-  const add = async (asked: WantedKey, current: Pair | undefined): Promise<void> =>
-    options.ifAbsent === true && current !== undefined
-      ? builder.leaveOut(asked.key, "exists")
-      : builder.add(asked, current);
+  const settings = new Set(
+    keys.filter(({ type, value }) => type !== undefined || value === undefined),
+  );
+  const marks = await readMarks(etcd, [...settings], { revision, signal });
+  const add = async (asked: WantedKey, current: Pair | undefined): Promise<void> => {
+    if (options.ifAbsent === true && current !== undefined)
+      return builder.leaveOut(asked.key, "exists");
+    const own = settings.has(asked) ? marks.changesOf(asked) : [];
+    // The source has the last word on a mark that it names itself.
+    const unnamed = own.filter(({ key }) => !wanted.has(latin1FromBytes(key)));
+    return builder.addWithMarks(asked, current, unnamed);
+  };
   for await (const [asked, current] of withPairs(etcd, keys, { revision, signal }))
     await add(asked, current);
   if (replace === undefined) return builder.finish(at);
@@ -51,9 +61,13 @@ export async function planState(
       ? scan(etcd, replace, { signal })
       : [await etcd.list(replace, { revision, signal }).all()];
   for await (const pairs of pages) {
-    for (const pair of pairs)
-      if (!wanted.has(latin1FromBytes(pair.keyBytes)))
-        await add(wantedAs(pair.keyBytes, undefined), pair);
+    for (const pair of pairs) {
+      const { keyBytes: key, bytes: value } = pair;
+      const owner = markOf({ key, value })?.settingKey;
+      const isPlanned = owner !== undefined && settings.has(wanted.get(latin1FromBytes(owner))!);
+      if (!isPlanned && !wanted.has(latin1FromBytes(key)))
+        await add(wantedAs(key, undefined), pair);
+    }
   }
   if (to === undefined) return builder.finish(at);
   const splitKeys = await splitKeysOf(etcd, [rangeOf(replace)], builder, { to, at, signal });
@@ -76,9 +90,9 @@ export async function planWrites(
       throw error;
     const builder = new PlanBuilder(etcd, undefined, options);
     for (const asked of (await lastMentions(source, builder)).values())
-      await builder.add(asked, undefined);
+      await builder.addWithMarks(asked, undefined, new StoredMarks([]).changesOf(asked));
     builder.warnings.push(
-      "you do not have permission to read these keys, so their values and leases were not compared",
+      "you do not have permission to read these keys, so their values, types and leases were not compared",
     );
     return builder.finish(0);
   }

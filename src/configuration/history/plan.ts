@@ -1,11 +1,14 @@
 // A plan is plain data. Making one changes nothing, and `applyPlan` carries it out.
 import type { Target } from "../../client/index.ts";
+import type { ValueType } from "../../settings/index.ts";
 import type { Permissions } from "./permissions.ts";
 
 /** What a key holds. A `lease` of 0n means none. */
 export interface KeyState {
   readonly value: Uint8Array;
   readonly lease: bigint;
+  /** The type of a setting. Only the change of its mark stores it: see `withMarkChanges`. */
+  readonly type?: ValueType | undefined;
 }
 
 export interface StoredKeyState extends KeyState {
@@ -128,6 +131,8 @@ export interface WantedKey {
   readonly key: Uint8Array;
   /** Undefined deletes the key. */
   readonly value: Uint8Array | undefined;
+  /** The type that readers are to get. The plan adds the changes of marks that this needs. */
+  readonly type?: ValueType | undefined;
   /** 0n for none. Undefined if the source does not know; a key that has a lease now is then left out. */
   readonly lease?: bigint | undefined;
   readonly origin?: string | undefined;

@@ -38,7 +38,7 @@ export const isOneKey = ({ from, to }: KeyRange): boolean => equalBytes(keyAfter
 export const currentRevision = async (etcd: Etcd, target: Target): Promise<number> =>
   (await etcd.list(rangeOf(target).from, { keysOnly: true }).first()).revision;
 
-interface ReadOptions {
+export interface ReadOptions {
   readonly revision?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }
@@ -47,17 +47,30 @@ interface ReadOptions {
 export async function* withPairs<Item extends { readonly key: Uint8Array }>(
   etcd: Etcd,
   items: readonly Item[],
-  { revision, signal, keysOnly = false }: ReadOptions & { readonly keysOnly?: boolean },
+  options: ReadOptions & { readonly keysOnly?: boolean },
 ): AsyncGenerator<[Item, Pair | undefined]> {
+  for await (const [item, [pair]] of withRanges(etcd, items, ({ key }) => key, options))
+    yield [item, pair];
+}
+
+/** Yields each item with the pairs of its target, reading many small ranges in one request. */
+export async function* withRanges<Item>(
+  etcd: Etcd,
+  items: readonly Item[],
+  targetOf: (item: Item) => Target,
+  { revision, signal, keysOnly = false }: ReadOptions & { readonly keysOnly?: boolean },
+): AsyncGenerator<[Item, readonly Pair[]]> {
   for (let [at, size] = [0, changesMax]; at < items.length;) {
     const batch = items.slice(at, at + size);
-    const reads = etcd.txn().then(...batch.map(({ key }) => op.list(key, { revision, keysOnly })));
+    const reads = etcd
+      .txn()
+      .then(...batch.map((item) => op.list(targetOf(item), { revision, keysOnly })));
     const answer = await reads.commit({ signal }).catch((error: unknown) => {
       if (batch.length === 1 || !isTooManyOperations(error)) throw error;
     });
     if (answer === undefined) size = Math.ceil(batch.length / 2);
     else {
-      for (const [index, item] of batch.entries()) yield [item, answer.results[index]?.[0]];
+      for (const [index, item] of batch.entries()) yield [item, answer.results[index] ?? []];
       at += batch.length;
     }
   }
