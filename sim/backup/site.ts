@@ -8,8 +8,8 @@ import {
   saveSnapshot,
 } from "../../src/backup/index.ts";
 import { blockingCodec, lengthOf } from "../../src/backup/archive/compression.ts";
-import type { Retention } from "../../src/backup/archive/retention.ts";
 import { parseSchedule } from "../../src/backup/record/schedule.ts";
+import type { RetentionSetting } from "../../src/backup/record/shared-retention.ts";
 import { type ObjectStore, StorageFullError } from "../../src/backup/store/object-store.ts";
 import type { UnaryMethod, Wire } from "../../src/client/wire/index.ts";
 import { type Random, repeatableRandom, silentLog } from "../../src/io/host/index.ts";
@@ -84,7 +84,7 @@ export class Site {
   /** What the writers have logged. */
   readonly lines: string[] = [];
   /** For the writers that are started from now on. */
-  retention: Retention = { count: 0 };
+  retention: RetentionSetting = { count: 0 };
   /** Every request of a writer fails. */
   isStoreDown = false;
   /** An upload fails if the store would then have more than this many bytes. */
@@ -173,7 +173,7 @@ export class Site {
   /** Runs `quorate backup save`. */
   async save(
     cluster: Cluster,
-    retention: Retention = { count: 0 },
+    retention: RetentionSetting = { count: 0 },
     options: WriterOptions = {},
   ): Promise<void> {
     await this.until(this.startSave(cluster, options, retention));
@@ -183,7 +183,7 @@ export class Site {
   async startSave(
     cluster: Cluster,
     options: WriterOptions,
-    retention: Retention = { count: 0 },
+    retention: RetentionSetting = { count: 0 },
   ): Promise<void> {
     const { backup } = this.#machine(cluster, { ...options, isCommand: true });
     await saveSnapshot(backup, retention);

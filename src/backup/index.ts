@@ -6,7 +6,7 @@ export { Archive } from "./archive/archive.ts";
 export { authVersionOf } from "./archive/auth-image.ts";
 export { acknowledgeDataLoss } from "./acknowledge.ts";
 export { forgetTimelines, readDataLosses } from "./archive/data-loss.ts";
-export { onDemand, pointText, snapshotName, timeText } from "./archive/names.ts";
+export { onDemand, pointText, snapshotName, timelineStartMs, timeText } from "./archive/names.ts";
 export { forgetPredecessor, giveUp, recordWaiting } from "./archive/predecessor.ts";
 export type { Timeline } from "./archive/timeline.ts";
 export {

@@ -4,11 +4,11 @@ import { Archive } from "./archive/archive.ts";
 import { storeCalls } from "./archive/store-calls.ts";
 import { nodeCodec } from "./archive/compression.ts";
 import { parseKeys } from "./archive/envelope.ts";
-import type { Retention } from "./archive/retention.ts";
 import { readAge, readDuration, readLines, refuse, type Settings } from "./flag-values.ts";
 import { storeFlags } from "./flags/index.ts";
 import type { Policy } from "./record/context.ts";
 import { parseSchedule } from "./record/schedule.ts";
+import type { RetentionSetting } from "./record/shared-retention.ts";
 import { readS3Options } from "./s3-settings.ts";
 import type { FsCalls } from "./store/blocking-fs.ts";
 import { FolderStore } from "./store/folder-store.ts";
@@ -81,12 +81,14 @@ export function readPolicy(settings: Settings): Policy {
 }
 
 /** Reads how many snapshots are kept, and for how long. Throws for an invalid value. */
-export function readRetention(settings: Settings): Retention {
+export function readRetention(settings: Settings): RetentionSetting {
   const count = settings.text("snapshot-retention");
-  if (!/^\d+$/.test(count)) refuse(settings, "snapshot-retention", "a number of snapshots");
+  if (!/^\d*$/.test(count)) refuse(settings, "snapshot-retention", "a number of snapshots");
+  const ageOf = (name: string): number | undefined =>
+    /^0[dhms]?$/.test(settings.text(name).trim()) ? 0 : readAge(settings, name);
   return {
-    count: Number(count),
-    ageMs: readAge(settings, "retention-age"),
-    timelineAgeMs: readAge(settings, "timeline-retention-age"),
+    count: count === "" ? undefined : Number(count),
+    ageMs: ageOf("retention-age"),
+    timelineAgeMs: ageOf("timeline-retention-age"),
   };
 }

@@ -53,3 +53,15 @@ test("after a save next to a running backup, a restore asks only if the doctor h
     `--data-dir=${site.home}/second`,
   );
 });
+
+test("a plain save next to snapshots without a recorded retention says how much is stored", async () => {
+  await using site = new Site();
+  await using server = await ServerProcess.start({ kind: "quorate", flags: quick });
+  const save = ["backup", "save", `--endpoints=${server.endpoint}`];
+  assert.doesNotMatch(await site.run(...save), /no retention/);
+  rmSync(`${site.folder}/retention`, { recursive: true });
+  assert.match(await site.run(...save), /holds 2 saved snapshots \([\d.]+ k?B\).* no retention/);
+  await site.run(...save, "--snapshot-retention=2", "--retention-age=0");
+  assert.doesNotMatch(await site.run(...save), /no retention/);
+  assert.equal((await site.list()).flatMap(({ snapshots }) => snapshots).length, 2);
+});

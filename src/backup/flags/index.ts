@@ -53,11 +53,17 @@ export const storeFlags: readonly BackupFlag[] = [
   text("scratch-dir", "Temporary directory; needs the database's size, or twice that to restore."),
 ];
 
-/** How long backups are kept. */
+/** How long backups are kept. The backup storage records these, so they have no default of their own. */
 export const retentionFlags: readonly BackupFlag[] = [
-  text("snapshot-retention", "How many snapshots are kept; 0 keeps all.", "5"),
-  text("retention-age", "Also keep all restore points for this long, such as 720h or 30d."),
-  text("timeline-retention-age", "Delete other timelines this long after their last write."),
+  text(
+    "snapshot-retention",
+    "How many snapshots are kept; 0 keeps all. The storage remembers it, and starts with 5.",
+  ),
+  text("retention-age", "Also keep all restore points for this long, such as 30d; 0 turns it off."),
+  text(
+    "timeline-retention-age",
+    "Delete other timelines this long after their last write; 0 never does.",
+  ),
 ];
 
 /** When backups are written, and how long they are kept. */

@@ -9,6 +9,7 @@ import { LeaseTracker } from "./lease-tracker.ts";
 import type { Beginning } from "./beginning.ts";
 import { ForkError, SnapshotKeeper } from "./snapshot-keeper.ts";
 import { Pruner } from "./pruner.ts";
+import type { SharedRetention } from "./shared-retention.ts";
 import { reportFailure } from "./status.ts";
 
 const pollMs = 1000;
@@ -59,10 +60,10 @@ export class BackupSession {
   }
 
   /** Runs the session. Resolves once it has ended and everything that it received is stored. */
-  async run(): Promise<void> {
+  async run(retention: SharedRetention): Promise<void> {
     const { intervalMs } = this.#policy;
     const leases = this.#leases;
-    const pruner = new Pruner(this.#context, this.#policy.retention);
+    const pruner = new Pruner(this.#context, retention);
     const essential = [
       this.#follow(),
       this.#repeat(

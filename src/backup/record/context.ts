@@ -5,16 +5,16 @@ import type { FileImage } from "../../io/backend/index.ts";
 import type { Host, Log } from "../../io/host/index.ts";
 import type { Archive } from "../archive/archive.ts";
 import type { MemberIds } from "../archive/manifest.ts";
-import type { Retention } from "../archive/retention.ts";
 import type { Scratch } from "../scratch.ts";
 import type { Schedule } from "./schedule.ts";
+import type { RetentionSetting } from "./shared-retention.ts";
 import type { SnapshotChecks } from "./snapshot-checks.ts";
 import type { Source } from "./source.ts";
 import type { BackupStatus } from "./status.ts";
 
 export interface Policy {
   readonly schedule: Schedule;
-  readonly retention: Retention;
+  readonly retention: RetentionSetting;
   readonly intervalMs: number;
 }
 

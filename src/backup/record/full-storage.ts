@@ -7,7 +7,8 @@
 import { KeyError } from "../archive/envelope.ts";
 import { findFork } from "../archive/forks.ts";
 import { byPoint, onDemand, type Snapshot, snapshotName } from "../archive/names.ts";
-import { activeMs, type Retention, type Rules } from "../archive/retention.ts";
+import { activeMs, type Rules } from "../archive/retention.ts";
+import type { SnapshotKind } from "../archive/retention-record.ts";
 import type { Timeline } from "../archive/timeline.ts";
 import { currentFacts } from "../loss-rules.ts";
 import { hasUnmarkedLoss } from "./beginning.ts";
@@ -18,6 +19,7 @@ import { observeTimelines } from "./observe-timelines.ts";
 import { readOtherManifest } from "./other-manifest.ts";
 import { pruneSaved, pruneScheduled, pruneTimelines } from "./pruner.ts";
 import { firstIntact } from "./read-back.ts";
+import type { SharedRetention } from "./shared-retention.ts";
 import { readUploadRecord } from "./snapshots.ts";
 
 const failedPauseMs = 60_000;
@@ -25,20 +27,15 @@ const failedPauseMs = 60_000;
 const namedMax = 5;
 const manual = 'see "Full backup storage" in docs/backup.md';
 
-/** A continuous backup never removes saved snapshots, and `backup save` removes no others. */
-type SnapshotKind = "scheduled" | "saved";
-
 export class FullStorage {
   readonly #context: Context;
-  readonly #retention: Retention;
-  readonly #kind: SnapshotKind;
+  readonly #retention: SharedRetention;
   #freeing: Promise<void> | undefined;
   #pausedUntilMs = -Infinity;
 
-  constructor(context: Context, retention: Retention, kind: SnapshotKind) {
+  constructor(context: Context, retention: SharedRetention) {
     this.#context = context;
     this.#retention = retention;
-    this.#kind = kind;
   }
 
   /** Resolves when an upload is worth repeating. Concurrent calls share one attempt, and none rejects. */
@@ -50,17 +47,18 @@ export class FullStorage {
 
   async #attempt(): Promise<void> {
     const { archive, host, log, signal, source, status } = this.#context;
-    const rules = { ...this.#retention, nowMs: host.clock.wallMs() };
+    const { kind } = this.#retention;
     try {
       // A new comparison is not enough, because after a compaction it takes the loss for a gap.
       if (status.hasUnrecordedLoss) return this.#warnOfLoss();
+      const rules = { ...(await this.#retention.read(archive)), nowMs: host.clock.wallMs() };
       const ids = await archive.store.call("listTimelines");
       const { seen } = await observeTimelines(this.#context, ids, await source.members());
       const choice = chooseTimeline(seen);
       if (hasUnmarkedLoss(choice, seen.records)) return this.#warnOfLoss();
       const uploads = await removeAbandonedUploads(this.#context, seen, rules.nowMs);
       const history = ownHistory(this.#context, seen, choice);
-      const { removed, earlier } = await applyRetention(this.#context, history, rules, this.#kind);
+      const { removed, earlier } = await applyRetention(this.#context, history, rules, kind);
       if (removed + uploads.removed > 0)
         log.info("backup storage was full, so expired backups were removed first");
       else this.#warnOfNoSpace(earlier, uploads.recent);
@@ -73,9 +71,12 @@ export class FullStorage {
   #warnOfNoSpace(earlierTimelines: readonly string[], recentUploads: readonly string[]): void {
     const { host, log } = this.#context;
     this.#pausedUntilMs = host.clock.nowMs() + activeMs;
-    log.warn(`backup storage is full, and the retention removes no ${this.#kind} snapshot`, {
-      advice: `lower the retention, or add space: ${manual}`,
-    });
+    log.warn(
+      `backup storage is full, and the retention removes no ${this.#retention.kind} snapshot`,
+      {
+        advice: `lower the retention, or add space: ${manual}`,
+      },
+    );
     for (const id of earlierTimelines.slice(0, namedMax))
       log.warn("backup keeps the snapshots from before a gap in addition to its retention", {
         advice: `if the cluster has lost no data in the gap and backup verify passes, run: quorate backup delete ${id}`,

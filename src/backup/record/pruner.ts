@@ -11,7 +11,6 @@ import {
   impliesOtherObjects,
   keepsAll,
   type Pruned,
-  type Retention,
   type Rules,
   trustedNowMs,
 } from "../archive/retention.ts";
@@ -21,6 +20,7 @@ import { follows, inspectTimelines } from "../inspect.ts";
 import { forEachConcurrently, parallelRequests } from "../waiting.ts";
 import type { Context } from "./context.ts";
 import { firstIntact } from "./read-back.ts";
+import type { SharedRetention } from "./shared-retention.ts";
 
 /**
  * A task pauses this long for each object that it has listed. However large the archive is, the
@@ -33,11 +33,12 @@ const newestSnapshotsMax = 100;
 
 export class Pruner {
   readonly #context: Context;
-  readonly #retention: Retention;
+  readonly #retention: SharedRetention;
+  #hasStarted = false;
   #pausedUntilMs = 0;
   #last: { newest: Snapshot | undefined; atMs: number } | undefined;
 
-  constructor(context: Context, retention: Retention) {
+  constructor(context: Context, retention: SharedRetention) {
     this.#context = context;
     this.#retention = retention;
   }
@@ -48,13 +49,15 @@ export class Pruner {
    */
   async pruneIfDue(timeline: Timeline | undefined): Promise<void> {
     const { archive, host, log, signal } = this.#context;
+    if (!this.#hasStarted) await this.#start();
     const [atMs, newest] = [host.clock.nowMs(), timeline?.snapshots.at(-1)];
     if (timeline === undefined || atMs < this.#pausedUntilMs) return;
     if (this.#last?.newest?.timeMs === newest?.timeMs && atMs < (this.#last?.atMs ?? 0) + activeMs)
       return;
     // Set the pause first, so that storage that refuses removals is not listed again immediately.
     this.#pausedUntilMs = atMs + activeMs;
-    const rules = { ...this.#retention, nowMs: host.clock.wallMs() };
+    // Another writer may have changed the retention.
+    const rules = { ...(await this.#retention.record(archive)), nowMs: host.clock.wallMs() };
     const { listed, removed } = keepsAll(rules)
       ? { listed: 0, removed: 0 }
       : await abortable(pruneScheduled(this.#context, timeline, rules), signal!);
@@ -68,6 +71,17 @@ export class Pruner {
     this.#last = { newest, atMs };
     this.#pausedUntilMs =
       host.clock.nowMs() + (listed + archive.listed - listedBefore) * pauseMsPerObject;
+  }
+
+  /** Records the retention without waiting for a snapshot, so that other writers learn of it early. */
+  async #start(): Promise<void> {
+    const { archive, log } = this.#context;
+    await this.#retention.record(archive);
+    this.#hasStarted = true;
+    if (!this.#retention.isChosen)
+      log.info("backup keeps all snapshots, because its storage records no retention for them", {
+        advice: "to remove older ones, set --snapshot-retention",
+      });
   }
 }
 

@@ -9,6 +9,7 @@ import { Journal } from "./journal.ts";
 import { type Beginning, findBeginning } from "./beginning.ts";
 import { BackupSession } from "./backup-session.ts";
 import { LossLookout } from "./loss-lookout.ts";
+import { SharedRetention } from "./shared-retention.ts";
 import { SnapshotChecks } from "./snapshot-checks.ts";
 import { Source } from "./source.ts";
 import { reportFailure } from "./status.ts";
@@ -16,6 +17,7 @@ import { reportFailure } from "./status.ts";
 export class Recorder {
   readonly #options: BackupOptions;
   readonly #policy: Policy;
+  readonly #retention: SharedRetention;
   readonly #checks = new SnapshotChecks();
   /** After it aborts, no new session begins. */
   readonly #stopping = new AbortController();
@@ -29,6 +31,12 @@ export class Recorder {
   constructor(options: BackupOptions, policy: Policy) {
     this.#options = options;
     this.#policy = policy;
+    this.#retention = new SharedRetention({
+      kind: "scheduled",
+      setting: policy.retention,
+      isMember: options.local !== undefined,
+      log: options.log,
+    });
     options.status.isActive = true;
     options.status.intervalMs = policy.intervalMs;
     this.#running = this.#run();
@@ -85,8 +93,8 @@ export class Recorder {
         // Uploads wait for `freeSpace`, so it must end even if an object cannot be read.
         archive: options.archive.retryingBriefly(end.signal),
       };
-      const { intervalMs, retention } = this.#policy;
-      const { freeSpace } = new FullStorage(connected, retention, "scheduled");
+      const { intervalMs } = this.#policy;
+      const { freeSpace } = new FullStorage(connected, this.#retention);
       const lookout = new LossLookout(connected, this.#stopping.signal);
       const archive = options.archive.whenFull(async () => {
         // A cluster cannot lose its data while a session follows it, or while our member runs.
@@ -96,6 +104,7 @@ export class Recorder {
       });
       const context = { ...connected, archive: this.#retryingUntil(archive, end.signal) };
       const beginning = await findBeginning(context, { intervalMs });
+      this.#retention.begin(beginning.existingIds);
       end.signal.throwIfAborted();
       this.#announce(beginning, source);
       // Changes that were received are still stored after the connection has ended.
@@ -104,7 +113,7 @@ export class Recorder {
         beginning,
       );
       this.#session = new BackupSession(context, this.#policy, { journal, beginning }, end);
-      await this.#session.run();
+      await this.#session.run(this.#retention);
       end.signal.throwIfAborted();
     } finally {
       this.#session = undefined;

@@ -1,12 +1,12 @@
 // Saves a single snapshot on demand.
 import { headName, onDemand, type Snapshot } from "../archive/names.ts";
-import type { Retention } from "../archive/retention.ts";
 import { Scratch } from "../scratch.ts";
 import { StorageFullError } from "../store/object-store.ts";
 import { type BackupOptions, type Context, defaultSizes } from "./context.ts";
 import { findBeginning } from "./beginning.ts";
 import { FullStorage } from "./full-storage.ts";
 import { pruneSaved, pruneTimelines } from "./pruner.ts";
+import { type RetentionSetting, SharedRetention } from "./shared-retention.ts";
 import { SnapshotChecks } from "./snapshot-checks.ts";
 import {
   abandonUpload,
@@ -17,11 +17,17 @@ import {
 } from "./snapshots.ts";
 import { Source } from "./source.ts";
 
+export interface Saved {
+  readonly snapshot: Snapshot;
+  /** False if nobody has chosen a retention for saved snapshots, so that all were kept. */
+  readonly hasRetention: boolean;
+}
+
 /** Stores a snapshot, and applies the retention to the snapshots that were saved on demand. */
 export async function saveSnapshot(
   options: BackupOptions,
-  retention: Retention,
-): Promise<Snapshot> {
+  setting: RetentionSetting,
+): Promise<Saved> {
   using scratch = new Scratch(options.host.disk, options.scratchStem);
   await using wire = options.connect();
   const connected = {
@@ -31,18 +37,23 @@ export async function saveSnapshot(
     checks: new SnapshotChecks(),
     source: await Source.open(wire, options.timeoutMs),
   };
-  const { freeSpace } = new FullStorage(connected, retention, "saved");
+  const { log } = options;
+  const retention = new SharedRetention({ kind: "saved", setting, isMember: false, log });
+  const { freeSpace } = new FullStorage(connected, retention);
   const archive = options.archive.whenFull(freeSpace);
   const context = { ...connected, archive };
   await resumeIfItFits(context);
-  const { run } = await findBeginning(context);
+  const { run, existingIds } = await findBeginning(context);
+  retention.begin(existingIds);
+  await retention.record(archive);
   const upload = await prepareUpload(context, { run, sequence: 0, periodOf: () => onDemand });
   await storeSnapshot(context, upload);
   await archive.write(headName(upload.snapshot), []);
-  const rules = { ...retention, nowMs: options.host.clock.wallMs() };
+  // Another writer may have changed the retention during the upload.
+  const rules = { ...(await retention.read(archive)), nowMs: options.host.clock.wallMs() };
   await pruneSaved(archive, run.timeline, rules, upload.snapshot);
   await pruneTimelines(archive, run.timeline, rules);
-  return upload.snapshot;
+  return { snapshot: upload.snapshot, hasRetention: retention.isChosen };
 }
 
 /** A new snapshot may be smaller than the one that an earlier save could not finish. */

@@ -3,7 +3,9 @@ import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import {
   addBackupMetrics,
+  type Archive,
   BackupStatus,
+  onDemand,
   pointText,
   readPolicy,
   readRetention,
@@ -11,6 +13,7 @@ import {
   saveSnapshot,
   timeText,
 } from "../../../backup/index.ts";
+import { counted, humanSize } from "../../../base/index.ts";
 import type { Log } from "../../../io/host/index.ts";
 import { metricsListener, MetricsRegistry } from "../../../server/metrics/index.ts";
 import type { Call } from "../../../io/command-line/index.ts";
@@ -51,14 +54,29 @@ export const save = (call: Call): Promise<void> =>
   withWorkspace(call, "backup", async (workspace) => {
     const options = { ...workspace, ...(await clusterOf(call)), status: new BackupStatus() };
     const retention = readRetention(workspace.settings);
-    const snapshot = await saveSnapshot(options, retention);
+    const { snapshot, hasRetention } = await saveSnapshot(options, retention);
     const [{ timeline }, { revision, timeMs }] = [snapshot.run, snapshot];
     call.out(
       isJson(call)
         ? jsonLine({ timeline, revision, time: timeText(timeMs) })
         : `saved ${pointText(snapshot)} in timeline ${timeline}\n`,
     );
+    if (!hasRetention) call.err(await keptText(workspace.archive));
   });
+
+async function keptText(archive: Archive): Promise<string> {
+  const timelines = await archive.timelines({ withSizes: true, withoutChanges: true });
+  const isSaved = ({ period }: { period: number }): boolean => period === onDemand;
+  const count = timelines.flatMap(({ snapshots }) => snapshots.filter(isSaved)).length;
+  const bytes = timelines
+    .flatMap(({ objects }) => objects)
+    .filter((object) => object.kind === "snapshot" && isSaved(object))
+    .reduce((sum, object) => sum + object.bytes, 0);
+  return (
+    `${archive.location} holds ${counted(count, "saved snapshot")} (${humanSize(bytes)}), and records no retention for them. ` +
+    "All are kept until you pass --snapshot-retention\n"
+  );
+}
 
 async function serveMetrics(url: string, status: BackupStatus, log: Log): Promise<Server> {
   const [, host, port] = /^http:\/\/\[?([^/\]]+)\]?:(\d+)\/?$/i.exec(url) ?? [];

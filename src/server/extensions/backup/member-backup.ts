@@ -7,6 +7,7 @@ import {
   openStore,
   readPolicy,
   type Settings,
+  timelineStartMs,
 } from "../../../backup/index.ts";
 import { type Cancel, type Clock, every, type Log } from "../../../io/host/index.ts";
 import type { Objection } from "../autopilot/index.ts";
@@ -89,6 +90,7 @@ function probeStore(
     isRunning = true;
     void archive.store
       .call("folders")
+      .then((folders) => folders.filter((name) => timelineStartMs(name) !== undefined))
       // A folder that is not mounted looks empty. So does new storage, until the leader has written
       // to it.
       .then(

@@ -1,0 +1,95 @@
+// Decides which retention a writer applies. Several writers share the backup storage, so the storage
+// records the retention, and only an explicit setting changes it.
+import type { Log } from "../../io/host/index.ts";
+import type { Archive } from "../archive/archive.ts";
+import type { Retention } from "../archive/retention.ts";
+import {
+  type Limits,
+  limitsText,
+  readRetentionRecord,
+  replaceRetentionRecord,
+  type SnapshotKind,
+  widest,
+} from "../archive/retention-record.ts";
+
+/** What a writer's flags say. A field is undefined if its flag is not set, and an age of 0 is no age. */
+export type RetentionSetting = { readonly [Name in keyof Retention]?: number | undefined };
+
+interface Options {
+  readonly kind: SnapshotKind;
+  readonly setting: RetentionSetting;
+  readonly isMember: boolean;
+  readonly log: Log;
+}
+
+const defaultLimits: Limits = { count: 5 };
+
+export class SharedRetention {
+  readonly kind: SnapshotKind;
+  readonly #log: Log;
+  readonly #explicit: Limits;
+  /** What applies where neither a flag nor the storage sets a limit. */
+  #fallback: Limits;
+  #isRecorded = false;
+
+  constructor({ kind, setting, isMember, log }: Options) {
+    this.kind = kind;
+    this.#log = log;
+    this.#explicit = limitsOf(setting);
+    // A command cannot know what the writers of existing snapshots keep.
+    this.#fallback = isMember ? defaultLimits : {};
+  }
+
+  /** False if nobody has chosen how many snapshots to keep, so that all are kept. Valid after `record`. */
+  get isChosen(): boolean {
+    return this.#fallback.count !== undefined;
+  }
+
+  /** Tells it which timelines existed before the writer began. In empty storage, the default applies. */
+  begin(existingIds: readonly string[]): void {
+    if (existingIds.length === 0) this.#fallback = { ...defaultLimits, ...this.#fallback };
+  }
+
+  /** Returns the retention without writing, which full storage would refuse. */
+  async read(archive: Archive): Promise<Retention> {
+    return retentionOf(this.#combine((await readRetentionRecord(archive, this.kind)).limits));
+  }
+
+  /** Returns the retention, and records it if the storage has another one. */
+  async record(archive: Archive): Promise<Retention> {
+    const stored = await readRetentionRecord(archive, this.kind);
+    const limits = this.#combine(stored.limits);
+    const before = limitsText(stored.limits);
+    const after = limitsText(limits);
+    if (before !== after) {
+      await replaceRetentionRecord(archive, this.kind, stored, limits);
+      if (before !== "")
+        this.#log.info(`backup changed the retention of ${this.kind} snapshots`, { before, after });
+    }
+    this.#fallback = limits;
+    this.#isRecorded = true;
+    return retentionOf(limits);
+  }
+
+  /** A setting replaces the record once. After that it only raises it, so running writers agree on the largest. */
+  #combine(stored: Limits): Limits {
+    const known = { ...this.#fallback, ...stored };
+    return this.#isRecorded ? widest(known, this.#explicit) : { ...known, ...this.#explicit };
+  }
+}
+
+function limitsOf({ count, ageMs, timelineAgeMs }: RetentionSetting): Limits {
+  // With a count of 0, only an age that is given with it applies, and the newest snapshot always stays.
+  const countForZero = ageMs ? 1 : Infinity;
+  return {
+    ...(count !== undefined && { count: count || countForZero }),
+    ...(ageMs !== undefined && { age: ageMs }),
+    ...(timelineAgeMs !== undefined && { timelines: timelineAgeMs || Infinity }),
+  };
+}
+
+function retentionOf({ count = Infinity, age, timelines }: Limits): Retention {
+  const timelineAgeMs = timelines === Infinity ? undefined : timelines;
+  if (count === Infinity) return { count: 0, timelineAgeMs };
+  return { count, ageMs: age || undefined, timelineAgeMs };
+}
