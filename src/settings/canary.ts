@@ -2,6 +2,7 @@
 // the settings: a pointer names the request and its revision, and each machine of the group patches the
 // keys that it has read. The approval writes the same patch over the same keys, so production gets what
 // the canary got. docs/reference/requests.md describes the pointer's format.
+import * as v from "valibot";
 import { compareBytes, encodeUtf8, equalBytes, hasPrefix, latin1FromBytes } from "../base/index.ts";
 import { keyList } from "../io/text/index.ts";
 import { type EnvironmentName, folderOf } from "./application-keys.ts";
@@ -14,9 +15,7 @@ import {
   type Invalid,
   isUtcTime,
   parseRecord,
-  readBytes,
-  readRevision,
-  textLengthMax,
+  recordFields,
 } from "./request.ts";
 
 export const canariesPrefix = "_quorate/canaries/";
@@ -46,16 +45,29 @@ export const encodePointer = ({ id, revision, by, time }: CanaryPointer): Uint8A
   encodeUtf8(JSON.stringify({ version: 1, ...bytesField("request", id), revision, by, time }));
 
 /** A wrong `by` or `time` is left out, because neither decides what a machine gets. */
+const pointerShape = v.pipe(
+  v.object({
+    version: v.literal(1),
+    request: v.optional(recordFields.utf8),
+    requestBase64: v.optional(recordFields.base64),
+    revision: recordFields.revision,
+    by: v.fallback(v.optional(recordFields.text), undefined),
+    time: v.fallback(v.optional(v.pipe(v.string(), v.check(isUtcTime))), undefined),
+  }),
+  v.check(
+    ({ request, requestBase64 }) => (request === undefined) !== (requestBase64 === undefined),
+    'it needs either a text in "request" or base64 in "requestBase64"',
+  ),
+  v.transform((fields): CanaryPointer => ({
+    id: (fields.request ?? fields.requestBase64)!,
+    revision: fields.revision,
+    by: fields.by,
+    time: fields.time,
+  })),
+);
+
 export const parsePointer = (bytes: Uint8Array): CanaryPointer | Invalid =>
-  parseRecord(bytes, (fields) => {
-    const { by, time } = fields;
-    return {
-      id: readBytes(fields, "request", "it"),
-      revision: readRevision(fields, "revision"),
-      by: typeof by === "string" && by.length <= textLengthMax ? by : undefined,
-      time: typeof time === "string" && isUtcTime(time) ? time : undefined,
-    };
-  });
+  parseRecord(bytes, pointerShape);
 
 /** The request that a pointer names, and its keys, at one revision. */
 interface CanaryFacts {

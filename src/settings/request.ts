@@ -1,11 +1,18 @@
 // The stored form of requests and decisions, which docs/reference/requests.md describes. It is a released
 // format: a later release may add a field that this one can safely ignore, and otherwise needs a new version.
+import * as v from "valibot";
 import { textOf } from "../io/text/index.ts";
+import { type Invalid, isObject, jsonOf } from "./stored-json.ts";
 
-const version = 1;
+export type { Invalid };
+
 export const textLengthMax = 1000;
-/** etcd allows 128 operations in a transaction, and an approval also deletes the request and writes the decision. */
-export const keysMax = 126;
+export const keysMax = 10_000;
+/** Version 2 differs only in this limit. A reader of version 1 cannot apply more changes at once. */
+const version1KeysMax = 126;
+
+const versionOf = (changes: readonly unknown[]): 1 | 2 =>
+  changes.length <= version1KeysMax ? 1 : 2;
 
 /** Who did something, when and why, according to the writer of the key. */
 export interface Statement {
@@ -41,11 +48,6 @@ export interface Decision extends Statement {
   readonly request?: DecidedRequest | undefined;
 }
 
-/** Why a value is not a valid record. The text quotes nothing from the value. */
-export interface Invalid {
-  readonly problem: string;
-}
-
 export function bytesField(name: string, bytes: Uint8Array): Record<string, string> {
   const text = textOf(bytes);
   if (text !== undefined) return { [name]: text };
@@ -68,6 +70,7 @@ export function encodeRequest({
     ...keyFields(change),
     ...(change.value === undefined ? { delete: true } : bytesField("value", change.value)),
   }));
+  const version = versionOf(changes);
   return Buffer.from(
     JSON.stringify({ version, by, time, reason, overridesSchema, changes: listed }),
   );
@@ -83,7 +86,7 @@ export function encodeDecision({
   changes,
 }: Decision): Uint8Array {
   const fields = {
-    version,
+    version: versionOf(changes),
     outcome,
     by,
     time,
@@ -95,111 +98,161 @@ export function encodeDecision({
   return Buffer.from(JSON.stringify(fields));
 }
 
-type Fields = Readonly<Record<string, unknown>>;
-
-class FormatError extends Error {}
-
-function fieldsOf(value: unknown, what: string): Fields {
-  if (typeof value === "object" && value !== null && !Array.isArray(value)) return value as Fields;
-  throw new FormatError(`${what} is not a JSON object`);
-}
-
-function readText(fields: Fields, name: string): string {
-  const text = fields[name];
-  if (typeof text === "string" && text.length <= textLengthMax) return text;
-  throw new FormatError(`"${name}" is not a text of at most ${textLengthMax} characters`);
-}
-
-export function readRevision(fields: Fields, name: string): number {
-  const revision = fields[name];
-  if (typeof revision === "number" && Number.isSafeInteger(revision) && revision >= 0)
-    return revision;
-  throw new FormatError(`"${name}" is not a revision`);
-}
-
-export function readBytes(fields: Fields, name: string, subject = "a change"): Uint8Array {
-  const text = fields[name];
-  const base64 = fields[`${name}Base64`];
-  if (typeof text === "string" && base64 === undefined) return Buffer.from(text);
-  if (typeof base64 === "string" && text === undefined) {
-    const bytes = Buffer.from(base64, "base64");
-    if (bytes.toString("base64") === base64) return bytes;
-  }
-  throw new FormatError(`${subject} needs either a text in "${name}" or base64 in "${name}Base64"`);
-}
-
 export const isUtcTime = (time: string): boolean =>
   /^\d{4}-\d\d-\d\dT[\d:.]+Z$/.test(time) && !Number.isNaN(Date.parse(time));
 
-function readStatement(fields: Fields): Statement {
-  const time = readText(fields, "time");
-  if (!isUtcTime(time)) throw new FormatError('"time" is not a time in UTC');
-  return {
-    by: readText(fields, "by"),
-    time,
-    reason: readText(fields, "reason"),
-    ...(fields["overridesSchema"] === true && { overridesSchema: true }),
-  };
-}
+const isBase64 = (text: string): boolean => Buffer.from(text, "base64").toString("base64") === text;
 
-function readChanges({ changes }: Fields): Fields[] {
-  if (!Array.isArray(changes) || changes.length > keysMax)
-    throw new FormatError(`"changes" is not a list of at most ${keysMax} changes`);
-  return changes.map((change) => fieldsOf(change, "a change"));
-}
+const text = v.pipe(v.string(), v.maxLength(textLengthMax));
+const revision = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
+const utf8 = v.pipe(
+  v.string(),
+  v.transform((value): Uint8Array => Buffer.from(value)),
+);
+const base64 = v.pipe(
+  v.string(),
+  v.check(isBase64),
+  v.transform((value): Uint8Array => Buffer.from(value, "base64")),
+);
 
-const readKey = (change: Fields): ReplacedKey => ({
-  key: readBytes(change, "key"),
-  replaces: readRevision(change, "replaces"),
+/** The parts of a record's shape. Bytes are in a field `NAME` as `utf8`, or in `NAMEBase64` as `base64`. */
+export const recordFields = { text, revision, utf8, base64 };
+
+const hasOne = (...values: readonly unknown[]): boolean =>
+  values.filter((value) => value !== undefined).length === 1;
+
+const needsBytes = (name: string): string =>
+  `a change needs either a text in "${name}" or base64 in "${name}Base64"`;
+
+const statementEntries = {
+  time: v.pipe(text, v.check(isUtcTime)),
+  by: text,
+  reason: text,
+  overridesSchema: v.optional(v.unknown()),
+};
+
+const statementOf = ({
+  by,
+  time,
+  reason,
+  overridesSchema,
+}: Omit<Statement, "overridesSchema"> & { readonly overridesSchema?: unknown }): Statement => ({
+  by,
+  time,
+  reason,
+  ...(overridesSchema === true && { overridesSchema }),
 });
 
+const keyEntries = { key: v.optional(utf8), keyBase64: v.optional(base64), replaces: revision };
+
+const decidedChange = v.pipe(
+  v.object(keyEntries),
+  v.check(({ key, keyBase64 }) => hasOne(key, keyBase64), needsBytes("key")),
+  v.transform(({ key, keyBase64, replaces }) => ({ key: (key ?? keyBase64)!, replaces })),
+);
+
 /** A deletion is explicit, so that a misspelt field cannot delete a key. */
-function readValue(change: Fields): Uint8Array | undefined {
-  if (change["delete"] !== true) return readBytes(change, "value");
-  if ("value" in change || "valueBase64" in change) throw new FormatError("a deletion has a value");
-  return undefined;
+const requestedChange = v.pipe(
+  v.object({
+    ...keyEntries,
+    value: v.optional(utf8),
+    valueBase64: v.optional(base64),
+    delete: v.optional(v.unknown()),
+  }),
+  v.check(({ key, keyBase64 }) => hasOne(key, keyBase64), needsBytes("key")),
+  v.check(
+    (change) => change.delete === true || hasOne(change.value, change.valueBase64),
+    needsBytes("value"),
+  ),
+  v.check(
+    (change) => change.delete !== true || (change.value ?? change.valueBase64) === undefined,
+    "a deletion has a value",
+  ),
+  v.transform(({ key, keyBase64, replaces, value, valueBase64 }) => ({
+    key: (key ?? keyBase64)!,
+    replaces,
+    value: value ?? valueBase64,
+  })),
+);
+
+/** The length is checked before the items. */
+const listOf = <Item extends v.GenericSchema>(item: Item) =>
+  v.pipe(v.array(v.unknown()), v.maxLength(keysMax), v.array(item));
+
+const version = v.picklist([1, 2]);
+const fitsVersion = (record: { version: number; changes: readonly unknown[] }): boolean =>
+  record.version >= versionOf(record.changes);
+const needsVersion2 = `it has more than ${version1KeysMax} changes, which needs version 2`;
+
+const requestShape = v.pipe(
+  v.object({ version, ...statementEntries, changes: listOf(requestedChange) }),
+  v.check((record) => fitsVersion(record), needsVersion2),
+  v.transform((record): ChangeRequest => ({ ...statementOf(record), changes: record.changes })),
+);
+
+const decidedRequest = v.pipe(
+  v.object({ ...statementEntries, revision, author: v.optional(text) }),
+  v.transform((record): DecidedRequest => ({
+    ...statementOf(record),
+    revision: record.revision,
+    author: record.author,
+  })),
+);
+
+const decisionShape = v.pipe(
+  v.object({
+    version,
+    outcome: v.picklist(["applied", "rejected"]),
+    ...statementEntries,
+    changes: listOf(decidedChange),
+    request: v.optional(decidedRequest),
+  }),
+  v.check((record) => fitsVersion(record), needsVersion2),
+  v.transform(({ outcome, changes, request, ...statement }): Decision => ({
+    ...statementOf(statement),
+    outcome,
+    changes,
+    request,
+  })),
+);
+
+const shortText = `a text of at most ${textLengthMax} characters`;
+const expected: Readonly<Record<string, string>> = {
+  by: shortText,
+  reason: shortText,
+  author: shortText,
+  time: "a time in UTC",
+  outcome: '"applied" or "rejected"',
+  changes: `a list of at most ${keysMax} changes`,
+  request: "valid",
+  revision: "a revision",
+  replaces: "a revision",
+  key: "a text",
+  value: "a text",
+};
+
+/** The library's own messages quote the value, so only those of our checks of a whole object are used. */
+function problemOf({ type, path, message }: v.BaseIssue<unknown>): string {
+  const field = path?.at(-1)?.key;
+  if (field === "version")
+    return "its format has an unknown version, so it may need a later release";
+  if (typeof field === "string") return `"${field}" is not ${expected[field] ?? "base64"}`;
+  return type === "check" ? message : "a change is not a JSON object";
 }
 
 export function parseRecord<Parsed>(
   bytes: Uint8Array,
-  read: (fields: Fields) => Parsed,
+  shape: v.GenericSchema<unknown, Parsed>,
 ): Parsed | Invalid {
-  try {
-    const fields = fieldsOf(JSON.parse(textOf(bytes) ?? ""), "its value");
-    if (fields["version"] === version) return read(fields);
-    return { problem: `its format is not version ${version}, so it may need a later release` };
-  } catch (error) {
-    if (error instanceof SyntaxError) return { problem: "its value is not JSON" };
-    if (error instanceof FormatError) return { problem: error.message };
-    throw error;
-  }
+  const json = jsonOf(textOf(bytes) ?? "");
+  if (json === undefined) return { problem: "its value is not JSON" };
+  if (!isObject(json)) return { problem: "its value is not a JSON object" };
+  const result = v.safeParse(shape, json, { abortEarly: true });
+  return result.success ? result.output : { problem: problemOf(result.issues[0]) };
 }
 
 export const parseRequest = (bytes: Uint8Array): ChangeRequest | Invalid =>
-  parseRecord(bytes, (fields) => ({
-    ...readStatement(fields),
-    changes: readChanges(fields).map((change) => ({
-      ...readKey(change),
-      value: readValue(change),
-    })),
-  }));
-
-const readDecidedRequest = (fields: Fields): DecidedRequest => ({
-  ...readStatement(fields),
-  revision: readRevision(fields, "revision"),
-  author: "author" in fields ? readText(fields, "author") : undefined,
-});
+  parseRecord(bytes, requestShape);
 
 export const parseDecision = (bytes: Uint8Array): Decision | Invalid =>
-  parseRecord(bytes, (fields): Decision => {
-    const { outcome, request } = fields;
-    if (outcome !== "applied" && outcome !== "rejected")
-      throw new FormatError('"outcome" is neither "applied" nor "rejected"');
-    return {
-      ...readStatement(fields),
-      outcome,
-      changes: readChanges(fields).map(readKey),
-      request:
-        request === undefined ? undefined : readDecidedRequest(fieldsOf(request, '"request"')),
-    };
-  });
+  parseRecord(bytes, decisionShape);

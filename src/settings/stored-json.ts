@@ -1,6 +1,10 @@
 // Reads the JSON object in a key that a script has stored.
 import { textOf } from "../io/text/index.ts";
-import type { Invalid } from "./request.ts";
+
+/** Why a value is not valid. The text quotes nothing from the value. */
+export interface Invalid {
+  readonly problem: string;
+}
 
 export type Fields = Readonly<Record<string, unknown>>;
 

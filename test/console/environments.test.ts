@@ -89,9 +89,9 @@ for (const kind of ["quorate", "etcd"] as const) {
   });
 }
 
-test("128 keys are promoted, and more, or more bytes than one undo takes, are refused first", async () => {
+test("more than 128 keys are promoted at once, and more bytes than one undo takes are refused first", async () => {
   await using cluster = await start("quorate");
-  const { etcd, putAll, compare, preview, promote, state } = cluster;
+  const { etcd, putAll, compare, preview, promote } = cluster;
   const names = Array.from({ length: 128 }, (_, at) => `many/${at}`);
   await etcd
     .txn()
@@ -101,16 +101,11 @@ test("128 keys are promoted, and more, or more bytes than one undo takes, are re
     [(await compare()).items.length, (await compare({ start: 128 })).items.length],
     [128, 4],
   );
-  const tooMany = { names: [...names, "added"] };
-  assert.match(
-    (await preview(tooMany)).warnings.join(),
-    /^cannot fit 129 keys into one transaction/,
-  );
-  await assert.rejects(promote(tooMany), /nothing was promoted/);
-  assert.deepEqual(await state(), production);
-  await promote({ names });
+  await promote({ names: [...names, "added"] });
+  const promoted = await etcd.list({ prefix: "prod/many/" }).all();
+  assert.equal(promoted[0]?.modRevision, (await etcd.get("prod/added"))?.modRevision);
   assert.equal(await etcd.count({ prefix: "prod/many/" }), 128);
-  await putAll("prod/", { changed: "x".repeat(600_000), own: "x".repeat(600_000) });
+  await putAll("prod/", { changed: "x".repeat(800_000), own: "x".repeat(800_000) });
   assert.ok((await preview({ names: ["changed", "own"] })).isRefused);
 });
 

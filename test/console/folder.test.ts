@@ -161,10 +161,9 @@ async function refusals({ signIn, write, state }: Office): Promise<void> {
     save(["prod/cart/last", "prod/pay/a"], "2"),
     /not let you write prod\/pay\/a/,
   );
-  await assert.rejects(save([...keys, "prod/cart/last"], "2"), /128 keys, and you have edited 129/);
-  await assert.rejects(save(keys.slice(0, 2), "x".repeat(600_000)), /1 MiB of new values/);
+  await assert.rejects(save(keys.slice(0, 2), "x".repeat(800_000)), /1.5 MiB with either the new/);
   assert.deepEqual(await state(), before);
-  await save(keys, "2");
+  await save([...keys, "prod/cart/last"], "2");
   await save(["prod/cart/last"], "x".repeat(1_200_000));
 }
 

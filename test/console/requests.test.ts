@@ -370,7 +370,8 @@ async function keepsBackslashes({ command, newestChange }: Team): Promise<void> 
 async function pages({ write, releaser, request, review, root }: Team): Promise<void> {
   const numbered = (prefix: string, length: number) =>
     Object.fromEntries(Array.from({ length }, (_, at) => [prefix + at, "v"]));
-  await write(numbered("staging/", 125));
+  await write(numbered("staging/", 100));
+  await write(numbered("staging/more", 99));
   await write(numbered(`${requests}prod/`, 25));
   const id = await request("--all");
   const list = (cursor?: object) =>
@@ -379,9 +380,9 @@ async function pages({ write, releaser, request, review, root }: Team): Promise<
   const ids = [...first.items, ...(await list(first.next)).items].map((item) => item.id);
   assert.deepEqual([ids[0], ids.length, new Set(ids).size], [id, 26, 26]);
   const plan = await review(id);
-  assert.equal((Reflect.get(plan, "edits") as unknown[]).length, 126);
+  assert.equal(Reflect.get(plan, "count"), 200);
   await plan.confirm();
-  assert.equal(await root.count({ prefix: "prod/" }), 127);
+  assert.equal(await root.count({ prefix: "prod/" }), 201);
   const keys: string[] = [];
   let cursor: string | undefined;
   do {

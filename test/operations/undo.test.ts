@@ -182,19 +182,22 @@ test("undo takes back a whole transaction, and names the rest of one that it spl
   assert.match(await refusalOf(etcd, "undo", "now"), /requires a revision/);
 });
 
-test("a busy key is named, and keeps no other transaction from being made", async (etcd) => {
+/** With these values, a transaction holds 155 keys. */
+const long = (word: string): string => word.padEnd(10_000, ".");
+
+test("a busy key stops one transaction, but not a plan of several", async (etcd) => {
   const keys = numbered("busy/", 300);
-  const to = await putAll(etcd, keys, "good");
+  const to = await putAll(etcd, keys, long("good"));
   await putAll(etcd, keys, "bad");
-  const small = await planRevert(etcd, { prefix: "busy/015" }, { to });
+  const whole = await planRevert(etcd, { from: "busy/0010", to: "busy/0160" }, { to });
   const large = await planRevert(etcd, { prefix: "busy/" }, { to });
   await etcd.put("busy/0150", "newer");
-  assert.deepEqual((await applyPlan(etcd, small)).done, []);
+  assert.deepEqual((await applyPlan(etcd, whole)).done, []);
   const report = await applyPlan(etcd, large);
   assert.deepEqual(reportNotes(report), [
     "another client changed 1 key in the meantime: busy/0150",
   ]);
-  assert.equal(await countOf(etcd, "busy/", "good"), 299);
+  assert.equal(await countOf(etcd, "busy/", long("good")), 299);
   assert.equal(
     await outputOf(etcd, "revert", "busy/", "--prefix", "--to", to, "--exclude", "busy/01*"),
     "",
@@ -253,10 +256,11 @@ test("undo and undelete say what they did not take back", async (etcd) => {
 });
 
 test("an import names repeated keys, and the revision that takes all of it back", async (etcd) => {
-  const records = numbered("many/", 200).map((key) => ({ key, value: "1" }));
+  const records = numbered("many/", 200).map((key) => ({ key, value: long("1") }));
   const file = fileOf([...records, records[0]!, { key: "many/0001", value: "2" }]);
   const { err } = await quorate(etcd, "import", file);
   assert.match(err, /several values were given for 1 key, so the last value is used: many\/0001\n/);
+  assert.match(err, /this requires 2 transactions/);
   const [, to = ""] = /created 2 revisions.* to revision (\d+)\n/.exec(err) ?? [];
   await outputOf(etcd, "revert", "many/", "--prefix", "--to", to);
   assert.equal(await etcd.count({ prefix: "many/" }), 0);
@@ -352,48 +356,54 @@ void testOnce(
       fileOf(numbered("k", 300).map((key) => ({ key, value: "x".repeat(bytes) })));
     assert.match(await refusalOf(etcd, "import", fileWith(10_000)), /of the quota is free/);
     assert.equal(await etcd.count({ prefix: "k" }), 0);
-    await outputOf(etcd, "import", fileWith(1000));
+    const { status, err } = await quorate(etcd, "import", fileWith(1000));
+    assert.equal(status, 0);
+    assert.match(err, /^this does not pass as one transaction.*\nthis created \d+ revisions/);
     assert.equal(await etcd.count({ prefix: "k" }), 300);
   },
 );
 
-void testOnce("a refusal leaves a report, and a user who may only write can import", async () => {
-  await using server = await startTestEtcd({ flags: { "bcrypt-cost": 4 } });
-  await using etcd = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
-  for (const name of ["root", "ann"]) {
-    await etcd.auth.addUser(name, "secret");
-    await etcd.auth.addRole(name);
-    await etcd.auth.grantRole(name, name);
-  }
-  await etcd.auth.allow("ann", "write", { prefix: "a" });
-  await etcd.auth.allow("ann", "readwrite", { prefix: "own/" });
-  const { revision } = await etcd.put("own/a", "1");
-  await etcd.put("own/a", "2");
-  await etcd.auth.enable();
-  const file = fileOf([...numbered("a", 128), "b"].map((key) => ({ key, value: "1" })));
-  assert.match(
-    await refusalOf(etcd, "import", file, "--user=ann:secret"),
-    /not compared[^]*128 keys put\n.*permission denied\n1 key not yet changed: b\nhint: ask for permission/,
-  );
-  const dryRun = await quorate(etcd, "import", file, "--user=ann:secret", "--dry-run");
-  assert.match(dryRun.err, /do not let you write b\n/);
-  for (const line of ["render own/ x/ --format=env", "promote own/ x/ a", "diff x/ own/"])
+void testOnce(
+  "a forbidden key stops an import at once, and a user who may only write can import",
+  async () => {
+    await using server = await startTestEtcd({ flags: { "bcrypt-cost": 4 } });
+    await using etcd = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
+    for (const name of ["root", "ann"]) {
+      await etcd.auth.addUser(name, "secret");
+      await etcd.auth.addRole(name);
+      await etcd.auth.grantRole(name, name);
+    }
+    await etcd.auth.allow("ann", "write", { prefix: "a" });
+    await etcd.auth.allow("ann", "readwrite", { prefix: "own/" });
+    const { revision } = await etcd.put("own/a", "1");
+    await etcd.put("own/a", "2");
+    await etcd.auth.enable();
+    const file = fileOf([...numbered("a", 128), "b"].map((key) => ({ key, value: "1" })));
     assert.match(
-      await refusalOf(etcd, ...line.split(" "), "--user=ann:secret"),
-      /permission denied.*read all of x\//,
+      await refusalOf(etcd, "import", file, "--user=ann:secret"),
+      /not compared[^]*nothing was changed, because your roles do not let you write b\n/,
     );
-  const { err } = await quorate(etcd, "revert", "own/a", "--to", revision, "--user=ann:secret");
-  assert.match(err, /could not check whether .* other keys[^]*1 key changed/);
-  assert.match(
-    await refusalOf(etcd, "undo", revision, "--user=ann:secret"),
-    /permission denied\n.*quorate undo \d+ PREFIX/,
-  );
-});
+    await outputOf(etcd, "import", file, "--user=ann:secret", "--exclude=b");
+    const dryRun = await quorate(etcd, "import", file, "--user=ann:secret", "--dry-run");
+    assert.match(dryRun.err, /do not let you write b\n/);
+    for (const line of ["render own/ x/ --format=env", "promote own/ x/ a", "diff x/ own/"])
+      assert.match(
+        await refusalOf(etcd, ...line.split(" "), "--user=ann:secret"),
+        /permission denied.*read all of x\//,
+      );
+    const { err } = await quorate(etcd, "revert", "own/a", "--to", revision, "--user=ann:secret");
+    assert.match(err, /could not check whether .* other keys[^]*1 key changed/);
+    assert.match(
+      await refusalOf(etcd, "undo", revision, "--user=ann:secret"),
+      /permission denied\n.*quorate undo \d+ PREFIX/,
+    );
+  },
+);
 
 onEach("a transaction without an answer is reported as uncertain", async (stage) => {
   await using proxy = await FaultyProxy.to(stage.server.endpoint);
   const keys = numbered("lost/", 300);
-  const to = await putAll(stage.connect(), keys, "good");
+  const to = await putAll(stage.connect(), keys, "x".repeat(12_150));
   await putAll(stage.connect(), keys, "bad");
   const plan = await planRevert(stage.connect(), { prefix: "lost/" }, { to });
   const etcd = stage.connect({ endpoints: proxy.endpoint });
@@ -414,7 +424,7 @@ void testOnce("Ctrl-C leaves a report, and a closed pipe does not stop the work"
   await using etcd = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
   const keys = numbered("m/", 3000);
   const to = await putAll(etcd, keys, "good");
-  await putAll(etcd, keys, "bad".repeat(60));
+  await putAll(etcd, keys, "bad".repeat(600));
   const start = () =>
     spawn(join(projectRoot, "bin/quorate"), [
       "revert",
@@ -439,7 +449,7 @@ void testOnce("Ctrl-C leaves a report, and a closed pipe does not stop the work"
     err,
     new RegExp(`${done} keys changed\nError: stopped by SIGINT\n${3000 - done} keys not yet`),
   );
-  assert.equal(out.split("\n").length - 1, done);
+  assert.equal(out.match(/^put /gm)?.length, done);
 
   const piped = start();
   piped.stdout.destroy();

@@ -2,7 +2,7 @@ import { Code, type Etcd, EtcdError } from "../../client/index.ts";
 import { OperationError } from "../../connection/index.ts";
 import { splitText } from "./notes.ts";
 import type { Change, Plan, Report } from "./plan.ts";
-import { batchesOf, isTooLarge, isTooManyOperations } from "./batches.ts";
+import { batchesOf, flatOperationsMax, isTooLarge, isTooManyOperations } from "./batches.ts";
 import { tryCommit, writeOf } from "./guarded-write.ts";
 import { checkLimits } from "./limits.ts";
 import { tooLargeError } from "./refusals.ts";
@@ -18,7 +18,12 @@ export interface ApplyOptions {
   readonly signal?: AbortSignal | undefined;
   /** Called after each transaction with the changes that it made. */
   readonly onProgress?: ((changes: readonly Change[]) => void) | undefined;
+  /** Called before the first write if a plan of one transaction turns out to need several. */
+  readonly onSplit?: (() => void) | undefined;
 }
+
+/** After so many conflicts, a plan that skips changed keys continues in smaller transactions. */
+const wholeAttemptsMax = 3;
 
 /** After an error with one of these codes, the transaction was certainly not applied. */
 const refusalCodes = new Set<number>([
@@ -48,6 +53,15 @@ export async function applyPlan(
   const [done, conflicts, revisions]: [Change[], Change[], number[]] = [[], [], []];
   let uncertain: readonly Change[] = [];
   let error: Error | undefined;
+  let conflictCount = 0;
+  let isWhole = queue.length === 1;
+  const split = (): void => {
+    if (isWhole) options.onSplit?.();
+    isWhole = false;
+    const batch = queue[0]!;
+    const half = Math.ceil(batch.length / 2);
+    queue.splice(0, 1, batch.slice(0, half), batch.slice(half));
+  };
   try {
     if (plan.splitKeys.length > 0) throw new OperationError(splitText(plan)!);
     await checkLimits(etcd, plan);
@@ -62,18 +76,19 @@ export async function applyPlan(
           throw isTooLarge(failure) ? tooLargeError(batch[0]!, failure) : failure;
         },
       );
-      if (outcome === "split") {
-        const half = Math.ceil(batch.length / 2);
-        queue.splice(0, 1, batch.slice(0, half), batch.slice(half));
-      } else if (typeof outcome === "number") {
+      if (outcome === "split") split();
+      else if (typeof outcome === "number") {
         done.push(...queue.shift()!);
         revisions.push(outcome);
         options.onProgress?.(batch);
       } else {
         conflicts.push(...outcome);
-        const rest = batch.filter((change) => !outcome.includes(change));
+        const changed = new Set(outcome);
+        const rest = batch.filter((change) => !changed.has(change));
         queue.splice(0, 1, ...(rest.length > 0 ? [rest] : []));
         if (onConflict === "stop") break;
+        // Among thousands of busy keys, another one changes during every attempt.
+        if (++conflictCount >= wholeAttemptsMax && rest.length > flatOperationsMax) split();
       }
     }
   } catch (failure) {
@@ -92,5 +107,6 @@ async function write(
   const writes = batch.map(writeOf);
   const outcome = await tryCommit(etcd, { writes }, options);
   if ("revision" in outcome) return outcome.revision;
-  return batch.filter((_, at) => outcome.changed.includes(writes[at]!));
+  const changed = new Set(outcome.changed);
+  return batch.filter((_, at) => changed.has(writes[at]!));
 }

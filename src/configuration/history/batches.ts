@@ -4,32 +4,70 @@ import { errors } from "../../core/errors/index.ts";
 
 interface Write {
   readonly key: Uint8Array;
-  readonly wanted: { readonly value: Uint8Array } | undefined;
+  readonly current?: { readonly value: Uint8Array } | undefined;
+  readonly wanted: { readonly value: Uint8Array; readonly lease?: bigint } | undefined;
 }
 
-/** The default of --max-txn-ops. */
-export const changesMax = 128;
-/** Well below the default of --max-request-bytes. A larger change gets a transaction of its own. */
-const bytesMax = 1024 * 1024;
+/** The default of --max-txn-ops. A transaction with more operations is nested. */
+export const flatOperationsMax = 128;
+/** The operations of one nested transaction. Three such levels stay well below --max-txn-ops. */
+export const groupLengthMax = 32;
+/** A member serves no other write while it applies a transaction. */
+export const changesMax = 10_000;
+/** The default of --max-request-bytes, less room for the user's name and the request's own fields. */
+const bytesMax = (1536 - 8) * 1024;
+/** The most that tags, lengths and a revision add to a small change. */
+const framingBytes = 30;
+const leaseBytes = 11;
 
-/** Estimates a change's size. Its key appears three times: in the condition and in both branches. */
-export const requestBytesOf = ({ key, wanted }: Write): number =>
-  3 * key.length + (wanted?.value.length ?? 0);
+interface Size {
+  readonly count: number;
+  readonly keyBytes: number;
+  readonly valueBytes: number;
+  readonly replacedBytes: number;
+}
+
+const noSize: Size = { count: 0, keyBytes: 0, valueBytes: 0, replacedBytes: 0 };
+
+const add = (size: Size, { key, current, wanted }: Write): Size => ({
+  count: size.count + 1,
+  keyBytes: size.keyBytes + key.length,
+  valueBytes: size.valueBytes + (wanted?.value.length ?? 0) + (wanted?.lease ? leaseBytes : 0),
+  replacedBytes: size.replacedBytes + (current?.value.length ?? 0),
+});
+
+/** A key is in its condition and its write. The other branch reads every key, or one of each nested group. */
+function bytesOf({ count, keyBytes, valueBytes }: Size): number {
+  const readShare = count <= flatOperationsMax ? 1 : 1 / groupLengthMax;
+  return (2 + readShare) * keyBytes + valueBytes + count * framingBytes;
+}
+
+function fits(size: Size): boolean {
+  if (size.count > changesMax) return false;
+  if (size.count > 1 && bytesOf(size) > bytesMax) return false;
+  // A watcher gets the whole revision in one response, with the replaced values.
+  return size.count <= flatOperationsMax || size.replacedBytes <= bytesMax;
+}
+
+/** Estimates the size of a request with only this change. */
+export const requestBytesOf = (change: Write): number => bytesOf(add(noSize, change));
+
+/** Whether a server with default limits takes these changes at once. One change is left to the server. */
+export const fitsOneTransaction = (changes: readonly Write[]): boolean =>
+  fits(changes.reduce(add, noSize));
 
 /** The transactions for a server with default limits. */
 export function* batchesOf<Change extends Write>(changes: readonly Change[]): Generator<Change[]> {
-  let batch: Change[] = [];
-  let bytes = 0;
-  for (const change of changes) {
-    const size = requestBytesOf(change);
-    if (batch.length === changesMax || (batch.length > 0 && bytes + size > bytesMax)) {
-      yield batch;
-      [batch, bytes] = [[], 0];
-    }
-    batch.push(change);
-    bytes += size;
+  let start = 0;
+  let size = noSize;
+  for (const [at, change] of changes.entries()) {
+    size = add(size, change);
+    if (fits(size)) continue;
+    yield changes.slice(start, at);
+    start = at;
+    size = add(noSize, change);
   }
-  if (batch.length > 0) yield batch;
+  if (changes.length > 0) yield changes.slice(start);
 }
 
 export const isTooManyOperations = (error: unknown): boolean =>

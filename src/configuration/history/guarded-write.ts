@@ -1,18 +1,13 @@
 // The guarded transaction, through which undo, import, promotion, requests and the console's table write.
 //
 // It compares each key's modification revision with the one that the user reviewed, and writes everything or
-// nothing. If a comparison fails, the other branch reads the same keys. That happens at the same revision, so
-// the keys that differ there are exactly those that stopped the write.
-import { type Etcd, op, when } from "../../client/index.ts";
-import { isTooLarge, isTooManyOperations } from "./batches.ts";
+// nothing.
+import { type Etcd, op, type Operation, when } from "../../client/index.ts";
+import { flatOperationsMax, isTooLarge, isTooManyOperations } from "./batches.ts";
+import { type Guard, isFailedGuard, nest } from "./nested-txn.ts";
 import type { Change } from "./plan.ts";
+import { withPairs } from "./ranges.ts";
 import { changedKeysError, explainDeniedWrite, serverLimitError } from "./refusals.ts";
-
-export interface Guard {
-  readonly key: Uint8Array;
-  /** The modification revision that the key must have, or 0 if it must be absent. */
-  readonly replaces: number;
-}
 
 export interface Write extends Guard {
   /** Undefined deletes the key. */
@@ -44,30 +39,74 @@ function operationOf({ key, value, lease }: Write) {
   return op.put(key, value, lease === "keep" ? { keepLease: true } : { lease });
 }
 
+const conditionOf = ({ key, replaces }: Guard) => when.modRevision(key, "=", replaces);
+
+interface Request {
+  readonly operations: readonly Operation<unknown>[];
+  readonly guards: readonly Guard[];
+  /** The guards and the padding. */
+  readonly conditions: readonly Guard[];
+}
+
+/** The other branch reads the keys at the same revision, so those that differ there stopped the write. */
+async function sendFlat(etcd: Etcd, { operations, guards, conditions }: Request): Promise<Outcome> {
+  const response = await etcd
+    .txn()
+    .if(...conditions.map(conditionOf))
+    .then(...operations)
+    .else(...guards.map(({ key }) => op.list(key, { keysOnly: true })))
+    .commit();
+  if (response.succeeded) return { revision: response.revision };
+  const changed = guards.filter(
+    ({ replaces }, at) => (response.results[at]?.[0]?.modRevision ?? 0) !== replaces,
+  );
+  return { changed };
+}
+
+async function readChanged(etcd: Etcd, guards: readonly Guard[]): Promise<Guard[]> {
+  const changed: Guard[] = [];
+  for await (const [guard, pair] of withPairs(etcd, guards, { keysOnly: true }))
+    if ((pair?.modRevision ?? 0) !== guard.replaces) changed.push(guard);
+  return changed;
+}
+
+/** A refusal names no key, and makes Go's etcd log the whole request. So the keys are read before and after. */
+async function sendNested(
+  etcd: Etcd,
+  { operations, guards, conditions }: Request,
+): Promise<Outcome> {
+  const changed = await readChanged(etcd, guards);
+  if (changed.length > 0) return { changed };
+  try {
+    const response = await etcd
+      .txn()
+      // The client recognizes a guarded write by its outer conditions.
+      .if(...guards.slice(0, 1).map(conditionOf))
+      .then(...nest(operations, conditions))
+      .commit();
+    if (response.succeeded) return { revision: response.revision };
+  } catch (error) {
+    if (!isFailedGuard(error)) throw error;
+  }
+  return { changed: await readChanged(etcd, guards) };
+}
+
 /**
  * Sends the transaction once, for a caller that handles conflicts and the client's errors itself. With
  * `overwrites`, the written keys are not compared.
  */
 export async function tryCommit(
   etcd: Etcd,
-  { writes, guards = [], padding }: Transaction,
+  { writes, guards: others = [], padding }: Transaction,
   { overwrites } = { overwrites: false },
 ): Promise<Outcome> {
-  const guarded = overwrites ? guards : [...writes, ...guards];
-  const conditions = guarded.map(({ key, replaces }) => when.modRevision(key, "=", replaces));
-  if (padding !== undefined) conditions.push(when.modRevision(padding, "=", 0));
-  const response = await etcd
-    .txn()
-    .if(...conditions)
-    .then(...writes.map(operationOf))
-    .else(...guarded.map(({ key }) => op.list(key, { keysOnly: true })))
-    .commit();
-  if (response.succeeded) return { revision: response.revision };
-  const changed = guarded.filter(
-    ({ replaces }, at) => (response.results[at]?.[0]?.modRevision ?? 0) !== replaces,
-  );
+  const guards = overwrites ? others : [...writes, ...others];
+  const conditions = padding === undefined ? guards : [...guards, { key: padding, replaces: 0 }];
+  const isFlat = Math.max(writes.length, conditions.length) <= flatOperationsMax;
+  const request = { operations: writes.map(operationOf), guards, conditions };
+  const outcome = await (isFlat ? sendFlat : sendNested)(etcd, request);
   // A caller that retries without the changed keys would loop forever if there were none.
-  return { changed: changed.length > 0 ? changed : guarded };
+  return "changed" in outcome && outcome.changed.length === 0 ? { changed: guards } : outcome;
 }
 
 /**

@@ -8,7 +8,13 @@ export { changedKeysError, RefusedWrite, whyTooLarge } from "./refusals.ts";
 export { checkLimits } from "./limits.ts";
 export type { Change, KeyState, Plan, PlanOptions, Report, WantedKey } from "./plan.ts";
 export { contains, isOneKey, type KeyRange, rangeOf, scan, withPairs } from "./ranges.ts";
-export { batchesOf, changesMax, isTooLarge } from "./batches.ts";
+export {
+  batchesOf,
+  changesMax,
+  fitsOneTransaction,
+  flatOperationsMax,
+  isTooLarge,
+} from "./batches.ts";
 export { covers, historyOf, intersect, listRanges, type RangeSet, unionOf } from "./range-sets.ts";
 export {
   allKeys,

@@ -8,7 +8,7 @@ import {
   prefixEnd,
 } from "../../base/index.ts";
 import { type Etcd, isCompacted, op, type Pair, type Target } from "../../client/index.ts";
-import { changesMax, isTooManyOperations } from "./batches.ts";
+import { flatOperationsMax, isTooManyOperations } from "./batches.ts";
 
 /** From `from` up to, not including, `to`, which may be the open end. */
 export interface KeyRange {
@@ -60,7 +60,7 @@ export async function* withRanges<Item>(
   targetOf: (item: Item) => Target,
   { revision, signal, keysOnly = false }: ReadOptions & { readonly keysOnly?: boolean },
 ): AsyncGenerator<[Item, readonly Pair[]]> {
-  for (let [at, size] = [0, changesMax]; at < items.length;) {
+  for (let [at, size] = [0, flatOperationsMax]; at < items.length;) {
     const batch = items.slice(at, at + size);
     const reads = etcd
       .txn()

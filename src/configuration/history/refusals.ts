@@ -2,7 +2,7 @@
 import { humanSize } from "../../base/index.ts";
 import { explainDenied, OperationError } from "../../connection/index.ts";
 import { escapeBytes } from "../../values/index.ts";
-import { batchesOf } from "./batches.ts";
+import { fitsOneTransaction } from "./batches.ts";
 import { keyCount, keyList, namedKeysMax } from "./notes.ts";
 import type { Change } from "./plan.ts";
 import { isRecordKey } from "./record-keys.ts";
@@ -19,7 +19,7 @@ export class RefusedWrite extends OperationError {
   }
 }
 
-/** Enough for every key of a transaction. The deletion of a range can have more. */
+/** A longer list is cut short like any other. */
 const changedKeysShownMax = 128;
 
 export function changedKeysError(keys: Keys): RefusedWrite {
@@ -55,11 +55,14 @@ export function explainDeniedWrite(keys: Keys, error: unknown): never {
 
 /** Undefined if the changes fit into one transaction, and their undo does too. */
 export function whyTooLarge(changes: readonly Change[]): string | undefined {
-  const undoing = changes.map((change) => ({ ...change, wanted: change.current }));
-  if ([changes, undoing].every((each) => [...batchesOf(each)].length <= 1)) return undefined;
+  const undoing = changes.map(({ key, current, wanted }) => ({
+    key,
+    current: wanted,
+    wanted: current,
+  }));
+  if (fitsOneTransaction(changes) && fitsOneTransaction(undoing)) return undefined;
   return (
-    `cannot fit ${keyCount(changes.length)} into one transaction, ` +
-    "which is limited to 128 keys, " +
-    "1 MiB of new values and 1 MiB of replaced values. Choose fewer keys"
+    `cannot fit ${keyCount(changes.length)} into one transaction, which is limited to 10,000 keys, ` +
+    "and to 1.5 MiB with either the new or the replaced values. Choose fewer keys"
   );
 }

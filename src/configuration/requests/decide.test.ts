@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Change } from "../history/index.ts";
-import { newId, parseRequest, targetOf } from "../../settings/index.ts";
+import { newId, parseDecision, parseRequest, targetOf } from "../../settings/index.ts";
 import { planApproval, planRejection, planRequest, type RequestFacts, reviewOf } from "./decide.ts";
 
 const bytes = (text: string): Buffer => Buffer.from(text, "latin1");
@@ -84,7 +84,7 @@ test("an invalid request cannot be approved, but can be rejected", () => {
     [review({ changes: [put, put] }), /twice/],
     [review({ changes: [] }), /no key/],
     [review({ changes: [null] }), /not a JSON object/],
-    [review({ version: 2 }), /later release/],
+    [review({ version: 3 }), /later release/],
     [review({ time: "soon" }), /not a time/],
     [review({ reason: {} }), /not a text/],
   ] as const;
@@ -95,14 +95,30 @@ test("an invalid request cannot be approved, but can be rejected", () => {
 });
 
 test("a request needs a reason, and must fit into one transaction", () => {
-  const many = Array.from({ length: 127 }, (_, at) => changeOf(`prod/${at}`, "v"));
-  assert.throws(() => planRequest(id, many, statement), /at most 126/);
+  const many = Array.from({ length: 10_001 }, (_, at) => changeOf(`prod/${at}`, "v"));
+  assert.throws(() => planRequest(id, many, statement), /at most 10000/);
   assert.throws(
     () => planRequest(id, [changeOf("prod/a", "v".repeat(1 << 20))], statement),
     /1 MiB/,
   );
   for (const reason of [" ", "x".repeat(1001)])
-    assert.throws(() => planRequest(id, many.slice(1), { ...statement, reason }), /reason/);
+    assert.throws(() => planRequest(id, many.slice(0, 1), { ...statement, reason }), /reason/);
+});
+
+test("only a request or decision with more than 126 changes has version 2", () => {
+  for (const [length, version] of [
+    [126, 1],
+    [127, 2],
+  ] as const) {
+    const changes = Array.from({ length }, (_, at) => changeOf(`prod/${at}`, "v"));
+    const stored = JSON.parse(text(planRequest(id, changes, statement).writes[0]!.value));
+    assert.equal(stored.version, version);
+    const facts = { current: changes.map(() => current) };
+    const decision = planApproval(review(stored, facts), statement).writes.at(-1)!.value!;
+    assert.equal(JSON.parse(text(decision)).version, version);
+    assert.equal("problem" in parseDecision(decision), false);
+    assert.equal(review({ ...stored, version: 1 }, facts).refusal !== undefined, version === 2);
+  }
 });
 
 test("the target is the deepest folder of all keys", () => {

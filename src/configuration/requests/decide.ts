@@ -56,7 +56,8 @@ export function whyUnrecordable(changes: readonly Change[]): string | undefined 
   if (leased.length > 0) return `it changes keys with a lease: ${keyList(leased)}`;
   if (changes.length > keysMax)
     return `it changes ${changes.length} keys, and at most ${keysMax} fit into one transaction with their record`;
-  if (whyTooLarge(changes) !== undefined) return "it has more than 1 MiB of new or replaced values";
+  if (whyTooLarge(changes) !== undefined)
+    return "it has more than 1.5 MiB of keys with their new or replaced values";
   return whyOutside(changes, commonTarget(changes));
 }
 

@@ -1,6 +1,6 @@
 // Reads and writes of keys, as commands to copy.
 import { id64Hex, id64Signed, isOpenEnd, quoteBytes } from "../../base/index.ts";
-import { isOneKey, type KeyRange } from "../../configuration/history/index.ts";
+import { flatOperationsMax, isOneKey, type KeyRange } from "../../configuration/history/index.ts";
 import { bytesLiteral, type Commands, commandsOf, type Recipe } from "../../values/index.ts";
 import { type Context, prefixOf } from "./context.ts";
 
@@ -107,7 +107,7 @@ export function writesRecipe(writes: readonly Write[]): Recipe | undefined {
     (sum, { key, value }) => sum + 2 * key.length + (value?.length ?? 0),
     0,
   );
-  if (bytes > commandBytesMax) return undefined;
+  if (bytes > commandBytesMax || writes.length > flatOperationsMax) return undefined;
   const forms = writes.map(writeForms);
   const guards = writes.map(({ key, modRevision }) => `mod(${quoteBytes(key)}) = "${modRevision}"`);
   const compare = writes.map(({ key, modRevision }) => ({

@@ -87,6 +87,8 @@ export async function runPlan(
   const report = await applyPlan(etcd, plan, {
     onConflict: call.flags.bool("force") ? "overwrite" : options.onConflict,
     signal: trap?.signal,
+    onSplit: () =>
+      call.err("this does not pass as one transaction, so clients may see intermediate states\n"),
     onProgress: isQuiet || isJson(call) ? undefined : (changes) => call.out(linesOf(call, changes)),
   });
   if (isJson(call)) call.out(jsonLine({ ...planJson(call, plan, report), ...options.json }));

@@ -3,9 +3,10 @@
 import {
   applyPlan,
   type ApplyOptions,
-  batchesOf,
   type Change,
   checkLimits,
+  fitsOneTransaction,
+  flatOperationsMax,
   hiddenHistory,
   keyCount,
   keyList,
@@ -43,7 +44,7 @@ export interface PlanArguments {
   readonly includeLeased?: boolean;
   readonly includeExpired?: boolean;
   readonly partial?: boolean;
-  /** A plan of several transactions skips the keys that changed after the preview, instead of being refused. */
+  /** A large plan skips the keys that changed after the preview, instead of being refused. */
   readonly skipsChanged?: boolean;
 }
 
@@ -199,9 +200,9 @@ export async function actionPlanOf(
       warning: split && `This option ${partialText(plan)}.`,
     });
   const { changes, leftOut } = plan;
-  const transactionCount = [...batchesOf(changes)].length;
+  const isSmall = changes.length <= flatOperationsMax && fitsOneTransaction(changes);
   // Without this option, one busy key would block a large revert for ever.
-  const maySkip = transactionCount > 1 && onConflict !== "stop";
+  const maySkip = !isSmall && onConflict !== "stop";
   if (maySkip)
     options.push({
       name: "skipsChanged",
@@ -227,8 +228,8 @@ export async function actionPlanOf(
     options,
     isRefused: split !== undefined,
     leftOut: leftOut.length > namedKeysMax ? leftOut.map(({ key }) => escapeBytes(key)) : undefined,
-    recipe: split === undefined && transactionCount === 1 ? recipeOf(changes) : undefined,
-    run: () => applyWithProgress(context, plan, onConflict),
+    recipe: split === undefined && isSmall && changes.length > 0 ? recipeOf(changes) : undefined,
+    run: () => applyWithProgress(context, plan, skips ? "skip" : onConflict),
   };
 }
 

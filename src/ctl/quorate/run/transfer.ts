@@ -63,8 +63,7 @@ export const importKeys = (call: Call): Promise<number | void> =>
     const overwritten = plan.changes.filter(({ current }) => current !== undefined);
     if (call.flags.bool("dry-run") && overwritten.length > 0)
       call.err(`this would overwrite ${keyCount(overwritten.length)}: ${keyList(overwritten)}\n`);
-    if (call.flags.bool("dry-run"))
-      checkWritable(call, plan, await readPermissions(etcd, await userNameOf(settings)));
+    checkWritable(call, plan, await readPermissions(etcd, await userNameOf(settings)));
     const status = await runPlan(call, etcd, plan, {
       // An import sets the file's values, even if a key has changed meanwhile.
       onConflict: ifAbsent ? "skip" : "overwrite",
