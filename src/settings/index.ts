@@ -153,3 +153,4 @@ export {
   valueTypes,
 } from "./typed-values.ts";
 export { isList, isTypedValue, whyText } from "./value-types.ts";
+export { surplusItems } from "./surplus-items.ts";

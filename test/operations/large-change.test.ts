@@ -103,6 +103,20 @@ async function skipsBusyKeys(etcd: Etcd): Promise<void> {
   assert.ok(report.done.length > 100, "the busy keys do not stop the others");
 }
 
+test("a change that is split keeps each key with its type mark", () => {
+  const wanted = { value: Buffer.alloc(0), lease: 0n };
+  const keys = keysOf("a/", 6001);
+  const marks = keys.slice(1).map((key) => Buffer.from(`${String(key)}~string/`));
+  const batches = [...batchesOf([...keys, ...marks].map((key) => ({ key, wanted })))];
+  assert.deepEqual(
+    batches.map((batch) => [batch.length, String(batch.at(-1)?.key)]),
+    [
+      [9999, "a/04999~string/"],
+      [2002, "a/06000~string/"],
+    ],
+  );
+});
+
 for (const kind of bothKinds)
   test(`${kind}: a large change is written whole or not at all, for a user who is not root`, async (t) => {
     await using server = await ServerProcess.start({ kind, flags: [cheapPasswords] });

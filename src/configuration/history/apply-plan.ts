@@ -2,7 +2,13 @@ import { Code, type Etcd, EtcdError } from "../../client/index.ts";
 import { OperationError } from "../../connection/index.ts";
 import { splitText } from "./notes.ts";
 import type { Change, Plan, Report } from "./plan.ts";
-import { batchesOf, flatOperationsMax, isTooLarge, isTooManyOperations } from "./batches.ts";
+import {
+  batchesOf,
+  flatOperationsMax,
+  isTooLarge,
+  isTooManyOperations,
+  unitsOf,
+} from "./batches.ts";
 import { tryCommit, writeOf } from "./guarded-write.ts";
 import { checkLimits } from "./limits.ts";
 import { tooLargeError } from "./refusals.ts";
@@ -58,9 +64,9 @@ export async function applyPlan(
   const split = (): void => {
     if (isWhole) options.onSplit?.();
     isWhole = false;
-    const batch = queue[0]!;
-    const half = Math.ceil(batch.length / 2);
-    queue.splice(0, 1, batch.slice(0, half), batch.slice(half));
+    const units = unitsOf(queue[0]!);
+    const half = Math.ceil(units.length / 2);
+    queue.splice(0, 1, units.slice(0, half).flat(), units.slice(half).flat());
   };
   try {
     if (plan.splitKeys.length > 0) throw new OperationError(splitText(plan)!);
@@ -70,7 +76,7 @@ export async function applyPlan(
       const batch = queue[0]!;
       const outcome = await write(etcd, batch, { overwrites: onConflict === "overwrite" }).catch(
         (failure: unknown) => {
-          if (batch.length > 1 && (isTooManyOperations(failure) || isTooLarge(failure)))
+          if (unitsOf(batch).length > 1 && (isTooManyOperations(failure) || isTooLarge(failure)))
             return "split" as const;
           if (!isRefusal(failure)) uncertain = queue.shift()!;
           throw isTooLarge(failure) ? tooLargeError(batch[0]!, failure) : failure;
@@ -108,5 +114,8 @@ async function write(
   const outcome = await tryCommit(etcd, { writes }, options);
   if ("revision" in outcome) return outcome.revision;
   const changed = new Set(outcome.changed);
-  return batch.filter((_, at) => changed.has(writes[at]!));
+  const conflicts = new Set(batch.filter((_, at) => changed.has(writes[at]!)));
+  return unitsOf(batch)
+    .filter((unit) => unit.some((change) => conflicts.has(change)))
+    .flat();
 }

@@ -1,6 +1,8 @@
 // Splits changes into transactions that a server accepts.
+import { latin1FromBytes } from "../../base/index.ts";
 import { EtcdError } from "../../client/index.ts";
 import { errors } from "../../core/errors/index.ts";
+import { markOf } from "../../settings/index.ts";
 
 interface Write {
   readonly key: Uint8Array;
@@ -56,18 +58,30 @@ export const requestBytesOf = (change: Write): number => bytesOf(add(noSize, cha
 export const fitsOneTransaction = (changes: readonly Write[]): boolean =>
   fits(changes.reduce(add, noSize));
 
+/** Groups each key with its type marks, which must never be written apart. */
+export function unitsOf<Change extends Write>(changes: readonly Change[]): Change[][] {
+  const units = new Map<string, Change[]>();
+  for (const change of changes) {
+    const name = latin1FromBytes(markOf({ key: change.key })?.settingKey ?? change.key);
+    units.set(name, [...(units.get(name) ?? []), change]);
+  }
+  return [...units.values()];
+}
+
 /** The transactions for a server with default limits. */
 export function* batchesOf<Change extends Write>(changes: readonly Change[]): Generator<Change[]> {
-  let start = 0;
+  let batch: Change[] = [];
   let size = noSize;
-  for (const [at, change] of changes.entries()) {
-    size = add(size, change);
-    if (fits(size)) continue;
-    yield changes.slice(start, at);
-    start = at;
-    size = add(noSize, change);
+  for (const unit of unitsOf(changes)) {
+    size = unit.reduce(add, size);
+    if (batch.length > 0 && !fits(size)) {
+      yield batch;
+      batch = [];
+      size = unit.reduce(add, noSize);
+    }
+    batch.push(...unit);
   }
-  if (changes.length > 0) yield changes.slice(start);
+  if (batch.length > 0) yield batch;
 }
 
 export const isTooManyOperations = (error: unknown): boolean =>
