@@ -1,6 +1,7 @@
 // Browser steps for operators. They run in order on one server, and the last one enables authentication.
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
+import type { Route } from "playwright-core";
 import { connect, op } from "../../src/client/index.ts";
 import { waitMsMax } from "../wait-limit.ts";
 import type { StepContext } from "./keys.steps.ts";
@@ -118,7 +119,7 @@ async function signIn({ page, etcd, go }: StepContext): Promise<void> {
   await field(page, "User").fill("mailer");
   await field(page, "Password").fill("wrong");
   await press(button(page, "Sign in"));
-  await sees(dialog(page), "invalid user ID or password");
+  await sees(dialog(page), "Incorrect user name or password");
   await confirm(page, "Sign in", { Password: "first" });
   await button(page, "/mail/ 1").waitFor();
   assert.equal(await page.locator("button.entry").count(), 1);
@@ -134,10 +135,30 @@ async function signIn({ page, etcd, go }: StepContext): Promise<void> {
   assert.equal((await root.get("/mail/sender"))!.text, "draft");
   await press(link(page, "Access"));
   await sees(page, "Your roles do not allow this");
-  assert.equal(
-    await page.evaluate("localStorage.length + sessionStorage.length + document.cookie.length"),
-    0,
+  await page.reload();
+  await sees(page, "Signed in as mailer");
+  assert.match(
+    await page.evaluate("JSON.stringify([localStorage, sessionStorage, document.cookie])"),
+    /^\[\{\},\{"login":"[0-9a-f]{64}"\},""\]$/,
   );
+
+  // The next user gets neither the dialog nor the save that waits for a sign-in.
+  await go("keys", { key: "/mail/sender" });
+  await press(button(page, "Edit"));
+  await retype(page, "begun by mailer");
+  await sees(dialog(page).locator(".added"), "begun by mailer");
+  const held = Promise.withResolvers<Route>();
+  await page.route("**/api/run", held.resolve, { times: 1 });
+  await press(button(dialog(page), "Save"));
+  const save = await held.promise;
+  await root.auth.changePassword("mailer", "third");
+  await Promise.all([page.waitForResponse("**/api/run"), save.continue()]);
+  await sees(page, "Your session has expired");
+  page.once("dialog", (question) => void question.accept());
+  await confirm(page, "Sign in", { User: "root", Password: "secret" });
+  await sees(page, "Signed in as root");
+  assert.equal(await page.locator("dialog").count(), 0);
+  assert.equal((await root.get("/mail/sender"))!.text, "draft");
 }
 
 export const operatorSteps = {
@@ -146,5 +167,5 @@ export const operatorSteps = {
   "charts show the member's metrics": charts,
   "traffic shows who calls, with prefixes as text": traffic,
   "users and roles are made, and the page tells who may write a key": access,
-  "a user sees only their keys, and an expired token loses no draft": signIn,
+  "an ended login keeps its draft for the same user, and leaves nothing to the next": signIn,
 };

@@ -130,9 +130,6 @@ async function pagesThroughBothParts({ signIn, write, revision }: Office): Promi
     keys,
   );
   await assert.rejects(paths("tree", { prefix: "other/", separator: "/" }), /roles do not allow/);
-  const scope = { from: "live/pay/", to: "live/pay0" };
-  const { answer } = await visitor.first("tree", { prefix: "", separator: "/" }, { scope });
-  assert.partialDeepStrictEqual(answer, { items: [{ count: 60 }] });
 }
 
 async function listsWholeTransactions({ signIn, write, revision }: Office): Promise<void> {

@@ -122,18 +122,18 @@ test("a member's console tells who made a change, but only to a user who may rea
   await etcd.auth.grantRole("root", "root");
   await etcd.auth.enable();
   const [root, guest] = await Promise.all(
-    ["root", "guest"].map((user) => etcd.auth.authenticate(user, "secret")),
+    ["root", "guest"].map((user) => ask<string>(own, "signIn", { name: user, password: "secret" })),
   );
   const args = { key: "audited", text: "", encoding: "text", lease: "", modRevision: 0 };
-  await ask(own, "run", { action: "put", args }, { token: root });
-  const { modRevision } = await ask<{ modRevision: number }>(own, "value", args, { token: root });
-  const authorFor = async (token?: string) =>
+  await ask(own, "run", { action: "put", args }, { login: root });
+  const { modRevision } = await ask<{ modRevision: number }>(own, "value", args, { login: root });
+  const authorFor = async (login?: string) =>
     (
       await ask<{ byRevision: Record<number, Author> }>(
         own,
         "authors",
         { revisions: [modRevision] },
-        { token },
+        { login },
       )
     ).byRevision[modRevision];
   assert.equal((await until("the line in the audit log", () => authorFor(root))).user, "root");

@@ -202,6 +202,9 @@ test("quorate serve offers the console, and etcd only with its flag", async () =
       scopes: [],
       isReadOnly: false,
       showsAuthors: false,
+      readsEverything: true,
+      isSignedIn: false,
+      isShared: false,
     });
   }
 });

@@ -176,20 +176,13 @@ function callArguments(store: Store): Record<keyof Calls, object[]> {
 }
 
 /** All that the requests of one call show, with the files behind their links. It stops at the secret. */
-async function shownBy(
-  visitor: Visitor,
-  name: string,
-  requests: object[],
-  more: object = {},
-): Promise<string> {
+async function shownBy(visitor: Visitor, name: string, requests: object[]): Promise<string> {
   let shown = "";
   for (const args of requests) {
     if (shown.includes(secret)) break;
     // A slow search answers several times.
     const line = JSON.stringify(
-      await (name === "changes"
-        ? allOf(visitor.lines(name, args, more))
-        : visitor.first(name, args, more)),
+      await (name === "changes" ? allOf(visitor.lines(name, args)) : visitor.first(name, args)),
     );
     const link = /download\/[\w-]+/.exec(line)?.[0];
     // The server breaks a download off if etcd refuses it.
@@ -282,18 +275,14 @@ for (const kind of sampledKinds) {
         (await root.get("dev/db", { revision }))?.text,
       ];
       const before = await closed();
-      const scopes = [undefined, { from: "dev/", to: "dev0" }];
-      const users = await Promise.all(scopes.map(() => visitor().signIn("dev")));
-      const [dev] = users as [Visitor];
+      const dev = await visitor().signIn("dev");
       for (const name of ["metrics", "compareMembers", "authors", "largest"] as const)
         assert.ok((await dev.first(name, table[name][0])).failure, name);
       assert.deepEqual((await dev.ask<{ tables: [] }[]>("traffic", { by: "all" }))[0]!.tables, []);
       const link = await admin.ask<string>("valueAsFile", { key: closedKey });
       assert.deepEqual([(await dev.get(link)).status, (await admin.get(link)).text], [404, secret]);
-      for (const [name, requests] of routes) {
-        const shown = users.map((user, at) => shownBy(user, name, requests, { scope: scopes[at] }));
-        assert.doesNotMatch((await Promise.all(shown)).join(), new RegExp(secret), name);
-      }
+      for (const [name, requests] of routes)
+        assert.doesNotMatch(await shownBy(dev, name, requests), new RegExp(secret), name);
       assert.deepEqual(await closed(), before);
       assert.ok((await dev.first("identity")).failure?.needsSignIn, "the last route signed out");
     });

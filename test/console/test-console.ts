@@ -68,7 +68,9 @@ export async function runQuorate(
 
 interface CallOptions {
   readonly timeZone?: string;
-  readonly token?: string | undefined;
+  /** What `signIn` returned. */
+  readonly login?: string | undefined;
+  readonly user?: string;
 }
 
 /** Makes a call as the page does, and yields each answer as it comes. */
@@ -76,12 +78,12 @@ export async function* answers<Answer>(
   url: string,
   name: string,
   args: object = {},
-  { timeZone, token = "" }: CallOptions = {},
+  { timeZone, login = "", user }: CallOptions = {},
 ): AsyncGenerator<Answer> {
   const response = await fetch(`${url}api/${name}`, {
     method: "POST",
-    headers: { origin: new URL(url).origin, authorization: token },
-    body: JSON.stringify({ args, timeZone }),
+    headers: { origin: new URL(url).origin, "quorate-login": login },
+    body: JSON.stringify({ args, timeZone, user }),
   });
   // Unlike readline, this does not take U+2028 in a value for the end of a line.
   let rest = "";

@@ -1,7 +1,7 @@
 // Calls to the console's server.
-import { signal } from "@preact/signals";
 import type { Calls, Failure } from "../server/index.ts";
 import { host } from "./host.ts";
+import { askToSignIn, loginId, pageUser, signIns } from "./session.ts";
 
 export type CallName = keyof Calls;
 export type Arguments<Name extends CallName> =
@@ -21,15 +21,10 @@ async function post(
   signal: AbortSignal | null,
   { isPoll }: CallKind,
 ): Promise<Response> {
-  const { user = "", token = "" } = (name === "signIn" ? undefined : login.peek()) ?? {};
-  const body = JSON.stringify({ args, user, timeZone, isPoll });
+  const { name: user, isSignedIn = false } = pageUser.peek() ?? {};
+  const body = JSON.stringify({ args, user: isSignedIn ? user : undefined, timeZone, isPoll });
   const response = await host
-    .post(`api/${name}`, {
-      // Even an empty header would replace the browser's credentials for a proxy with basic authentication.
-      headers: token === "" ? {} : { authorization: token },
-      body,
-      signal,
-    })
+    .post(`api/${name}`, { headers: { "quorate-login": loginId.get() }, body, signal })
     .catch(() => {
       throw new Error("The console server is not responding. Is it still running?");
     });
@@ -64,8 +59,8 @@ async function* linesOf(response: Response): AsyncGenerator<string> {
 }
 
 /**
- * Yields the responses of a call. If etcd rejects the token, this waits for the user to sign in,
- * and then repeats the call.
+ * Yields the responses of a call. If the login has ended, this waits for the page's user to sign in
+ * again, and then repeats the call.
  */
 export async function* stream<Name extends CallName>(
   name: Name,
@@ -73,7 +68,7 @@ export async function* stream<Name extends CallName>(
   signal: AbortSignal | null = null,
   kind: CallKind = {},
 ): AsyncGenerator<Answer<Name>> {
-  const usedLogin = login.peek();
+  const signInsBefore = signIns.peek();
   let hasAnswered = false;
   for await (const line of linesOf(await post(name, args, signal, kind))) {
     const { answer, failure } = JSON.parse(line) as { answer: Answer<Name>; failure?: Failure };
@@ -81,7 +76,7 @@ export async function* stream<Name extends CallName>(
       if (failure.needsSignIn && name === "signOut") return yield answer;
       if (!failure.needsSignIn || hasAnswered || name === "signIn")
         throw new Error(failure.message);
-      if (login.peek() === usedLogin) await askToSignIn();
+      if (signIns.peek() === signInsBefore) await askToSignIn();
       return yield* stream(name, args, signal);
     }
     hasAnswered = true;
@@ -101,22 +96,4 @@ export async function call<Name extends CallName>(
 
 export const download = (link: string): void => host.download(link);
 
-/** The page's user. The token lives in this module's memory and nowhere else. A shared console uses a cookie. */
-export const login = signal<{ readonly user: string; readonly token: string } | undefined>();
-
 export const timeZone = new Intl.DateTimeFormat().resolvedOptions().timeZone;
-
-/**
- * Whether the console is read-only, and whether it shows authors to this user. The server enforces
- * both.
- */
-export const isReadOnly = signal(false);
-export const showsAuthors = signal(false);
-
-/** Set while calls wait for the user to sign in. */
-export const signInRequest = signal<PromiseWithResolvers<void> | undefined>();
-
-function askToSignIn(): Promise<void> {
-  signInRequest.value ??= Promise.withResolvers();
-  return signInRequest.value.promise;
-}

@@ -1,13 +1,14 @@
 // The frame around the views.
-import { useEffect, useRef } from "preact/hooks";
-import { type Answer, isReadOnly, login, showsAuthors } from "./api.ts";
+import { useEffect } from "preact/hooks";
+import type { Answer } from "./api.ts";
+import { identity, isReadOnly, useIdentity } from "./identity.ts";
 import { host } from "./host.ts";
 import { type Loaded, useCall } from "./loading.ts";
 import { ActionDialog } from "./components/action-dialog.tsx";
 import { counted, Icon, Pending } from "./components/basics.tsx";
 import { Toast } from "./components/toast.tsx";
 import { useWaitingCount } from "./components/waiting.tsx";
-import { isRoot, readsEverything, rights } from "./rights.ts";
+import { isRoot, readsEverything } from "./rights.ts";
 import { isStart, startView, viewName } from "./route.ts";
 import { Access } from "./views/access.tsx";
 import { Applications, DeclareOffer } from "./views/applications/list.tsx";
@@ -46,54 +47,28 @@ const views = [
 /** Only links lead to this view, so it is not in the navigation. */
 const deliveryView = { name: "delivery", title: "Delivery", View: DeliveryView };
 
-function isOfferedView(name: string, shared: Answer<"identity">["shared"]): boolean {
-  if (shared === undefined) return true;
+function isOfferedView(name: string): boolean {
+  if (identity.value?.isShared !== true) return true;
   // etcd lists leases only for a user who may read the keys of all of them.
-  if (name === "charts" || name === "leases") return shared.readsEverything;
+  if (name === "charts" || name === "leases") return readsEverything.value;
   return isRoot() || (name !== "access" && name !== "traffic");
 }
 
 export const App = () => (
   <>
-    <Frame key={login.value?.user} />
+    <Frame />
     <ActionDialog />
     <SignIn />
     <Toast />
   </>
 );
 
-/**
- * Polls for changes to the user's roles. During an outage it keeps the last response, so that the
- * current view stays open.
- */
-function useIdentity(isAnswering: boolean): Loaded<Answer<"identity">> {
-  const loaded = useCall(
-    "identity",
-    {},
-    { version: isAnswering, everyMs: 10_000, pollsWhile: ({ user }) => user !== "" },
-  );
-  const last = useRef(loaded.data);
-  if (loaded.data?.areRolesUnknown !== true) last.current = loaded.data ?? last.current;
-  else last.current ??= loaded.data;
-  return { ...loaded, data: last.current };
-}
-
 function Frame() {
   const cluster = useCall("cluster", {}, { everyMs: 3000 });
-  const identity = useIdentity(cluster.error === undefined);
-  const { user = "", scopes = [] } = identity.data ?? {};
+  const identityCall = useIdentity(cluster.error === undefined);
+  const { scopes = [], hasApplications = false } = identity.value ?? {};
   const readable = [...new Set(scopes.map(({ label }) => label))].join(", ");
-  readsEverything.value = scopes.length === 0;
-  rights.value = identity.data?.rights;
-  isReadOnly.value = identity.data?.isReadOnly ?? false;
-  showsAuthors.value = identity.data?.showsAuthors ?? false;
-  const shared = identity.data?.shared;
-  // After a reload, only the server knows whose cookie this is.
-  useEffect(() => void (shared && (login.value ??= { user, token: "" })), [shared !== undefined]);
-  // It is chosen once, so that the page does not change when somebody declares the first application.
-  if (identity.data !== undefined)
-    startView.value ??= identity.data.hasApplications ? "applications" : "changes";
-  const offered = views.filter((view) => isOfferedView(view.name, shared));
+  const offered = views.filter((view) => isOfferedView(view.name));
   const { name, title, View } =
     [...offered, deliveryView].find((view) => view.name === viewName.value) ?? changesView;
   useEffect(() => void (document.title = `${title} · Quorate console`), [title]);
@@ -107,7 +82,7 @@ function Frame() {
         {isReadOnly.value && <p class="badge warn read-only">Read-only</p>}
         <Navigation current={name} offered={offered} />
         <Health cluster={cluster} />
-        <Preferences user={user} />
+        <Preferences />
       </header>
       <main>
         {host.notice && <p class="notice accent">{host.notice}</p>}
@@ -117,13 +92,11 @@ function Frame() {
               The database is full and is rejecting writes. <a href="#cluster">Recover space</a>
             </p>
           )}
-        {isStart.value && startView.value === "changes" && !identity.data?.hasApplications && (
-          <DeclareOffer />
-        )}
-        {identity.data === undefined ? (
-          <Pending {...identity} />
+        {isStart.value && startView.value === "changes" && !hasApplications && <DeclareOffer />}
+        {identity.value === undefined ? (
+          <Pending error={identityCall.error} />
         ) : (
-          <View key={readable} cluster={cluster} />
+          <View key={readsEverything.value || readable} cluster={cluster} />
         )}
         {readable !== "" && <small class="aside">Your roles let you read: {readable}</small>}
       </main>

@@ -1,6 +1,7 @@
 // Asks before a value that was typed and not saved is thrown away.
 import { signal } from "@preact/signals";
-import { editedRows } from "./row-edits.ts";
+import { host } from "./host.ts";
+import { closeAllRows, editedRows } from "./row-edits.ts";
 
 /** True while the open dialog has such a value. */
 export const hasDraft = signal(false);
@@ -10,6 +11,12 @@ const hasAnyDraft = (): boolean => hasDraft.peek() || editedRows.peek().length >
 /** Closing a dialog keeps the edited rows of a table, so they count only with `includesRows`. */
 export const mayDiscardDraft = ({ includesRows = false } = {}): boolean =>
   !(includesRows ? hasAnyDraft() : hasDraft.peek()) || confirm("Discard your unsaved changes?");
+
+export function discardPage(): void {
+  hasDraft.value = false;
+  closeAllRows();
+  host.reload();
+}
 
 addEventListener("beforeunload", (event) => {
   if (hasAnyDraft()) event.preventDefault();

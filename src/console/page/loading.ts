@@ -2,7 +2,8 @@
 import { signal } from "@preact/signals";
 import { useLayoutEffect, useState } from "preact/hooks";
 import { errorText } from "../../base/index.ts";
-import { type Answer, type Arguments, call, type CallName, login } from "./api.ts";
+import { type Answer, type Arguments, call, type CallName } from "./api.ts";
+import { signIns } from "./session.ts";
 
 /** Incremented to make every view reload. */
 export const refreshes = signal(0);
@@ -95,7 +96,7 @@ export function useFollowing(
         await sleep(reconnectMs);
       }
     },
-    [isVisible.value, login.value, ...inputs],
+    [isVisible.value, signIns.value, ...inputs],
   );
 }
 

@@ -1,15 +1,15 @@
 // Decides which buttons a user is offered. This is only a convenience, because etcd checks every
 // call.
-import { signal } from "@preact/signals";
-import type { ActionName, Rights, Selection } from "../server/index.ts";
-import { isReadOnly } from "./api.ts";
+import { computed } from "@preact/signals";
+import type { ActionName, Selection } from "../server/index.ts";
+import { identity, isReadOnly } from "./identity.ts";
 
 /**
  * Undefined if authentication is off or the user's roles are not known. Everything is offered then.
  */
-export const rights = signal<Rights | undefined>();
+export const rights = computed(() => identity.value?.rights);
 
-export const readsEverything = signal(true);
+export const readsEverything = computed(() => identity.value?.readsEverything ?? true);
 
 export const isRoot = (): boolean => rights.value?.isRoot ?? true;
 

@@ -1,10 +1,10 @@
 // The foot of the sidebar: user, theme and the list of shortcuts.
 import { useState } from "preact/hooks";
-import { call, login } from "./api.ts";
+import { call } from "./api.ts";
 import { Dialog } from "./components/basics.tsx";
 import { announceError } from "./components/toast.tsx";
-import { mayDiscardDraft } from "./draft.ts";
-import { closeAllRows } from "./row-edits.ts";
+import { discardPage, mayDiscardDraft } from "./draft.ts";
+import { loginId, pageUser } from "./session.ts";
 
 const { dataset } = document.documentElement;
 dataset["theme"] = localStorage.getItem("theme") ?? "";
@@ -16,20 +16,16 @@ function switchTheme(): void {
   localStorage.setItem("theme", dataset["theme"]);
 }
 
-/** The tabs of a shared console have one login, so a sign-out clears them all. */
+/** Tabs may have the same login, so a sign-out clears them all. */
 const signOuts = new BroadcastChannel("sign-out");
-signOuts.addEventListener("message", reloadWithoutRows);
-
-function reloadWithoutRows(): void {
-  closeAllRows();
-  location.reload();
-}
+signOuts.addEventListener("message", discardPage);
 
 async function signOut(): Promise<void> {
   if (!mayDiscardDraft({ includesRows: true })) return;
   await call("signOut", {});
-  if (login.value?.token === "") signOuts.postMessage("");
-  reloadWithoutRows();
+  loginId.set("");
+  signOuts.postMessage("");
+  discardPage();
 }
 
 const shortcuts = {
@@ -46,7 +42,8 @@ const shortcuts = {
   Esc: "Leave a field or dialog",
 };
 
-export function Preferences({ user }: { user: string }) {
+export function Preferences() {
+  const { name: user = "", isSignedIn = false } = pageUser.value ?? {};
   const [showsHelp, setShowsHelp] = useState(false);
   const close = (): void => setShowsHelp(false);
   return (
@@ -56,7 +53,7 @@ export function Preferences({ user }: { user: string }) {
           Signed in as <b>{user}</b>
         </small>
       )}
-      {login.value && (
+      {isSignedIn && (
         <button class="quiet" onClick={() => signOut().catch(announceError)}>
           Sign out
         </button>

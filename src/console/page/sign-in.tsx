@@ -1,30 +1,26 @@
 // Asks for a name and password, on top of whatever the user was doing.
 import { useState } from "preact/hooks";
 import { errorText } from "../../base/index.ts";
-import { call, login, signInRequest } from "./api.ts";
+import { call } from "./api.ts";
 import { Dialog } from "./components/basics.tsx";
-import { hasDraft, mayDiscardDraft } from "./draft.ts";
-import { closeAllRows } from "./row-edits.ts";
+import { discardPage, mayDiscardDraft } from "./draft.ts";
+import { loginId, pageUser, signInRequest, signIns } from "./session.ts";
 
 export function SignIn() {
   const [problem, setProblem] = useState<string>();
   const request = signInRequest.value;
   if (request === undefined) return null;
+  const user = pageUser.value;
   const submit = async (form: FormData): Promise<void> => {
     const [name, password] = [form.get("name") as string, form.get("password") as string];
     setProblem(undefined);
-    // A shared console's login has no token. Another person must neither see the open dialog, nor have its
-    // waiting calls made in their name.
-    const startsAnew = login.value?.token === "" && login.value.user !== name;
+    // Another person must neither see the open dialog, nor have its waiting calls made in their name.
+    const startsAnew = user !== undefined && !(user.isSignedIn && user.name === name);
     if (startsAnew && !mayDiscardDraft({ includesRows: true })) return;
     try {
-      const token = await call("signIn", { name, password });
-      if (login.value?.user !== name) closeAllRows();
-      if (startsAnew) {
-        hasDraft.value = false;
-        return location.reload();
-      }
-      login.value = { user: name, token };
+      loginId.set(await call("signIn", { name, password }));
+      if (startsAnew) return discardPage();
+      signIns.value++;
       signInRequest.value = undefined;
       request.resolve();
     } catch (error) {
@@ -34,18 +30,13 @@ export function SignIn() {
   return (
     <Dialog title={`Sign in to Quorate at ${location.host}`} onSubmit={submit}>
       <p class="muted">
-        {login.value
+        {user?.isSignedIn
           ? "Your session has expired. Sign in again to continue where you left off."
           : "Sign in with your etcd user name and password."}
       </p>
       <label class="field">
         User
-        <input
-          name="name"
-          autocomplete="username"
-          defaultValue={login.value?.user ?? ""}
-          required
-        />
+        <input name="name" autocomplete="username" defaultValue={user?.name ?? ""} required />
       </label>
       <label class="field">
         Password

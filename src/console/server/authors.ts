@@ -3,7 +3,7 @@ import { describeAuthor, readAuthors } from "../../configuration/history/index.t
 import { unescaped } from "../../values/index.ts";
 import { auditSlackMs, findAuthors } from "./audit-search.ts";
 import type { Context } from "./context.ts";
-import { mayReadEverything } from "./reads/access.ts";
+import { mayReadEverything } from "./permissions.ts";
 import { spansOf } from "./reads/times.ts";
 import { readVersionDigest } from "./reads/version-digest.ts";
 

@@ -23,6 +23,8 @@ const sharedConnectionsMax = 2048;
 /** A load balancer must close an idle connection first, or it may send a request as the console closes it. */
 const idleConnectionMs = 620_000;
 const keepAliveMs = 20_000;
+const callBytesMax = 16 * 1024 * 1024;
+const signInBytesMax = 16 * 1024;
 
 interface ServerState extends ConsoleOptions, Pick<Context, "access" | "clock"> {
   readonly gate: Gate;
@@ -121,7 +123,7 @@ async function respondToCall(
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
-  const bytesMax = state.gate.bytesMaxOf(name);
+  const bytesMax = name === "signIn" ? signInBytesMax : callBytesMax;
   if (Number(request.headers["content-length"] ?? Infinity) > bytesMax)
     return sendText(
       response,
@@ -138,8 +140,8 @@ async function respondToCall(
   let lines;
   try {
     const caller = await state.gate.admitCall({ name, request, response, body });
-    const { scope, timeZone = "UTC", isPoll, args = {} } = await body();
-    const context = { ...state, ...caller, scope, timeZone, isPoll, signal: left.signal };
+    const { timeZone = "UTC", isPoll, args = {} } = await body();
+    const context = { ...state, ...caller, timeZone, isPoll, signal: left.signal };
     lines = answerLines(context, name, args);
   } catch (error) {
     if (error instanceof NotJsonError) return sendText(response, 400, error.message);

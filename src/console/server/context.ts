@@ -10,12 +10,7 @@ import {
 } from "../../base/index.ts";
 import type { Etcd, WatchEvent } from "../../client/index.ts";
 import type { ClusterAccess } from "../../connection/index.ts";
-import {
-  contains,
-  historyOf,
-  type KeyRange,
-  type RangeSet,
-} from "../../configuration/history/index.ts";
+import { historyOf, type KeyRange, type RangeSet } from "../../configuration/history/index.ts";
 import type { Clock } from "../../io/host/index.ts";
 import { unescaped } from "../../values/index.ts";
 import type { Sharing } from "../../server/extensions/console-settings/index.ts";
@@ -41,15 +36,24 @@ export interface ConsoleOptions {
   readonly onBug?: (error: Error) => void;
 }
 
+/** A person who has signed in. */
+export interface Login {
+  /** The secret that the browser keeps. */
+  readonly id: string;
+  readonly user: string;
+  readonly etcd: Etcd;
+  /** @throws SignInNeeded if the login has ended, or its password is no longer the user's. */
+  readonly verify: () => Promise<void>;
+  readonly end: () => void;
+}
+
 export interface Context extends ConsoleOptions {
   /** Acts as the page's user. */
   readonly etcd: Etcd;
-  /** On loopback, this is only what the page reports. It grants nothing. */
+  /** The name of the login, or "". */
   readonly user: string;
-  /** Only a shared console has logins. `verify` throws once this one has expired or was ended. */
-  readonly login?: { verify(): Promise<void>; end(): void };
-  /** Narrows each prefix. Only a page of version 0.5.0 or earlier sends it. */
-  readonly scope: Scope | undefined;
+  /** Without one, a console on loopback acts with the credentials that it was started with. */
+  readonly login?: Login | undefined;
   /** The browser's IANA time zone, in which typed times are read. */
   readonly timeZone: string;
   /** The page repeats this call by itself, and the user has done nothing. */
@@ -67,18 +71,11 @@ export function prefixOf({ from, to }: KeyRange): Uint8Array | undefined {
   return equalBytes(prefixEnd(from), to) ? from : undefined;
 }
 
-/** The selected keys. A prefix is narrowed to the scope where the two overlap. */
-export function rangeOf({ scope }: Pick<Context, "scope">, selection: Selection): KeyRange {
+export function rangeOf(selection: Selection): KeyRange {
   if ("key" in selection)
     return { from: unescaped(selection.key), to: keyAfter(unescaped(selection.key)) };
   const prefix = unescaped(selection.prefix);
-  const whole = { from: prefix.length === 0 ? openEnd : prefix, to: prefixEnd(prefix) };
-  if (scope === undefined) return whole;
-  const [from, to] = [unescaped(scope.from), unescaped(scope.to)];
-  return {
-    from: contains(whole, from) ? from : whole.from,
-    to: contains(whole, to) && !equalBytes(to, whole.from) ? to : whole.to,
-  };
+  return { from: prefix.length === 0 ? openEnd : prefix, to: prefixEnd(prefix) };
 }
 
 /** Reads one key of the range, because Go's etcd counts every key of a range that it is asked for. */

@@ -34,6 +34,8 @@ function explained(error: EtcdError): string {
   if (code === Code.PermissionDenied) return `Your roles do not allow this (${message}).`;
   if (code === Code.DeadlineExceeded || code === Code.Unavailable)
     return `The cluster did not respond (${errorText(cause ?? error)}).`;
+  if (message === errors.authNotEnabled().message)
+    return "Authentication is off. Reload the page to continue without signing in.";
   if (message === errors.noSpace().message)
     return "The database is full. Recover space on the Cluster page.";
   if (!isCompacted(error)) return message;

@@ -1,8 +1,13 @@
 // Who may use the console, and as whom. The console on loopback and the shared one each have a gate.
 import type { IncomingMessage, ServerResponse } from "node:http";
+import { type ClusterAccess, connectWith } from "../../connection/index.ts";
+import type { Clock } from "../../io/host/index.ts";
 import type { Context } from "./context.ts";
+import { Logins } from "./login/logins.ts";
 
-export type CallBody = Partial<Pick<Context, "user" | "scope" | "timeZone" | "isPoll">> & {
+export type CallBody = Partial<Pick<Context, "timeZone" | "isPoll">> & {
+  /** The user who has signed in on the page. The call runs as nobody else. */
+  readonly user?: string;
   readonly args?: object;
 };
 
@@ -20,8 +25,6 @@ export interface Gate {
   readonly basePath: string;
   /** Returns why the request is rejected because of its origin, or undefined if it is accepted. */
   refusalOf(request: IncomingMessage): string | undefined;
-  /** The largest body of this call. */
-  bytesMaxOf(name: string): number;
   /** @throws if the call may not be made. */
   admitCall(call: CallRequest): Promise<Caller>;
   /**
@@ -32,4 +35,9 @@ export interface Gate {
   close(): void;
 }
 
-export const callBytesMax = 16 * 1024 * 1024;
+export const loginsAt = (access: ClusterAccess, clock: Clock): Logins =>
+  new Logins(
+    ({ name, password } = { name: "", password: "" }) =>
+      connectWith({ ...access, login: { username: name, password, token: "" } }),
+    clock,
+  );

@@ -18,22 +18,20 @@ interface LiveSource<Answer> {
   readonly options: Pick<WatchOptions, "revision" | "previous">;
   /** Each range has its own watch, so only the events of one range arrive in order. */
   readonly collect: (event: WatchEvent) => void;
-  /** Fails if the cluster stops responding to this user. A shared console always checks that. */
-  readonly needsCluster?: boolean;
   /** Takes what was collected. Undefined if there is nothing new. */
   readonly take: () => Promise<Answer | undefined>;
 }
 
 /**
- * Yields the collected changes a few times a second. A shared console checks the login and the
- * permissions again before each response.
+ * Yields the collected changes a few times a second. The login and the permissions are checked
+ * again before each response.
  *
  * It ends when a watch resumes after an interruption, so that the page reads everything again. The
  * cluster may have been restored meanwhile, and a watch can verify only the events that it has seen.
  */
 export async function* liveAnswers<Answer>(
   { etcd, login, clock, signal }: Context,
-  { ranges, options, collect, take, needsCluster = false }: LiveSource<Answer>,
+  { ranges, options, collect, take }: LiveSource<Answer>,
 ): AsyncGenerator<Answer> {
   let failure: unknown;
   // The signal aborts when the response ends, and that closes the watches.
@@ -55,7 +53,7 @@ export async function* liveAnswers<Answer>(
     wasCurrent = isCurrent;
     const answer = failure === undefined ? await take() : undefined;
     const isDue = (answer ?? failure) !== undefined || clock.nowMs() - checkedMs > idleCheckMs;
-    if ((needsCluster || login !== undefined) && isDue) {
+    if (isDue) {
       checkedMs = clock.nowMs();
       await login?.verify();
       // etcd checks the permissions of both branches, but reads nothing here.

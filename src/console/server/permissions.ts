@@ -3,6 +3,7 @@ import { isOpenEnd, openEnd } from "../../base/index.ts";
 import { type Etcd, isPermissionDenied, op, type Target } from "../../client/index.ts";
 import { userNameOf } from "../../connection/index.ts";
 import {
+  allKeys,
   covers,
   intersect,
   isOneKey,
@@ -36,9 +37,11 @@ export async function mayRead(etcd: Etcd, target: Target): Promise<boolean> {
   }
 }
 
+export const mayReadEverything = (etcd: Etcd): Promise<boolean> => mayRead(etcd, allKeys);
+
 /** Returns at least one range. Reading roles goes through Raft, so it is avoided where possible. */
 export async function readableRanges(context: Context, selection: Selection): Promise<RangeSet> {
-  const range = rangeOf(context, selection);
+  const range = rangeOf(selection);
   if ("key" in selection || (await userOf(context)) === "" || (await mayRead(context.etcd, range)))
     return [range];
   return readableParts(range, await permissionsOf(context));
@@ -46,7 +49,7 @@ export async function readableRanges(context: Context, selection: Selection): Pr
 
 /** Empty if the user has no grant there. */
 export function grantedRanges(prefix: string, permissions: Permissions | undefined): RangeSet {
-  const range = rangeOf({ scope: undefined }, { prefix });
+  const range = rangeOf({ prefix });
   return permissions === undefined ? [range] : intersect(permissions.readable, range);
 }
 
@@ -64,7 +67,7 @@ export function labelOf(range: KeyRange): string {
 
 /** The warning depends only on the user's roles, so it does not reveal whether hidden keys exist. */
 export function hiddenKeyWarnings(selection: Selection, ranges: RangeSet): string[] {
-  if (covers(ranges, rangeOf({ scope: undefined }, selection))) return [];
+  if (covers(ranges, rangeOf(selection))) return [];
   return [
     `Your roles may not let you see all keys here. Only the keys that you may read are included: ${ranges.map(labelOf).join(", ")}.`,
   ];

@@ -5,12 +5,12 @@ import { bytesLiteral, type Commands, commandsOf, type Recipe } from "../../valu
 import { type Context, prefixOf } from "./context.ts";
 
 export function commandsFor(
-  { access, user, login }: Context,
+  { access, user, sharing }: Context,
   recipe: Recipe | undefined,
 ): Commands | undefined {
   // A shared console's TLS files are not on the user's machine, so the commands use placeholder
   // names.
-  const tls = login &&
+  const tls = sharing &&
     access.tls && {
       ...access.tls,
       cacert: access.tls.cacert && "ca.crt",

@@ -174,22 +174,28 @@ async function uploadsSlowly({ site, judge, etcd, round, signal }: Client): Prom
 }
 
 /** Signs in at a member's console, and opens some of its views. */
-export async function browses(etcd: Etcd, origin: string, signal?: AbortSignal): Promise<void> {
-  const authorization = await etcd.auth.authenticate("root", passwordOf("root"));
-  const views = { cluster: {}, leases: { text: "", page: 0 }, value: { key: `${config}0` } };
-  for (const [view, args] of Object.entries(views)) {
-    const body = JSON.stringify({ user: "root", args });
+export async function browses(origin: string, signal?: AbortSignal): Promise<void> {
+  async function call(name: string, args: object, login = ""): Promise<unknown> {
     const options = {
       method: "POST",
-      headers: { origin, authorization },
-      body,
+      headers: { origin, "quorate-login": login },
+      body: JSON.stringify({ args }),
       signal: signal ?? null,
     };
-    const answer = await fetch(`${origin}/api/${view}`, options)
+    const line = await fetch(`${origin}/api/${name}`, options)
       .then((response) => response.text())
       .catch((error: unknown) => String(error));
-    if (!answer.startsWith('{"answer"')) throw new Outage(answer.trim());
+    if (!/^\{("answer"|\})/.test(line)) throw new Outage(line.trim());
+    return (JSON.parse(line) as { answer: unknown }).answer;
   }
+  const login = (await call("signIn", { name: "root", password: passwordOf("root") })) as string;
+  const calls = {
+    cluster: {},
+    leases: { text: "", page: 0 },
+    value: { key: `${config}0` },
+    signOut: {},
+  };
+  for (const [name, args] of Object.entries(calls)) await call(name, args, login);
 }
 
 export const habits: Readonly<Record<string, Habit>> = {
@@ -260,6 +266,6 @@ export const habits: Readonly<Record<string, Habit>> = {
   "uploads slowly": { pauseMs: 1000, run: uploadsSlowly },
   "uses the console": {
     pauseMs: 4000,
-    run: ({ site, etcd, round, signal }) => browses(etcd, site.consoleUrls[round % 3]!, signal),
+    run: ({ site, round, signal }) => browses(site.consoleUrls[round % 3]!, signal),
   },
 };

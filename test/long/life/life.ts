@@ -109,7 +109,7 @@ class Life {
     while (this.#elapsedMs < totalMs / 4) await this.#round(allTasks, totalMs / 4);
     this.#operator = { ...this.#operator, stoppable: site.members.slice(1) };
     // Filling the console's pool would look like growth, for as long as the machine needs for it.
-    const signIn = (): Promise<void> => browses(site.root, site.consoleUrls[0]!);
+    const signIn = (): Promise<void> => browses(site.consoleUrls[0]!);
     await Promise.allSettled(Array.from({ length: consoleClientsMax }, signIn));
     this.#say("m0 and the proxy keep running from now on, and the gauges are read");
     const reading = this.#guarded(this.#readUntil(totalMs));

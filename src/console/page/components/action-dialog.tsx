@@ -35,7 +35,7 @@ interface ActionRequest {
 }
 
 const openAction = signal<ActionRequest | undefined>();
-const close = (): void => void (openAction.value = undefined);
+export const closeAction = (): void => void (openAction.value = undefined);
 
 /** A button that opens the dialog. It is missing where the user may not do the action. */
 export function Action<Name extends ActionName>(
@@ -101,7 +101,7 @@ function useRun({ action, title, onDone }: ActionRequest) {
       setReport(last.report);
       setStage(last.report === undefined ? "done" : "ready");
       if (last.report === undefined) {
-        if (reported.length === 0) close();
+        if (reported.length === 0) closeAction();
         announce(`${last.request === undefined ? "Done" : "Requested"}: ${title}`);
         onDone?.(args, last);
         if (last.request !== undefined) location.hash = linkTo("requests", { id: last.request });
@@ -149,7 +149,7 @@ function whyForbidden(plan: Answer<"preview"> | undefined): string | undefined {
 }
 
 function compareAgain(): void {
-  close();
+  closeAction();
   refresh();
 }
 
@@ -276,7 +276,7 @@ function OpenDialog(props: ActionRequest) {
   useDraft(values["text"] !== (props.args as Values)["text"]);
   const cancel = (): void => {
     if (stage === "running" || !mayDiscardDraft()) return;
-    close();
+    closeAction();
     props.onCancel?.();
   };
   return (

@@ -2,7 +2,8 @@
 import { useRef, useState } from "preact/hooks";
 import { errorText } from "../../../base/index.ts";
 import type { Author, RevisionTime, ShownChange } from "../../server/index.ts";
-import { type Answer, call, showsAuthors } from "../api.ts";
+import { type Answer, call } from "../api.ts";
+import { showsAuthors } from "../identity.ts";
 import { isVisible, refreshes, sleep, useCall, useTask } from "../loading.ts";
 
 interface Dated {

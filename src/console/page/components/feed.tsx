@@ -3,8 +3,9 @@ import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { errorText } from "../../../base/index.ts";
 import type { ChangeFilter, ChangeSet } from "../../server/index.ts";
-import { type Answer, login, stream } from "../api.ts";
+import { type Answer, stream } from "../api.ts";
 import { isVisible, refreshes, sleep, useTask } from "../loading.ts";
+import { signIns } from "../session.ts";
 import { ChangeAuthor, useAuditedAuthors, useAuthors } from "./authors.tsx";
 import { Icon, More, Pending } from "./basics.tsx";
 import { DeliveryLink } from "./delivery.tsx";
@@ -70,7 +71,7 @@ export function useFeed(filter: ChangeFilter, until?: number) {
         await sleep(retryMs);
       } while (isLive && !abort.aborted);
     },
-    [asked, isLive, login.value],
+    [asked, isLive, signIns.value],
   );
   return { ...state, filter, isPaused, setPaused, isLoading: state.asked !== asked };
 }

@@ -80,7 +80,7 @@ export const accessActions = {
     { etcd }: Context,
     { role, access, covers, key }: Named<"role" | "covers" | "key"> & { access: Access },
   ): Plan {
-    const range = rangeOf({ scope: undefined }, covers === "prefix" ? { prefix: key } : { key });
+    const range = rangeOf(covers === "prefix" ? { prefix: key } : { key });
     const forms = rangeForms(range, role, access);
     return {
       warnings: covers === "prefix" ? prefixWarnings(key, access) : [],
@@ -107,12 +107,12 @@ export const accessActions = {
       run: () => etcd.auth.disallow(role, targetOf(range)),
     };
   },
-  switchAuth: ({ etcd, login }: Context, { to }: { to: "enable" | "disable" }): Plan => ({
+  switchAuth: ({ etcd, sharing }: Context, { to }: { to: "enable" | "disable" }): Plan => ({
     warnings: [
       to === "enable"
         ? "Clients without credentials will stop working. A root user with the root role must exist."
         : "Anyone who can reach the cluster will be able to read and write every key.",
-      ...(login === undefined
+      ...(sharing === undefined
         ? []
         : ["This console will then stop working for everyone, including you."]),
     ],

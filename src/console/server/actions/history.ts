@@ -32,8 +32,8 @@ export interface RevisionArguments extends PlanArguments, ChangeFilter {
   readonly isWhole?: boolean;
 }
 
-const targetOf = (context: Context, { selection, isWhole }: RevisionArguments): KeyRange =>
-  isWhole === true ? rangeOf({ scope: undefined }, { prefix: "" }) : rangeOf(context, selection);
+const targetOf = ({ selection, isWhole }: RevisionArguments): KeyRange =>
+  isWhole === true ? rangeOf({ prefix: "" }) : rangeOf(selection);
 
 /**
  * Moves the keys that the list's search hides from the plan's changes to its other keys. Keys that are
@@ -48,7 +48,7 @@ async function onlyListedKeys(
   const { revision, isWhole, text, hidden = [] } = args;
   if (isWhole === true || (!text && hidden.length === 0)) return plan;
   const listed = new Set<string>();
-  const ranges = readableParts(targetOf(context, args), permissions);
+  const ranges = readableParts(targetOf(args), permissions);
   for await (const event of eventsBetween(context, ranges, revision, revision))
     if (passes(event, { ...args, hidesLeased: false })) listed.add(latin1FromBytes(event.keyBytes));
   const isListed = ({ key }: { key: Uint8Array }): boolean => listed.has(latin1FromBytes(key));
@@ -89,7 +89,7 @@ async function whyUndoIsForbidden(
 
 async function undo(context: Context, args: RevisionArguments): Promise<Plan> {
   const permissions = await permissionsOf(context);
-  const options = { ...planOptions(context, args), permissions, target: targetOf(context, args) };
+  const options = { ...planOptions(context, args), permissions, target: targetOf(args) };
   const plan = await planUndo(context.etcd, args.revision, options);
   const listed = await onlyListedKeys(context, plan, args, permissions);
   const extras = { permissions, wholeLabel: "Undo the whole revision" };
@@ -101,7 +101,7 @@ async function undo(context: Context, args: RevisionArguments): Promise<Plan> {
 
 async function undelete(context: Context, args: RevisionArguments): Promise<Plan> {
   const permissions = await permissionsOf(context);
-  const target = targetOf(context, args);
+  const target = targetOf(args);
   const at = args.at ?? (await currentRevision(context, readableParts(target, permissions)[0]!));
   const options = {
     ...planOptions(context, args),
@@ -123,7 +123,7 @@ async function revert(
 ): Promise<Plan> {
   const { selection, to } = args;
   const permissions = await permissionsOf(context);
-  const range = rangeOf(context, selection);
+  const range = rangeOf(selection);
   const plan = await planRevert(context.etcd, range, {
     ...planOptions(context, args),
     permissions,

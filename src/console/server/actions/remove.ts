@@ -46,7 +46,7 @@ export async function remove(
 ): Promise<Plan> {
   const { etcd } = context;
   const permissions = await permissionsOf(context);
-  const ranges = readableParts(rangeOf(context, args.selection), permissions);
+  const ranges = readableParts(rangeOf(args.selection), permissions);
   const at = args.at ?? (await currentRevision(context, ranges[0]!));
   const count = await countKeys(context, ranges, at);
   const readOnly = permissions && ranges.find((range) => !covers(permissions.writable, range));

@@ -101,7 +101,7 @@ const moveAction =
     if (target === "" || equalBytes(unescaped(target), unescaped(source)))
       return waitingFor("Enter a different name.");
     const permissions = await permissionsOf(context);
-    const ranges = readableParts(rangeOf(context, selection), permissions);
+    const ranges = readableParts(rangeOf(selection), permissions);
     const at = args.at ?? (await currentRevision(context, ranges[0]!));
     const options = {
       ...planOptions(context, { at }),

@@ -13,16 +13,17 @@ import {
 } from "../../../configuration/history/index.ts";
 import { escapeBytes, unescaped } from "../../../values/index.ts";
 import { type Context, prefixOf, type Scope, type Selection } from "../context.ts";
-import { labelOf, mayRead, userOf } from "../permissions.ts";
+import type { Credentials } from "../login/logins.ts";
+import { labelOf, mayReadEverything, userOf } from "../permissions.ts";
 import { cachedForPolls } from "../role-cache.ts";
 
 const grantsOfUser = cachedForPolls(readGrants);
 
-/** Returns the token for the page. A shared console's gate has signed the user in already, with a cookie. */
+/** The gate has signed the user in. The page gets the login's secret unless that is in a cookie. */
 export const signIn = async (
-  { etcd, login }: Context,
-  { name, password }: { name: string; password: string },
-): Promise<string> => (login === undefined ? etcd.auth.authenticate(name, password) : "");
+  { login, sharing }: Context,
+  _credentials: Credentials,
+): Promise<string> => (sharing === undefined ? login!.id : "");
 
 export const signOut = async ({ login }: Context): Promise<void> => login?.end();
 
@@ -31,14 +32,12 @@ function scopeOf(grant: Granted): Scope {
   return { label: labelOf(range), from: escapeBytes(range.from), to: escapeBytes(range.to) };
 }
 
-export const mayReadEverything = (etcd: Etcd): Promise<boolean> => mayRead(etcd, allKeys);
-
 /**
  * etcd serves `/metrics` without authentication, although they describe all keys. So a shared
  * console shows them only to users who may read every key.
  */
-export const maySeeMetrics = async ({ etcd, login }: Context): Promise<boolean> =>
-  login === undefined || mayReadEverything(etcd);
+export const maySeeMetrics = async ({ etcd, sharing }: Context): Promise<boolean> =>
+  sharing === undefined || mayReadEverything(etcd);
 
 export async function checkMaySeeMetrics(context: Context): Promise<void> {
   if (!(await maySeeMetrics(context)))
@@ -91,7 +90,9 @@ export async function identity(context: Context) {
     showsAuthors: readsEverything && auditLogs.length > 0,
     rights,
     areRolesUnknown,
-    ...(context.login && { shared: { readsEverything } }),
+    readsEverything,
+    isSignedIn: context.login !== undefined,
+    isShared: context.sharing !== undefined,
   };
 }
 

@@ -214,7 +214,6 @@ export async function* canary(
   const answers = liveAnswers<CanaryView | { isClosed: true }>(context, {
     ranges: unionOf([...ranges, ...grantedRanges(canariesPrefix, permissions), ...ofRequest]),
     options: { revision: until + 1 },
-    needsCluster: true,
     collect(event) {
       if (isReportKey(event.keyBytes)) reports.apply(event);
       hasChanged = true;

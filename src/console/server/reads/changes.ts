@@ -75,7 +75,7 @@ async function listedRanges(
 ): Promise<RangeSet> {
   const readable = await readableRanges(context, selection);
   if (within === undefined) return readable;
-  const wanted = unionOf(within.map((prefix) => rangeOf(context, { prefix })));
+  const wanted = unionOf(within.map((prefix) => rangeOf({ prefix })));
   const ranges = wanted.flatMap((range) => intersect(readable, range));
   if (ranges.length === 0) throw new Error("Your roles do not let you read any of these keys.");
   return ranges;
@@ -217,7 +217,7 @@ async function* searchBack(
   let compactedAt: number | undefined;
   let last = revision;
   if ("key" in filter.selection) {
-    const { from: key } = rangeOf(context, filter.selection);
+    const { from: key } = rangeOf(filter.selection);
     const versions = await lastVersions(context, key, { revision, countMax: revisionsMax });
     for (const event of versions.events) if (passes(event, filter)) keep(found, event);
     last = versions.last;

@@ -41,7 +41,7 @@ export async function compare(
   };
   const isWriteOnly = await writeOnlyRuleOf(context);
   // The comparison shows what a revert would change.
-  const showsRecords = isOwnTarget(rangeOf(context, asked.selection));
+  const showsRecords = isOwnTarget(rangeOf(asked.selection));
   for (const rest of fromCursor(ranges, asked.cursor)) {
     for await (const [before, after] of changesBetween(
       context.etcd,

@@ -281,7 +281,6 @@ async function* follow(context: Context, change: Change, ranges: RangeSet) {
   yield* liveAnswers(context, {
     ranges,
     options: { revision: until + 1 },
-    needsCluster: true,
     collect(event) {
       reports.apply(event);
       hasChanged = true;

@@ -103,8 +103,7 @@ export async function exportKeys(
   if (!exportFormats.includes(format)) throw new Error("Unknown format. Reload the page.");
   const { header, marksLeases, textOf } = exporter(format);
   const { etcd, signal } = context;
-  const ranges =
-    warns === true ? await readableRanges(context, selection) : [rangeOf(context, selection)];
+  const ranges = warns === true ? await readableRanges(context, selection) : [rangeOf(selection)];
   const revision = await currentRevision(context, ranges[0]!);
   const warnings = hiddenKeyWarnings(selection, ranges);
   const isPartial = warnings.length > 0;

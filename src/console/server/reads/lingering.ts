@@ -118,7 +118,6 @@ export async function* lingering(context: Context, asked: { id?: string | undefi
   yield* liveAnswers(context, {
     ranges: unionOf([...ranges, ...ofCanaries]),
     options: { revision: until + 1 },
-    needsCluster: true,
     collect(event) {
       if (isReportKey(event.keyBytes)) reports.apply(event);
       hasChanged = true;

@@ -3,18 +3,17 @@ import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import type { IncomingMessage } from "node:http";
 import { type BlockList, isIP } from "node:net";
-import { type Etcd, EtcdError } from "../../../client/index.ts";
+import { EtcdError } from "../../../client/index.ts";
 import { errors } from "../../../core/errors/index.ts";
 import type { Clock } from "../../../io/host/index.ts";
-import { type ClusterAccess, connectWith } from "../../../connection/index.ts";
+import type { ClusterAccess } from "../../../connection/index.ts";
 import { type Sharing, subnetsOf } from "../../../server/extensions/console-settings/index.ts";
+import type { Login } from "../context.ts";
+import { Downloads } from "../downloads.ts";
 import { SignInNeeded } from "../failure.ts";
-import { callBytesMax, type Caller, type CallRequest, type Gate } from "../gate.ts";
-import { mayReadEverything } from "../reads/access.ts";
-import { Logins, type SharedLogin } from "./logins.ts";
-import { SignInDelays } from "./sign-in-delays.ts";
-
-const signInBytesMax = 16 * 1024;
+import { type Caller, type CallRequest, type Gate, loginsAt } from "../gate.ts";
+import type { Logins } from "../login/logins.ts";
+import { mayReadEverything } from "../permissions.ts";
 
 /** @throws Error if everybody who reaches the console would act with credentials of its own. */
 function checkHasNoRights({ login, tls }: ClusterAccess): void {
@@ -39,9 +38,9 @@ export class SharedGate implements Gate {
   readonly basePath = "/";
   readonly #url: URL;
   readonly #proxies: BlockList | undefined;
-  readonly #anonymous: Etcd;
+  readonly #clock: Clock;
   readonly #logins: Logins;
-  readonly #delays: SignInDelays;
+  readonly #downloads = new WeakMap<Login, Downloads>();
   /** The name includes the port, because browsers share cookies between the ports of a host. */
   readonly #cookieName: string;
 
@@ -49,9 +48,8 @@ export class SharedGate implements Gate {
     checkHasNoRights(access);
     this.#url = new URL(origin);
     this.#proxies = trustedProxies.length === 0 ? undefined : subnetsOf(trustedProxies);
-    this.#anonymous = connectWith(access);
-    this.#logins = new Logins(access, clock);
-    this.#delays = new SignInDelays(clock);
+    this.#clock = clock;
+    this.#logins = loginsAt(access, clock);
     this.#cookieName = `__Host-quorate${this.#url.port}`;
   }
 
@@ -68,31 +66,32 @@ export class SharedGate implements Gate {
     return undefined;
   }
 
-  bytesMaxOf(name: string): number {
-    return name === "signIn" ? signInBytesMax : callBytesMax;
-  }
-
-  async admitCall(call: CallRequest): Promise<Caller> {
-    const held = this.#loginOf(call.request);
+  async admitCall({ name, request, response, body }: CallRequest): Promise<Caller> {
+    const id = this.#cookieOf(request);
     // Signing out must work while the cluster does not respond.
-    if (call.name === "signOut" && held !== undefined) return this.#callerOf(held);
-    await this.#checkAuthIsOn();
-    if (call.name === "signIn") return this.#callerOf(await this.#signIn(call));
-    if (held === undefined) throw new SignInNeeded();
-    await this.#logins.verify(held);
-    // Another tab may have signed in as somebody else. This tab must not act as that user without
-    // knowing it.
-    const { user = "" } = await call.body();
-    if (user !== "" && user !== held.user) throw new SignInNeeded();
-    return this.#callerOf(held);
+    if (name !== "signOut" || this.#logins.get(id) === undefined) await this.#checkAuthIsOn();
+    const login = await this.#logins.admit({ name, id, address: this.#addressOf(request), body });
+    if (login.id !== id) {
+      this.#downloads.set(login, new Downloads(this.#clock));
+      response.setHeader(
+        "set-cookie",
+        `${this.#cookieName}=${login.id}; Path=/; Secure; HttpOnly; SameSite=Strict`,
+      );
+    }
+    const verify = async (): Promise<void> => {
+      await this.#checkAuthIsOn();
+      await login.verify();
+    };
+    const { etcd, user } = login;
+    return { etcd, user, downloads: this.#downloads.get(login)!, login: { ...login, verify } };
   }
 
   async admitFile(request: IncomingMessage): Promise<Caller["downloads"] | undefined> {
     await this.#checkAuthIsOn();
-    const login = this.#loginOf(request);
+    const login = this.#logins.get(this.#cookieOf(request));
     try {
-      if (login !== undefined) await this.#logins.verify(login);
-      return login?.downloads;
+      await login?.verify();
+      return login && this.#downloads.get(login);
     } catch (error) {
       if (!(error instanceof SignInNeeded)) throw error;
       return undefined;
@@ -100,17 +99,7 @@ export class SharedGate implements Gate {
   }
 
   close(): void {
-    this.#logins.endAll();
-    this.#anonymous.close();
-  }
-
-  #callerOf(login: SharedLogin): Caller {
-    const { etcd, user, downloads } = login;
-    const verify = async (): Promise<void> => {
-      await this.#checkAuthIsOn();
-      await this.#logins.verify(login);
-    };
-    return { etcd, user, downloads, login: { verify, end: () => this.#logins.end(login) } };
+    this.#logins.close();
   }
 
   /**
@@ -120,7 +109,7 @@ export class SharedGate implements Gate {
    */
   async #checkAuthIsOn(): Promise<void> {
     try {
-      if (!(await mayReadEverything(this.#anonymous))) return;
+      if (!(await mayReadEverything(this.#logins.anonymous))) return;
     } catch (error) {
       if (error instanceof EtcdError && error.message === errors.userEmpty().message) return;
       throw error;
@@ -132,27 +121,10 @@ export class SharedGate implements Gate {
     );
   }
 
-  async #signIn({ request, response, body }: CallRequest): Promise<SharedLogin> {
-    const { name, password } = ((await body()).args ?? {}) as Record<string, unknown>;
-    if (typeof name !== "string" || typeof password !== "string" || name === "" || password === "")
-      throw new Error("Enter a user name and a password.");
-    await this.#delays.attempt(this.#addressOf(request), name, () =>
-      this.#anonymous.auth.authenticate(name, password),
-    );
-    const replaced = this.#loginOf(request);
-    if (replaced !== undefined) this.#logins.end(replaced);
-    const login = this.#logins.add(name, password);
-    response.setHeader(
-      "set-cookie",
-      `${this.#cookieName}=${login.id}; Path=/; Secure; HttpOnly; SameSite=Strict`,
-    );
-    return login;
-  }
-
-  #loginOf({ headers }: IncomingMessage): SharedLogin | undefined {
+  #cookieOf({ headers }: IncomingMessage): string {
     const start = `${this.#cookieName}=`;
     const cookie = headers.cookie?.split(/;\s*/).find((each) => each.startsWith(start));
-    return this.#logins.get(cookie?.slice(start.length) ?? "");
+    return cookie?.slice(start.length) ?? "";
   }
 
   #isProxy(address: string): boolean {

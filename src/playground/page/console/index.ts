@@ -1,7 +1,14 @@
 // The real console with its real server, on a member in this tab. It starts with an example application.
-import { connect, type Etcd } from "../../../client/index.ts";
+import { connect } from "../../../client/index.ts";
 import type { PageHost } from "../../../console/page/index.ts";
-import { answerLines, type Context, Downloads } from "../../../console/server/index.ts";
+import {
+  answerLines,
+  type Context,
+  type Credentials,
+  Downloads,
+  failureLine,
+  Logins,
+} from "../../../console/server/index.ts";
 import { browserClock } from "../clock.ts";
 import { addExample } from "./example.ts";
 import { LiveMember } from "./member.ts";
@@ -15,21 +22,17 @@ export async function startConsolePlayground(root: Element): Promise<void> {
   const member = new LiveMember();
   const endpoints = [member.endpoint];
   const downloads = new Downloads(browserClock);
-  const clients = new Map<string, Etcd>();
-  function clientOf(token: string): Etcd {
-    const options = {
+  const clientOf = (credentials?: Credentials) =>
+    connect({
       endpoints,
       host: member.clientHost,
       timeoutMs: commandTimeoutMs,
-      ...(token && { token }),
-    };
-    if (!clients.has(token)) clients.set(token, connect(options));
-    return clients.get(token)!;
-  }
+      ...(credentials && { username: credentials.name, password: credentials.password }),
+    });
+  const logins = new Logins(clientOf, browserClock);
   const context: Context = {
-    etcd: clientOf(""),
+    etcd: logins.anonymous,
     user: "",
-    scope: undefined,
     timeZone: "UTC",
     signal: new AbortController().signal,
     access: {
@@ -42,18 +45,28 @@ export async function startConsolePlayground(root: Element): Promise<void> {
     clock: browserClock,
   };
   const post: PageHost["post"] = async (path, { headers, body, signal }) => {
-    const { args, ...caller } = JSON.parse(body) as Pick<Context, "user" | "timeZone"> & {
-      args: object;
-    };
-    const etcd = clientOf(headers["authorization"] ?? "");
+    const name = path.slice("api/".length);
+    const given = JSON.parse(body) as { args: object; user?: string; timeZone: string };
+    const id = headers["quorate-login"] ?? "";
     const ended = new AbortController();
     signal?.addEventListener("abort", () => ended.abort(), { signal: ended.signal });
-    const lines = answerLines(
-      { ...context, ...caller, etcd, signal: ended.signal },
-      path.slice("api/".length),
-      args,
-    );
-    return new Response(streamOf(lines, ended));
+    try {
+      const login = await logins.admitIfSignedIn({
+        name,
+        id,
+        address: "",
+        body: async () => given,
+      });
+      const caller = login && { login, etcd: login.etcd, user: login.user };
+      const lines = answerLines(
+        { ...context, ...caller, timeZone: given.timeZone, signal: ended.signal },
+        name,
+        given.args,
+      );
+      return new Response(streamOf(lines, ended));
+    } catch (error) {
+      return new Response(failureLine(error));
+    }
   };
   await addExample(context);
   // Loading the page adds its listeners, which the scenes must not get.
@@ -62,6 +75,8 @@ export async function startConsolePlayground(root: Element): Promise<void> {
   showConsole(root, {
     post,
     download: (link) => void save(downloads, link),
+    // A real reload would lose the cluster.
+    reload: () => showConsole(root),
     playgroundUrl: "index.html",
     notice,
   });

@@ -1,7 +1,8 @@
 // The applications that the user may see, or one of them.
 import { useState } from "preact/hooks";
 import { errorText } from "../../../../base/index.ts";
-import { type Answer, login, stream } from "../../api.ts";
+import { type Answer, stream } from "../../api.ts";
+import { signIns } from "../../session.ts";
 import { counted, Heading, KeyLink, Pending } from "../../components/basics.tsx";
 import { EnvironmentName } from "../../components/effects.tsx";
 import { WaitingBadge } from "../../components/waiting.tsx";
@@ -70,7 +71,7 @@ function useSummaries(names: readonly string[]) {
         await sleep(summariesMs);
       }
     },
-    [names, refreshes.value, isVisible.value, login.value],
+    [names, refreshes.value, isVisible.value, signIns.value],
   );
   return state;
 }

@@ -4,8 +4,9 @@
 // response, and thus the next attempt. The delay doubles with each failure from that address, up to
 // four seconds. A correct password waits only for such earlier attempts, so guesses from elsewhere,
 // or for a colleague's name, delay nobody.
+import { EtcdError } from "../../../client/index.ts";
+import { errors } from "../../../core/errors/index.ts";
 import type { Clock } from "../../../io/host/index.ts";
-import { isWrongPassword } from "./logins.ts";
 
 const firstDelayMs = 250;
 const delayMsMax = 4000;
@@ -13,6 +14,15 @@ const forgetMs = 15 * 60_000;
 const attemptsPerAddressMax = 64;
 const attemptsPerNameMax = 4;
 const addressesMax = 10_000;
+
+/**
+ * The errors that count as a wrong password. etcd has a different error for a user without a
+ * password, and passing that on would reveal that the user exists.
+ */
+const wrongPasswordTexts = [errors.authFailed(), errors.noPasswordUser(), errors.passwordTooLong()];
+
+export const isWrongPassword = (error: unknown): boolean =>
+  error instanceof EtcdError && wrongPasswordTexts.some(({ message }) => message === error.message);
 
 interface AddressState {
   failures: number;
