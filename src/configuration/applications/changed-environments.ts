@@ -8,6 +8,7 @@ import type { Application } from "./list.ts";
 import { settingNameOf } from "./naming.ts";
 import type { PrefixContent, PrefixKey, PrefixReader } from "./prefixes.ts";
 import { readersOf } from "./readers.ts";
+import { layerPrefixesOf } from "./environment-keys.ts";
 
 export interface KeyChange {
   readonly key: Uint8Array;
@@ -87,9 +88,10 @@ export async function readTransition(
   reader: PrefixReader,
   { application: { definition }, environment, changes }: ChangedEnvironment,
 ): Promise<Transition> {
-  const contents = await reader.read(environment.prefixes);
+  const prefixes = layerPrefixesOf(environment);
+  const contents = await reader.read(prefixes);
   const changed = contents.map((content, at) =>
-    contentAfter(content, Buffer.from(environment.prefixes[at]!), changes),
+    contentAfter(content, Buffer.from(prefixes[at]!), changes),
   );
   return {
     before: effectiveOf(definition, environment, contents),

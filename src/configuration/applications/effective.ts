@@ -12,7 +12,8 @@ import {
 import { textOf } from "../../values/index.ts";
 import { renderLayers } from "../render/index.ts";
 import { namingOf } from "./naming.ts";
-import type { PrefixContent, PrefixKey, WhyUnread } from "./prefixes.ts";
+import type { PrefixContent, PrefixKey, PrefixReader, WhyUnread } from "./prefixes.ts";
+import { layerPrefixesOf, ownPrefixOf } from "./environment-keys.ts";
 
 export interface EffectiveSetting {
   /** Identifies the setting across environments and spellings. */
@@ -29,7 +30,7 @@ export interface EffectiveSetting {
   /** 0 for a value that a previewed change would write. */
   readonly modRevision: number;
   readonly lease: bigint;
-  /** The prefix is not the environment's last. */
+  /** The prefix is neither the environment's own nor that of its secrets. */
   readonly isInherited: boolean;
 }
 
@@ -44,7 +45,9 @@ export interface EffectiveSettings {
   /** By name. A setting is left out if an unread prefix could override it. */
   readonly settings: ReadonlyMap<string, EffectiveSetting>;
   readonly unread: readonly { readonly prefix: string; readonly why: WhyUnread }[];
-  /** `render` refuses these unless they are `--optional`, which a definition does not say. */
+  /** The prefix for secrets could not be read. The other values are true, because a name is never both. */
+  readonly hasUnreadSecrets: boolean;
+  /** Those that are not optional, so that `render` refuses them. */
   readonly emptyPrefixes: readonly string[];
   /** Why `render` would write nothing. If a prefix is unread, undefined means unknown. */
   readonly refusal: string | undefined;
@@ -57,14 +60,20 @@ export function cellOf({ settings, unread }: EffectiveSettings, name: string): C
 }
 
 function refusalOf(
-  { format, separator, keepCase }: Definition,
+  { format, separator, keepCase, refuseExpansion }: Definition,
   layers: readonly (readonly PrefixKey[])[],
 ): string | undefined {
   // This format takes single keys, and accepts any bytes.
   if (format === "raw") return undefined;
   try {
     const defaults = { isAllStrings: false, envPrefix: "", allowed: [] };
-    renderLayers(layers, { ...defaults, format, separator, keepsCase: keepCase });
+    renderLayers(layers, {
+      ...defaults,
+      format,
+      separator,
+      keepsCase: keepCase,
+      refusesExpansion: refuseExpansion,
+    });
     return undefined;
   } catch (error) {
     if (!(error instanceof OperationError)) throw error;
@@ -79,37 +88,52 @@ const entriesOf = (layer: readonly PrefixKey[], separator: string) =>
     return keyName === "" ? [] : [{ ...stored, keyName, path: pathOf(keyName, separator) }];
   });
 
-/** `contents` has one item for each prefix of the environment. */
+/** `contents` has one item for each prefix of the environment, and may end with its secrets. */
 export function effectiveOf(
   definition: Definition,
   environment: Environment,
   contents: readonly PrefixContent[],
 ): EffectiveSettings {
-  const { prefixes } = environment;
+  const { prefixes, optional = [], secrets } = environment;
+  const layerPrefixes = layerPrefixesOf(environment);
+  const settingContents = contents.slice(0, prefixes.length);
   const layers = contents.map((content) =>
     typeof content === "string" ? [] : settingKeysOf(content),
   );
-  const lastUnread = contents.findLastIndex((content) => typeof content === "string");
+  const lastUnread = settingContents.findLastIndex((content) => typeof content === "string");
   const entries = layers.map((layer) => entriesOf(layer, definition.separator));
   const combined = combineLayers(entries, namingOf(definition));
   const settings = new Map<string, EffectiveSetting>();
   for (const { entry, first, name, layer } of combined.settings) {
     if (layer < lastUnread) continue;
     const { key, keyName, value, type, modRevision, lease } = entry;
-    const origin = { key, prefix: prefixes[layer]!, keyName, modRevision, lease };
-    const isInherited = layer < prefixes.length - 1;
+    const prefix = layerPrefixes[layer]!;
+    const origin = { key, prefix, keyName, modRevision, lease };
+    const isInherited = prefix !== ownPrefixOf(environment) && prefix !== secrets;
     settings.set(name, { ...origin, name, path: first.path, value, type, isInherited });
   }
   return {
     environment,
     settings,
-    unread: contents.flatMap((why, at) =>
+    hasUnreadSecrets: typeof contents[prefixes.length] === "string",
+    unread: settingContents.flatMap((why, at) =>
       typeof why === "string" ? [{ prefix: prefixes[at]!, why }] : [],
     ),
     emptyPrefixes: prefixes.filter(
-      (_, at) => typeof contents[at] !== "string" && layers[at]!.length === 0,
+      (prefix, at) =>
+        typeof contents[at] !== "string" && layers[at]!.length === 0 && !optional.includes(prefix),
     ),
     // An unread prefix may override the key that an earlier one would be refused for.
     refusal: refusalOf(definition, layers.slice(lastUnread + 1)),
   };
 }
+
+export const readEffective = async (
+  reader: PrefixReader,
+  definition: Definition,
+  environment: Environment,
+): Promise<EffectiveSettings> =>
+  effectiveOf(definition, environment, await reader.read(layerPrefixesOf(environment)));
+
+export const isStoredAsSecret = ({ secrets }: Environment, { prefix }: EffectiveSetting): boolean =>
+  prefix === secrets;

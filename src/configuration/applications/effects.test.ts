@@ -70,7 +70,7 @@ test("an override of a list's first item drops the others", async () => {
 
 test("deleting an override shows the value that then applies, and that the prefix is empty", async () => {
   assert.deepEqual(await effectsOf({ "prod/db/pool": undefined }), [
-    ["prod", "db.pool: 9 -> 5", 'the prefix "prod/" is empty, which only --optional allows'],
+    ["prod", "db.pool: 9 -> 5", 'the prefix "prod/" is empty, and is not optional'],
   ]);
 });
 

@@ -15,6 +15,7 @@ import { markRuleOf } from "./marks.ts";
 import { PrefixReader } from "./prefixes.ts";
 import type { ReadAtOptions } from "./read-options.ts";
 import { hasSameValue } from "./table.ts";
+import { layerPrefixesOf } from "./environment-keys.ts";
 
 export interface AlteredSetting {
   readonly name: string;
@@ -40,7 +41,7 @@ export interface EnvironmentEffect {
   readonly equalized: readonly EqualizedSetting[];
   /** The changed keys that make no difference, because a key of a later prefix overrides them. */
   readonly overridden: readonly { readonly key: Uint8Array; readonly by: Uint8Array }[];
-  /** Why `render` would refuse after the change. The change is the cause if `refusalBefore` differs. */
+  /** Why `render` would refuse after the change. The change is a cause if `refusalBefore` differs. */
   readonly refusal: string | undefined;
   readonly refusalBefore: string | undefined;
   readonly unread: EffectiveSettings["unread"];
@@ -89,9 +90,10 @@ async function equalizedSettings(
 }
 
 function overriddenKeys(
-  { environment: { prefixes }, changes }: ChangedEnvironment,
+  { environment, changes }: ChangedEnvironment,
   { settings }: EffectiveSettings,
 ): EnvironmentEffect["overridden"] {
+  const prefixes = layerPrefixesOf(environment);
   return changes.flatMap(({ key, prefix, setting }) => {
     const winner = setting && settings.get(setting.name);
     if (winner === undefined || prefixes.indexOf(winner.prefix) <= prefixes.indexOf(prefix))
@@ -103,7 +105,7 @@ function overriddenKeys(
 function refusalAfter({ before, after }: Transition): string | undefined {
   const emptied = after.emptyPrefixes.find((prefix) => !before.emptyPrefixes.includes(prefix));
   if (after.refusal !== undefined || emptied === undefined) return after.refusal;
-  return `the prefix "${escapeForTerminal(emptied)}" is empty, which only --optional allows`;
+  return `the prefix "${escapeForTerminal(emptied)}" is empty, and is not optional`;
 }
 
 /** Returns an entry for each known environment that reads a changed key, even if nothing is altered there. */

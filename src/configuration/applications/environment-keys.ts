@@ -4,10 +4,15 @@ import {
   decisionsPrefix,
   type Environment,
   requestsPrefix,
+  sourcesOf,
 } from "../../settings/index.ts";
 
 /** The prefix to which an environment's settings are written. It is also the target of its requests. */
 export const ownPrefixOf = ({ prefixes }: Environment): string => prefixes.at(-1)!;
+
+/** All prefixes that a machine reads, in order, with that of the secrets. */
+export const layerPrefixesOf = (environment: Environment): string[] =>
+  sourcesOf(environment).map(({ key }) => key);
 
 export const requestsPrefixOf = (environment: Environment): string =>
   requestsPrefix + ownPrefixOf(environment);

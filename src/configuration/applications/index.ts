@@ -17,7 +17,13 @@ export {
   schemaKeyOf,
   whyInvalidName,
 } from "../../settings/index.ts";
-export { type Cell, type EffectiveSetting, type EffectiveSettings } from "./effective.ts";
+export {
+  type Cell,
+  type EffectiveSetting,
+  type EffectiveSettings,
+  isStoredAsSecret,
+  readEffective,
+} from "./effective.ts";
 export { type AlteredSetting, type EnvironmentEffect, readEffects } from "./effects.ts";
 export {
   decisionsPrefixOf,
@@ -36,12 +42,13 @@ export {
 } from "./list.ts";
 export { markRuleOf } from "./marks.ts";
 export { settingNameOf } from "./naming.ts";
+export { type PrefixKey, PrefixReader } from "./prefixes.ts";
 export type { ReadAtOptions, ReadOptions } from "./read-options.ts";
 export { differsOnPurpose, type Reader, readersOf } from "./readers.ts";
 export { helpOf, type SettingHelp } from "./schema/help.ts";
 export { type MissingSetting, missingSettings } from "./schema/missing.ts";
 export { parseSchema, type Schema } from "./schema/parse.ts";
-export { readSchema, type StoredSchema } from "./schema/read.ts";
+export { readSchema, SchemaReader, type StoredSchema } from "./schema/read.ts";
 export { type WriteOnlyRule, writeOnlyRuleOf } from "./schema/write-only.ts";
-export { readTable, type Row, type SettingsTable } from "./table.ts";
+export { readTable, type Row, rowsOf, type SettingsTable } from "./table.ts";
 export { allowedTypesIn, readAllowedTypes, type Retyped, withSchemaTypes } from "./typing.ts";

@@ -20,7 +20,9 @@ export function readersOf(applications: readonly Application[], key: Uint8Array)
   const readers: Reader[] = [];
   for (const application of applications) {
     for (const environment of application.definition.environments) {
-      const prefix = environment.prefixes.findLast(contains);
+      const { prefixes, secrets } = environment;
+      const prefix =
+        secrets !== undefined && contains(secrets) ? secrets : prefixes.findLast(contains);
       if (prefix !== undefined) readers.push({ application, environment, prefix });
     }
   }

@@ -5,7 +5,8 @@ import type { Definition } from "../../settings/index.ts";
 import {
   type Cell,
   cellOf,
-  effectiveOf,
+  isStoredAsSecret,
+  readEffective,
   type EffectiveSetting,
   type EffectiveSettings,
 } from "./effective.ts";
@@ -48,7 +49,20 @@ function comparisonOf(cells: readonly Cell[]): Row["comparison"] {
   return known.length === cells.length ? "same" : "unknown";
 }
 
-function rowsOf(definition: Definition, environments: readonly EffectiveSettings[]): Row[] {
+/** A name that is a secret in one environment may be among the unread secrets of another. */
+function cellsOf(environments: readonly EffectiveSettings[], name: string): Cell[] {
+  const isSecret = environments.some(({ environment, settings }) => {
+    const setting = settings.get(name);
+    return setting !== undefined && isStoredAsSecret(environment, setting);
+  });
+  return environments.map((effective): Cell => {
+    const cell = cellOf(effective, name);
+    const mayBeSecret = isSecret && effective.hasUnreadSecrets && cell.state === "absent";
+    return mayBeSecret ? { state: "not-readable" } : cell;
+  });
+}
+
+export function rowsOf(definition: Definition, environments: readonly EffectiveSettings[]): Row[] {
   const firsts = new Map<string, EffectiveSetting>();
   for (const { settings } of environments.toReversed())
     for (const [name, setting] of settings) firsts.set(name, setting);
@@ -57,7 +71,7 @@ function rowsOf(definition: Definition, environments: readonly EffectiveSettings
   return [...firsts.values()]
     .sort((a, b) => (a.name < b.name ? -1 : 1))
     .map(({ name, keyName, path }) => {
-      const cells = environments.map((effective) => cellOf(effective, name));
+      const cells = cellsOf(environments, name);
       const marks = { differsOnPurpose: isMarked(keyName), isFile: isFile(name) };
       return { name, keyName, path, cells, comparison: comparisonOf(cells), ...marks };
     });
@@ -71,9 +85,7 @@ export async function readTable(
   const reader = new PrefixReader(etcd, options);
   const environments: EffectiveSettings[] = [];
   for (const environment of definition.environments)
-    environments.push(
-      effectiveOf(definition, environment, await reader.read(environment.prefixes)),
-    );
+    environments.push(await readEffective(reader, definition, environment));
   const rows = rowsOf(definition, environments);
   const unexpected = rows.filter((row) => row.comparison === "different" && !row.differsOnPurpose);
   return {

@@ -12,11 +12,12 @@ import {
 } from "../../settings/index.ts";
 import { textOf } from "../../values/index.ts";
 import type { Application } from "./list.ts";
-import type { ReadAtOptions } from "./read-options.ts";
+import type { ReadOptions } from "./read-options.ts";
 import { readersOf } from "./readers.ts";
 import type { Schema } from "./schema/parse.ts";
-import { readSchema } from "./schema/read.ts";
+import { SchemaReader } from "./schema/read.ts";
 import { allowedTypesAt } from "./schema/types.ts";
+import type { KeyChange } from "./changed-environments.ts";
 
 /** A key that several environments read must fit them all. */
 export function allowedTypesIn(
@@ -41,18 +42,20 @@ export async function readAllowedTypes(
   etcd: Etcd,
   applications: readonly Application[],
   prefix: Uint8Array,
-  options: ReadAtOptions,
+  options: ReadOptions & { readonly changes?: readonly KeyChange[] },
 ): Promise<AllowedTypes> {
   const start = String(Buffer.from(prefix));
   const reached = applications.filter(({ definition }) =>
     prefixesOf(definition).some((each) => each.startsWith(start) || start.startsWith(each)),
   );
-  const schemas = new Map<Application, Schema>();
-  for (const application of reached) {
-    const stored = await readSchema(etcd, application.name, options);
-    if (stored.state === "fine") schemas.set(application, stored.schema);
-  }
-  return allowedTypesIn(reached, (application) => schemas.get(application));
+  const reader = new SchemaReader(etcd, options, options.changes);
+  const schemas = new Map<Environment, Schema>();
+  for (const application of reached)
+    for (const environment of application.definition.environments) {
+      const stored = await reader.read(application, environment);
+      if (stored.state === "fine") schemas.set(environment, stored.schema);
+    }
+  return allowedTypesIn(reached, (_, environment) => schemas.get(environment));
 }
 
 /** A value that the schema has given another type. A review shows it. */

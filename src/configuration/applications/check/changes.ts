@@ -13,7 +13,7 @@ import { PrefixReader } from "../prefixes.ts";
 import type { ReadAtOptions } from "../read-options.ts";
 import { type MissingSetting, missingSettings } from "../schema/missing.ts";
 import type { Schema } from "../schema/parse.ts";
-import { readSchema, type StoredSchema } from "../schema/read.ts";
+import { SchemaReader, type StoredSchema } from "../schema/read.ts";
 import { checkSetting } from "./setting.ts";
 import { subjectsOf, writtenSettings } from "./subjects.ts";
 import { checkTimeLimit, runWithinTime } from "./time-limit.ts";
@@ -30,14 +30,23 @@ export type CheckedKey = Verdict & {
   readonly environments: readonly string[];
 };
 
-type NewlyMissing = MissingSetting & { readonly application: string; readonly environment: string };
+type NewlyMissing = MissingSetting & {
+  readonly application: string;
+  readonly environment: string;
+  /** It is stored now, so the change removes it. */
+  readonly isRemoved: boolean;
+};
 
 export interface Check {
-  /** The applications that read a changed key. One without a schema has no entries in `keys`. */
-  readonly schemas: readonly { readonly application: string; readonly schema: StoredSchema }[];
+  /** Those of the environments that read a changed key. An absent one has no entries in `keys`. */
+  readonly schemas: readonly {
+    readonly application: string;
+    readonly key: string;
+    readonly schema: StoredSchema;
+  }[];
   /** The failed keys come first, and the passed ones last. */
   readonly keys: readonly CheckedKey[];
-  /** The required settings that are missing after the change, and were not before. They are only warnings. */
+  /** The required settings that are missing after the change, and were not before. */
   readonly missing: readonly NewlyMissing[];
   readonly hasFailed: boolean;
 }
@@ -104,7 +113,12 @@ function newlyMissing(
   const earlier = new Set(missingSettings(schema, definition, before)?.map((each) => each.name));
   return (missingSettings(schema, definition, after) ?? [])
     .filter((each) => !earlier.has(each.name))
-    .map((each) => ({ ...each, application: name, environment: environment.name }));
+    .map((each) => ({
+      ...each,
+      application: name,
+      environment: environment.name,
+      isRemoved: before.settings.has(each.name),
+    }));
 }
 
 /**
@@ -118,18 +132,20 @@ export async function checkChanges(
   options: ReadAtOptions,
 ): Promise<Check> {
   const reader = new PrefixReader(etcd, options);
-  const schemas = new Map<string, StoredSchema>();
+  const schemaReader = new SchemaReader(etcd, options, changes);
+  const schemas = new Map<string, Check["schemas"][number]>();
   const tasks = new Tasks();
   const missing: NewlyMissing[] = [];
   for (const changed of changedEnvironments(known.applications, changes)) {
     const { name, definition } = changed.application;
-    const stored = schemas.get(name) ?? (await readSchema(etcd, name, options));
-    schemas.set(name, stored);
+    const schemaKey = schemaReader.keyOf(changed.application, changed.environment);
+    const stored = await schemaReader.read(changed.application, changed.environment);
+    schemas.set(schemaKey, { application: name, key: schemaKey, schema: stored });
     if (stored.state === "absent") continue;
     if (stored.state !== "fine") {
       const verdict = notChecked(whyUnusable(stored));
       for (const { key } of writtenSettings(changed))
-        tasks.add(changed, { key, run: () => verdict });
+        tasks.add(changed, { key, meaning: schemaKey, run: () => verdict });
       continue;
     }
     const transition = await readTransition(reader, changed);
@@ -138,13 +154,17 @@ export async function checkChanges(
         const skipsSuggestion = failureCount >= suggestionsMax;
         return checkSetting(stored.schema, definition, { ...subject, skipsSuggestion });
       };
-      tasks.add(changed, { key: subject.key, meaning: [subject.path, subject.excuse], run });
+      tasks.add(changed, {
+        key: subject.key,
+        meaning: [schemaKey, subject.path, subject.excuse],
+        run,
+      });
     }
     missing.push(...newlyMissing(stored.schema, changed, transition));
   }
   const keys = await tasks.run();
   return {
-    schemas: [...schemas].map(([application, schema]) => ({ application, schema })),
+    schemas: [...schemas.values()],
     keys,
     missing,
     hasFailed: keys.some(({ outcome }) => outcome === "failed"),

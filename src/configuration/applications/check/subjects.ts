@@ -42,7 +42,7 @@ function excuseOf(
   if (other !== undefined) return `the application ${other.application.name} also reads it`;
   // An environment's last prefix is taken to be its own. Otherwise a team that may read only its own
   // definition would never hear of a typing mistake.
-  if (!known.isComplete && prefix !== environment.prefixes.at(-1))
+  if (!known.isComplete && ![environment.prefixes.at(-1), environment.secrets].includes(prefix))
     return "it may belong to an application whose definition could not be read";
   if (hasUnread && !isFlat(application.definition) && /[.[]/.test(keyName))
     return "it may override another spelling in a prefix that could not be read";

@@ -1,11 +1,12 @@
 // Reads a schema as it is now.
 import type { Etcd } from "../../../client/index.ts";
-import { schemaKeyOf } from "../../../settings/index.ts";
+import { applicationsPrefix, type Environment, schemaKeyOf } from "../../../settings/index.ts";
 import { mayHideKeys } from "../../history/index.ts";
 import { environmentSchemaKeyOf } from "../environment-keys.ts";
 import type { Application } from "../list.ts";
 import { asDenied, type ReadOptions } from "../read-options.ts";
 import { parseSchema, type Schema } from "./parse.ts";
+import type { KeyChange } from "../changed-environments.ts";
 
 export type StoredSchema =
   | { readonly state: "absent" }
@@ -14,14 +15,14 @@ export type StoredSchema =
   | { readonly state: "broken"; readonly problem: string; readonly modRevision: number }
   | { readonly state: "fine"; readonly schema: Schema; readonly modRevision: number };
 
-export function storedSchemaOf(bytes: Uint8Array | undefined, modRevision: number): StoredSchema {
+function storedSchemaOf(bytes: Uint8Array | undefined, modRevision: number): StoredSchema {
   if (bytes === undefined) return { state: "absent" };
   const schema = parseSchema(bytes);
   if ("problem" in schema) return { state: "broken", problem: schema.problem, modRevision };
   return { state: "fine", schema, modRevision };
 }
 
-export async function readSchemaKey(
+async function readSchemaKey(
   etcd: Etcd,
   key: string,
   { permissions, signal }: ReadOptions = {},
@@ -33,10 +34,42 @@ export async function readSchemaKey(
   return storedSchemaOf(pair?.bytes, pair?.modRevision ?? 0);
 }
 
-/** An environment's own schema replaces the application's. */
-export function schemaKeyFor({ name, schemaRevisions }: Application, environment: string): string {
-  const own = environmentSchemaKeyOf(name, environment);
-  return schemaRevisions.has(own) ? own : schemaKeyOf(name);
+/** Reads each schema once. The schemas that `changes` write take the place of the stored ones. */
+export class SchemaReader {
+  readonly #etcd: Etcd;
+  readonly #options: ReadOptions;
+  readonly #written = new Map<string, Uint8Array | undefined>();
+  readonly #schemas = new Map<string, StoredSchema>();
+
+  constructor(etcd: Etcd, options: ReadOptions, changes: readonly KeyChange[] = []) {
+    this.#etcd = etcd;
+    this.#options = options;
+    for (const { key, wanted } of changes) {
+      const text = Buffer.from(key).toString();
+      if (text.startsWith(applicationsPrefix)) this.#written.set(text, wanted?.value);
+    }
+  }
+
+  /** An environment's own schema replaces the application's. */
+  keyOf({ name, schemaRevisions }: Application, environment: Environment): string {
+    const own = environmentSchemaKeyOf(name, environment.name);
+    const exists = this.#written.has(own)
+      ? this.#written.get(own) !== undefined
+      : schemaRevisions.has(own);
+    return exists ? own : schemaKeyOf(name);
+  }
+
+  async read(application: Application, environment: Environment): Promise<StoredSchema> {
+    const key = this.keyOf(application, environment);
+    const schema = this.#schemas.get(key) ?? (await this.#readKey(key));
+    this.#schemas.set(key, schema);
+    return schema;
+  }
+
+  async #readKey(key: string): Promise<StoredSchema> {
+    if (this.#written.has(key)) return storedSchemaOf(this.#written.get(key), 0);
+    return readSchemaKey(this.#etcd, key, this.#options);
+  }
 }
 
 /** Reads the application's schema, which applies to each environment without one of its own. */

@@ -3,12 +3,13 @@ import {
   helpOf,
   type Reader,
   readersOf,
+  SchemaReader,
   type SettingHelp,
 } from "../../../configuration/applications/index.ts";
 import { pathOf, propertyOf } from "../../../settings/index.ts";
 import { textOf } from "../../../values/index.ts";
 import type { Context } from "../context.ts";
-import { knownApplications, schemaOf } from "./known.ts";
+import { knownApplications } from "./known.ts";
 
 /** Hundreds of applications may share a prefix, and each schema is a request. */
 const askedSchemasMax = 8;
@@ -21,13 +22,14 @@ export async function helpOfKey(
   context: Context,
   key: Uint8Array,
 ): Promise<SettingHelp | undefined> {
-  const { applications } = await knownApplications(context);
+  const { applications, permissions } = await knownApplications(context);
+  const schemas = new SchemaReader(context.etcd, { permissions, signal: context.signal });
   const readers = readersOf(applications, key).filter(
-    ({ application }) => application.schemaRevision > 0,
+    ({ application }) => application.schemaRevisions.size > 0,
   );
   const byName = new Map(readers.map((reader) => [reader.application.name, reader]));
-  for (const [name, reader] of [...byName].slice(0, askedSchemasMax)) {
-    const stored = await schemaOf(context, name);
+  for (const reader of [...byName.values()].slice(0, askedSchemasMax)) {
+    const stored = await schemas.read(reader.application, reader.environment);
     const keyName = keyNameOf(reader, key);
     if (stored.state !== "fine" || keyName === undefined) continue;
     const { definition } = reader.application;

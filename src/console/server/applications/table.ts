@@ -12,6 +12,7 @@ import {
   readTable,
   type Row,
   schemaKeyOf,
+  SchemaReader,
   type SettingsTable,
   type StoredSchema,
 } from "../../../configuration/applications/index.ts";
@@ -76,14 +77,20 @@ function areDifferent(one: Cell, other: Cell): boolean {
 }
 
 /** Adds a row for each required setting that no environment has. */
-function withMissing({ definition }: Application, table: SettingsTable, stored: StoredSchema) {
-  const missing = table.environments.map(
-    (effective) =>
-      (stored.state === "fine" && missingSettings(stored.schema, definition, effective)) || [],
-  );
+function withMissing(
+  { definition }: Application,
+  table: SettingsTable,
+  schemas: readonly StoredSchema[],
+) {
+  const missing = table.environments.map((effective, column) => {
+    const stored = schemas[column]!;
+    // A required setting may be among the secrets.
+    if (stored.state !== "fine" || effective.hasUnreadSecrets) return [];
+    return missingSettings(stored.schema, definition, effective) ?? [];
+  });
   const rows = new Map(table.rows.map((row) => [row.name, row]));
-  const cells = table.environments.map(({ unread }): Cell => ({
-    state: unread.length === 0 ? "absent" : "not-readable",
+  const cells = table.environments.map(({ unread, hasUnreadSecrets }): Cell => ({
+    state: unread.length === 0 && !hasUnreadSecrets ? "absent" : "not-readable",
   }));
   const comparison = table.isComplete ? "same" : "unknown";
   for (const setting of missing.flat())
@@ -111,18 +118,34 @@ function isSmall({ rows, environments }: SettingsTable): boolean {
 
 async function shownTable(context: Context, application: Application, at: number) {
   const { definition } = application;
-  const { isWriteOnly } = await knownApplications(context);
+  const { isWriteOnly, permissions } = await knownApplications(context);
   const [table, stored] = await Promise.all([
     tableOf(context, application, at),
     schemaOf(context, application.name),
   ]);
-  const { rows, missingNames } = withMissing(application, table, stored);
+  const reader = new SchemaReader(context.etcd, { permissions, signal: context.signal });
+  const schemas: StoredSchema[] = [];
+  for (const environment of definition.environments)
+    schemas.push(await reader.read(application, environment));
+  const helpAt = (path: readonly string[]) =>
+    [...new Set(schemas)]
+      .map((each) => (each.state === "fine" ? helpOf(each.schema, definition, path) : undefined))
+      .find((help) => help !== undefined);
+  const { rows, missingNames } = withMissing(application, table, schemas);
+  const ownSchemaOf = (key: string, schema: StoredSchema) =>
+    key === schemaKeyOf(application.name)
+      ? undefined
+      : {
+          key: escapeText(key),
+          revision: application.schemaRevisions.get(key),
+          problem: schema.state === "broken" ? schema.problem : undefined,
+        };
   const rowOf = ({ name, keyName, path, cells, comparison, differsOnPurpose }: Row) => ({
     id: name,
     name: escapeText(keyName),
     comparison,
     differsOnPurpose,
-    help: stored.state === "fine" ? helpOf(stored.schema, definition, path) : undefined,
+    help: helpAt(path),
     cells: cells.map((cell, column) => ({
       differsFromPrevious: column > 0 && areDifferent(cells[column - 1]!, cell),
       ...shownCell(cell, {
@@ -135,13 +158,18 @@ async function shownTable(context: Context, application: Application, at: number
   });
   return {
     definition,
-    environments: table.environments.map(({ environment, unread, emptyPrefixes, refusal }) => ({
-      name: environment.name,
-      prefixes: environment.prefixes.map(escapeText),
-      unread: unread.map(({ prefix, why }) => ({ prefix: escapeText(prefix), why })),
-      emptyPrefixes: emptyPrefixes.map(escapeText),
-      refusal,
-    })),
+    environments: table.environments.map(
+      ({ environment, unread, emptyPrefixes, refusal, hasUnreadSecrets }, column) => ({
+        name: environment.name,
+        prefixes: environment.prefixes.map(escapeText),
+        unread: unread.map(({ prefix, why }) => ({ prefix: escapeText(prefix), why })),
+        emptyPrefixes: emptyPrefixes.map(escapeText),
+        refusal,
+        hasUnreadSecrets,
+        /** Undefined if the application's schema applies. */
+        ownSchema: ownSchemaOf(reader.keyOf(application, environment), schemas[column]!),
+      }),
+    ),
     schema: {
       state: stored.state,
       problem: stored.state === "broken" ? stored.problem : undefined,

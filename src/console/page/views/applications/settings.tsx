@@ -28,10 +28,14 @@ function mentions({ name, cells }: Row, text: string): boolean {
 }
 
 /** Checks the stored values after the table has been shown, and again whenever one of them changes. */
+const hasOwnSchemas = ({ environments }: ShownTable): boolean =>
+  environments.some(({ ownSchema }) => ownSchema !== undefined);
+
 function useFailures({ name, table }: Application) {
   const version = useMemo(
     () => [
       table.schema,
+      table.environments.map(({ ownSchema }) => ownSchema),
       table.rows
         .flatMap(({ cells }) => cells.map((cell) => cell.state === "set" && cell.revision))
         .join(),
@@ -41,7 +45,7 @@ function useFailures({ name, table }: Application) {
   const loaded = useCall(
     "applicationCheck",
     { name },
-    { isEnabled: table.schema.state === "fine", version },
+    { isEnabled: table.schema.state === "fine" || hasOwnSchemas(table), version },
   );
   const failures: Failures = useMemo(
     () => new Map(loaded.data?.failed.map(({ key, reason }) => [key, reason])),
@@ -116,6 +120,15 @@ export function Settings({
         failures={check.failures}
       />
       <small>
+        {table.environments.map(
+          ({ name, ownSchema }) =>
+            ownSchema && (
+              <>
+                <bdi>{name}</bdi> has{" "}
+                <a href={linkTo("keys", { key: ownSchema.key })}>its own schema</a>.{" "}
+              </>
+            ),
+        )}
         <SchemaRemark
           application={application}
           uncheckedCount={check.data?.uncheckedCount}
@@ -166,6 +179,15 @@ function Notices({ application: { table, schemaKey } }: { application: Applicati
           Nothing is checked, because <KeyLink name={schemaKey} /> cannot be used: {schema.problem}.
         </p>
       )}
+      {environments.map(
+        ({ name, ownSchema }) =>
+          ownSchema?.problem !== undefined && (
+            <p class="notice warn">
+              Nothing is checked in <b>{name}</b>, because <KeyLink name={ownSchema.key} /> cannot
+              be used: {ownSchema.problem}.
+            </p>
+          ),
+      )}
       {tooLarge.size > 0 && (
         <p class="notice warn">
           Too large to read here: <span class="key">{[...tooLarge].join(", ")}</span>
@@ -189,6 +211,7 @@ function SchemaRemark(props: {
   const { application, uncheckedCount = 0, error } = props;
   const { schemaKey, table } = application;
   if (table.schema.state === "broken") return null;
+  if (table.environments.every(({ ownSchema }) => ownSchema !== undefined)) return null;
   if (table.schema.state === "not-readable")
     return <>Nothing is checked, because you may not read this application's schema.</>;
   if (table.schema.state === "fine")
@@ -201,7 +224,9 @@ function SchemaRemark(props: {
     );
   return (
     <>
-      Nothing is checked, because this application has no schema.{" "}
+      {hasOwnSchemas(table)
+        ? "The other environments have none, and are not checked."
+        : "Nothing is checked, because this application has no schema."}{" "}
       <Action
         action="put"
         args={{ key: schemaKey, text: "", encoding: "text", lease: "", modRevision: 0 }}
