@@ -10,9 +10,6 @@
 // - A member that is dead, frozen or partitioned fails only the writes that were already sent to it.
 // - An abort cancels any call and releases its resources.
 // - Time, randomness and connections come from the client's host, so that it can run in a simulation.
-import type { Permission } from "./admin/auth.ts";
-import type { CallOptions } from "./options.ts";
-import type { LockOptions } from "./recipes/claim-queue.ts";
 
 export { Code } from "../core/errors/index.ts";
 export type { Access, Auth, Permission } from "./admin/auth.ts";
@@ -103,12 +100,3 @@ export {
   type EndpointStatus,
   type Login,
 } from "./wire/index.ts";
-
-/** @deprecated Use {@link Permission}. */
-export type Granted = Permission;
-
-/** @deprecated Use {@link CallOptions}. */
-export type Limits = CallOptions;
-
-/** @deprecated Use {@link LockOptions}. */
-export type LineOptions = LockOptions;

@@ -6,7 +6,7 @@ import type { Retries, RetryOptions } from "./retries.ts";
 import { ClientWatchHub } from "./watch/hub.ts";
 import {
   abortScope,
-  type Host,
+  type ClientHost,
   sleep,
   type UnaryMethod,
   type Wire,
@@ -15,7 +15,7 @@ import {
 
 export class Session {
   readonly wire: Wire;
-  readonly host: Host;
+  readonly host: ClientHost;
   readonly watches: ClientWatchHub;
   readonly leases: LeaseKeeper;
   /** The timeout of calls that set none. */

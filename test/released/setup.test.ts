@@ -34,7 +34,9 @@ const hasRetention = (age: string): string => `grep RETENTION_AGE=${age} /etc/et
 for (const release of openedReleases) {
   const { commit } = release;
   const archive = release.path("setup.tar.gz");
-  if (commit !== "602dc4df" && !existsSync(archive)) continue;
+  /** The first recording has no versions, and no record of its restore next to the data. */
+  const hasVersions = commit !== "602dc4df";
+  if (hasVersions && !existsSync(archive)) continue;
 
   test(
     `a setup folder of ${commit} renews without a restart, and changes a setting`,
@@ -53,7 +55,8 @@ for (const release of openedReleases) {
     { skip },
     async (context) => {
       const machine = await machineOf(context, archive);
-      for (const command of ["quorate install outdated/m1.setup", renew("outdated")])
+      const renewal = hasVersions ? renew("outdated") : `${renew("outdated")} --allow-older`;
+      for (const command of ["quorate install outdated/m1.setup", renewal])
         await machine.paste(
           `rm -r etc/etcd; cp -a first-install etc/etcd; ${command}; ${hasRetention("1d")}`,
         );
@@ -73,13 +76,14 @@ for (const release of openedReleases) {
   );
 
   test(
-    `an unfinished restore of ${commit} is not repeated, and does not affect the next loss`,
+    `an unfinished restore of ${commit} keeps its data, and does not affect the next loss`,
     { skip },
     async (context) => {
       const machine = await machineOf(context, archive);
       const restore = "quorate recover restore --dry-run";
       const { output } = await machine.attempt(`${restore} --at 20`);
-      assert.match(output, /This restore was done[^]*systemctl start|has put its data in place/);
+      const resumed = /This restore was done[^]*systemctl start|has put its data in place/;
+      assert.match(output, hasVersions ? resumed : /move its files to \S+aside/);
       await machine.paste("rm -r lib/etcd/data");
       assert.match(await machine.paste(`${restore} --at 20`), /restore revision 20 into/);
       assert.match(await machine.paste(restore), /restore revision 27 into/);

@@ -1,11 +1,11 @@
 // Assigns a client's watches to streams. New watches share one stream. Older streams stay open if their
 // token has expired.
-import type { Host, Wire } from "../wire/index.ts";
+import type { ClientHost, Wire } from "../wire/index.ts";
 import { WatchStream } from "./watch-stream.ts";
 import type { Watcher } from "./watcher.ts";
 
 export class ClientWatchHub {
-  readonly host: Host;
+  readonly host: ClientHost;
   readonly wire: Wire;
   readonly #streams = new WeakMap<Watcher, WatchStream>();
   #newest: WatchStream | undefined;

@@ -1,6 +1,6 @@
 // Waiting with AbortSignals.
 import { abortedError } from "./call-error.ts";
-import type { Cancel, Host } from "./host.ts";
+import type { Cancel, ClientHost } from "./host.ts";
 
 interface Subscribers {
   readonly callbacks: Set<() => void>;
@@ -42,7 +42,7 @@ export interface AbortScope extends Disposable {
 
 /** Returns a signal that aborts with the first of `signals`, at the timeout, or on disposal. */
 export function abortScope(
-  host: Pick<Host, "after">,
+  host: Pick<ClientHost, "after">,
   signals: readonly (AbortSignal | undefined)[],
   timeoutMs = Infinity,
 ): AbortScope {
@@ -65,7 +65,11 @@ export const timeoutError = (): Error =>
   new DOMException("The operation was aborted due to timeout", "TimeoutError");
 
 /** Resolves after `ms`, or at once when the signal aborts. */
-export function sleep(host: Pick<Host, "after">, ms: number, signal?: AbortSignal): Promise<void> {
+export function sleep(
+  host: Pick<ClientHost, "after">,
+  ms: number,
+  signal?: AbortSignal,
+): Promise<void> {
   return new Promise((resolve) => {
     if (signal?.aborted === true) return resolve();
     const done = (): void => {

@@ -12,7 +12,7 @@ import type { Balancer, Requirement } from "./balancer.ts";
 import { abortedError, CallError, HandshakeError } from "./call-error.ts";
 import type { Credentials } from "./credentials.ts";
 import type { Health, Movable } from "./health.ts";
-import type { Cancel, Host } from "./host.ts";
+import type { Cancel, ClientHost } from "./host.ts";
 import { notify } from "./notify.ts";
 import {
   attemptsMax,
@@ -68,7 +68,7 @@ export interface AttemptFailure {
 }
 
 export interface CallDeps {
-  readonly host: Host;
+  readonly host: ClientHost;
   readonly balancer: Balancer;
   readonly credentials: Credentials;
   /** Undefined for the login itself. */

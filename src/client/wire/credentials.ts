@@ -4,7 +4,7 @@ import { Code, errors } from "../../core/errors/index.ts";
 import { apiVersion } from "../../release/index.ts";
 import { CallError } from "./call-error.ts";
 import { requireLeader } from "./health.ts";
-import type { Cancel, Host } from "./host.ts";
+import type { Cancel, ClientHost } from "./host.ts";
 import { isStaleToken } from "./retry.ts";
 
 /** A user's name and password, or an existing token. */
@@ -26,7 +26,7 @@ type Authenticate = (name: string, password: string) => Promise<string>;
 const loginWaitMs = 10_000;
 
 /** Empty credentials, for the login request itself. */
-export const noCredentials = (host: Host): Credentials =>
+export const noCredentials = (host: ClientHost): Credentials =>
   new Credentials(host, {}, () => Promise.reject(new Error("there is no user")));
 
 export class Credentials {
@@ -39,7 +39,7 @@ export class Credentials {
   isFromLogin = false;
   /** True once a call has succeeded. */
   wasAccepted = false;
-  readonly #host: Host;
+  readonly #host: ClientHost;
   readonly #source: CredentialOptions["credentials"];
   readonly #authenticate: Authenticate;
   readonly #onSourceFailed: (error: CallError) => void;
@@ -52,7 +52,7 @@ export class Credentials {
   #endWait: (() => void) | undefined;
 
   constructor(
-    host: Host,
+    host: ClientHost,
     options: CredentialOptions,
     authenticate: Authenticate,
     onSourceFailed: (error: CallError) => void = () => {},

@@ -14,7 +14,7 @@
 // keep arriving from it.
 import { Code } from "../../core/errors/index.ts";
 import type { CallStatus, ClientCall } from "../../io/grpc-client/index.ts";
-import { type Cancel, type Connection, type Host, unref } from "./host.ts";
+import { type Cancel, type Connection, type ClientHost, unref } from "./host.ts";
 import { LagCheck } from "./lag-check.ts";
 import { methods } from "./methods.ts";
 import { isInterrupted, withKnownCode } from "./retry.ts";
@@ -40,7 +40,7 @@ const sampleMs = 1000;
 const uploadBytesPerMsMin = 125;
 
 export interface HealthDeps {
-  readonly host: Host;
+  readonly host: ClientHost;
   /** Returns the metadata of a probe, with the current token. */
   readonly metadata: () => Readonly<Record<string, string>>;
   /** Called when the state has changed, or when another probe may be sent. */

@@ -11,9 +11,7 @@ export interface ClientHost {
   /** Calls `fn` once, after at least `ms`. The timer keeps the process alive unless `ref` is false. */
   after(ms: number, fn: () => void, options?: { readonly ref: boolean }): Cancel;
   /** Returns a number in [0, 1). */
-  random?(): number;
-  /** @deprecated Use `random`. */
-  chance?(): number;
+  readonly random: () => number;
   /**
    * Opens a connection, or rejects with the reason. The signal aborts if the connection is no
    * longer needed.
@@ -21,15 +19,14 @@ export interface ClientHost {
   dial(endpoint: Endpoint, signal?: AbortSignal): Promise<Connection>;
 }
 
-export type Host = Required<Omit<ClientHost, "chance">>;
-
-export function hostFrom(host: ClientHost): Host {
-  const random = host.random?.bind(host) ?? host.chance?.bind(host);
-  if (random === undefined) throw new TypeError("the host must provide a random() function");
+/** Binds the methods of a user's host, because the client passes `random` around on its own. */
+export function hostFrom(host: ClientHost): ClientHost {
+  if (typeof host.random !== "function")
+    throw new TypeError("the host must provide a random() function");
   return {
     nowMs: () => host.nowMs(),
     after: (ms, fn, options) => host.after(ms, fn, options),
-    random,
+    random: () => host.random(),
     dial: (endpoint, signal) => host.dial(endpoint, signal),
   };
 }

@@ -20,7 +20,7 @@ export { Wire, type WireOptions } from "./wire.ts";
 export { compactedAfter } from "./compaction.ts";
 export type { Login } from "./credentials.ts";
 export { exponentialBackoffMs, hashTimeoutMs, isInterrupted, isStaleToken } from "./retry.ts";
-export { type Cancel, type ClientHost, type Connection, type Host, unref } from "./host.ts";
+export { type Cancel, type ClientHost, type Connection, unref } from "./host.ts";
 export { methods, type UnaryMethod } from "./methods.ts";
 export type { Reader, WireStream } from "./stream.ts";
 export type { ConnectionState, EndpointStatus } from "./subchannel.ts";

@@ -5,7 +5,7 @@
 // everything that was committed before. It is much more patient than a call. Every watching client
 // sends it, so an election or a short backlog must not make all of them move and reload their keys.
 import type { CallStatus } from "../../io/grpc-client/index.ts";
-import { type Cancel, type Host, unref } from "./host.ts";
+import { type Cancel, type ClientHost, unref } from "./host.ts";
 import { isInterrupted, isStaleToken } from "./retry.ts";
 
 type Metadata = Readonly<Record<string, string>>;
@@ -18,7 +18,7 @@ const slackMs = 500;
 const lagMsMax = 3000;
 
 export interface LagCheckDeps {
-  readonly host: Host;
+  readonly host: ClientHost;
   /** Returns the same object as long as the token is the same. */
   readonly metadata: () => Metadata;
   /** Sends the linearizable request. */

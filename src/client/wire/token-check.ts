@@ -5,14 +5,14 @@
 // response. clientv3 logs in again for each new stream. We do so only when calls are waiting and
 // none is being served.
 import type { Credentials } from "./credentials.ts";
-import { type Cancel, type Host, unref } from "./host.ts";
+import { type Cancel, type ClientHost, unref } from "./host.ts";
 import { exponentialBackoffMs } from "./retry.ts";
 
 /** A login costs the member a password hash, so a slow cluster must not get many. */
 const backoff = { minMs: 4000, maxMs: 30_000 };
 
 export interface TokenCheckDeps {
-  readonly host: Host;
+  readonly host: ClientHost;
   readonly credentials: Credentials;
   /** True while any call is waiting for its first response. */
   readonly isWaiting: () => boolean;

@@ -15,7 +15,7 @@ import { notify } from "./notify.ts";
 import { Balancer } from "./balancer.ts";
 import { CallError, closedError, isClosed, withCallerStack } from "./call-error.ts";
 import { type CredentialOptions, Credentials, noCredentials } from "./credentials.ts";
-import { type Cancel, type ClientHost, type Host, hostFrom } from "./host.ts";
+import { type Cancel, type ClientHost, hostFrom } from "./host.ts";
 import { methods, type StreamMethod, type UnaryMethod } from "./methods.ts";
 import { isInterrupted } from "./retry.ts";
 import { StreamAttempts, type WireStream } from "./stream.ts";
@@ -54,7 +54,7 @@ const receiveBytesMaxDefault = 2 ** 31 - 1;
 const sendBytesMaxDefault = 2 << 20;
 
 export class Wire implements AsyncDisposable {
-  readonly host: Host;
+  readonly host: ClientHost;
   readonly #balancer: Balancer;
   readonly #deps: CallDeps;
   /** Balancers for individually addressed endpoints outside the configured list. */
@@ -312,7 +312,7 @@ function tooLarge(path: string, bytes: number, max: number): CallError {
 }
 
 /** Time, randomness and connections on Node. */
-export function nodeHost(options: ConnectionOptions): Host {
+export function nodeHost(options: ConnectionOptions): ClientHost {
   let { keepalive } = options;
   const dialCounts = new WeakMap<object, number>();
   return {

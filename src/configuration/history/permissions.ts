@@ -5,7 +5,7 @@ import {
   Code,
   type Etcd,
   EtcdError,
-  type Granted,
+  type Permission,
   isPermissionDenied,
   type Target,
 } from "../../client/index.ts";
@@ -19,7 +19,7 @@ export interface Permissions {
 
 export const allKeys: Target = { prefix: "" };
 
-export const rangeOfGrant = ({ key, rangeEnd }: Granted): KeyRange => ({
+export const rangeOfGrant = ({ key, rangeEnd }: Permission): KeyRange => ({
   from: key,
   to: rangeEnd.length === 0 ? keyAfter(key) : rangeEnd,
 });
@@ -28,7 +28,7 @@ export const rangeOfGrant = ({ key, rangeEnd }: Granted): KeyRange => ({
 export async function readGrants(
   { auth }: Etcd,
   user: string,
-): Promise<{ isRoot: boolean; grants: Granted[] } | undefined> {
+): Promise<{ isRoot: boolean; grants: Permission[] } | undefined> {
   if (user === "") return undefined;
   // Before 3.7, etcd tells only root whether authentication is on.
   const isEnabled = await auth.isEnabled().catch((error: unknown) => {

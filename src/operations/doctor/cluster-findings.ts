@@ -65,7 +65,7 @@ export function memberFindings(
 }
 
 /**
- * etcd 3.5.1 to 3.5.19 do not store a promotion in the database, and Quorate up to 0.4.0 trusted that record.
+ * etcd 3.5.1 to 3.5.19 do not store a promotion in the database, so a migration may have undone it.
  * Those versions allow one learner at a time, so several are suspect. A single one looks like any learner.
  */
 function demotionFindings(members: readonly SeenMember[]): Finding[] {
@@ -81,8 +81,8 @@ function demotionFindings(members: readonly SeenMember[]): Finding[] {
         `${learners.length} of ${members.length} members are learners, ` +
         "so writes are acknowledged without waiting for them",
       advice:
-        "if they were voters on etcd 3.5, the migration to Quorate 0.4.0 " +
-        `or older has undone their promotion. Run ${commands.join(" and ")}`,
+        "if they were voters on etcd 3.5, a migration has undone their promotion. " +
+        `Run ${commands.join(" and ")}`,
     },
   ];
 }

@@ -137,10 +137,10 @@ test("releases of Quorate that report one version of etcd are told apart", () =>
     const pages = texts.map((text) => ({ ...rest, metrics: new Metrics(text) }));
     return versionFindings([], pages).map(({ what }) => what);
   };
-  const current = 'quorate_build_info{commit="a",version="0.3.0"} 1';
+  const current = 'quorate_build_info{commit="a",version="2.0.0"} 1';
   assert.deepEqual(found(current, current, "etcd_server_has_leader 1"), []);
-  assert.deepEqual(found(current, 'quorate_alarms{alarm="NOSPACE"} 0'), [
-    "members run different versions: Quorate 0.3.0, Quorate before 0.3.0",
+  assert.deepEqual(found(current, current.replace("2.0.0", "2.1.0")), [
+    "members run different versions: Quorate 2.0.0, Quorate 2.1.0",
   ]);
 });
 

@@ -31,11 +31,10 @@ export async function readMetrics(
   }
 }
 
-/** Such as "Quorate 0.3.0". Undefined for Go's etcd. */
+/** "Quorate" and its version. Undefined for Go's etcd. */
 export function releaseOf({ metrics }: MemberMetrics): string | undefined {
   const version = metrics.labelsOf("quorate_build_info")[0]?.["version"];
-  if (version !== undefined) return `Quorate ${escapeForTerminal(version)}`;
-  return metrics.value("quorate_alarms") === undefined ? undefined : "Quorate before 0.3.0";
+  return version === undefined ? undefined : `Quorate ${escapeForTerminal(version)}`;
 }
 
 /** Node's releases with these numbers get no security fixes any more (SECURITY.md). */
@@ -58,7 +57,7 @@ export function nodeVersionTexts(pages: readonly MemberMetrics[]): string[] {
 
 export interface Variables {
   readonly commandLine: readonly string[];
-  /** Every flag's effective value. Go's etcd and earlier releases do not report them. */
+  /** Every flag's effective value. Go's etcd does not report them. */
   readonly settings?: ReadonlyMap<string, string> | undefined;
 }
 

@@ -5,7 +5,6 @@ import { decideQuorum } from "./decide-quorum.ts";
 import { decideRestore } from "./decide-restore.ts";
 import type { Facts, RestoreRequest } from "./facts.ts";
 import type { Outcome, Step } from "./plan.ts";
-import { type OldPlan, recordOfOldPlan } from "./records.ts";
 import {
   backupOf,
   common,
@@ -176,28 +175,6 @@ test("without the autopilot, the others are told the moment and the bump", () =>
     textOf(outcome),
     /restore --timeline T1 --at 10 --bump-revision 1000 --dir '\/my backup' {2}# on c$/,
   );
-});
-
-test("a plan of release 0.5.0 counts only as proof that it restored the present data", () => {
-  const details = {
-    timeline: "T1",
-    at: { revision: 10 },
-    revision: 10,
-    bump: 1000,
-    clusterId: "2",
-  };
-  const old: OldPlan = {
-    command,
-    begun: "2026-12-01T00:00:00Z",
-    done: ["build"],
-    isFinished: false,
-    details,
-  };
-  assert.deepEqual(recordOfOldPlan(old, "1"), { clusterId: "1" });
-  assert.equal(recordOfOldPlan(old, "2").restored?.revision, 10);
-  assert.deepEqual(recordOfOldPlan({ ...old, command: "quorate recover quorum --lost b" }, "2"), {
-    clusterId: "2",
-  });
 });
 
 test("a restore on other machines warns that it does not stop the old members", () => {

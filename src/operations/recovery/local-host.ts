@@ -23,7 +23,6 @@ import { readBackup, type WithBackupStorage } from "./observe-backup.ts";
 import { hasAddedFlags, removeFlags, settingsFileOf, withFlags } from "./one-start.ts";
 import { dateText, hasLeader, type Plan, type Step } from "./plan.ts";
 import {
-  closeOldPlan,
   completeForceRecord,
   recordStop,
   removePendingRestore,
@@ -99,7 +98,6 @@ export class LocalHost implements RecoveryHost {
 
   async begin({ record }: Plan): Promise<void> {
     const member = this.#member;
-    closeOldPlan();
     clearStaging(member);
     if (record !== undefined && "restore" in record) {
       await prepareFolders(member);

@@ -21,19 +21,6 @@ interface DataRecord {
   readonly force?: ForceRecord | undefined;
 }
 
-/** Release 0.5.0 stored its list of steps in this file. Those steps are never resumed. */
-const oldPlanFile = "/etc/etcd/recovery.json";
-
-export interface OldPlan {
-  readonly command: string;
-  readonly begun: string;
-  readonly done: readonly string[];
-  readonly isFinished: boolean;
-  readonly details: Pick<RestoreChoice, "timeline" | "at" | "revision" | "bump"> & {
-    readonly clusterId?: string;
-  };
-}
-
 const recordFile = (directories: Directories): string => join(memberOf(directories), "recovery");
 const pendingFile = (member: LocalMember): string =>
   siblingDirectories(member, "pending-restore.json").dataDirectory;
@@ -55,22 +42,9 @@ function write(path: string, content: object): void {
   writeDurably(path, `${JSON.stringify(content, undefined, 2)}\n`, 0o600, owner);
 }
 
-/** The force or restore that 0.5.0 made on the data of this cluster, which must not be repeated. */
-export function recordOfOldPlan(old: OldPlan | undefined, clusterId: string): DataRecord {
-  if (old?.details?.clusterId !== clusterId) return { clusterId };
-  const { command, details } = old;
-  const begunMs = Date.parse(old.begun);
-  if (!command.startsWith("quorate recover restore"))
-    return old.done.includes("commit")
-      ? { clusterId, force: { begunMs, otherIds: [] } }
-      : { clusterId };
-  const unrecorded = { backupState: "", clusterIds: [], ownRevision: 0, databaseMs: 0 };
-  return { clusterId, restored: { ...details, ...unrecorded, command, begunMs } };
-}
-
 function readDataRecord(member: LocalMember, clusterId: string): DataRecord {
   const record = read<DataRecord>(recordFile(member));
-  return record?.clusterId === clusterId ? record : recordOfOldPlan(read(oldPlanFile), clusterId);
+  return record?.clusterId === clusterId ? record : { clusterId };
 }
 
 export function readRecords(
@@ -112,13 +86,4 @@ export const writePendingRestore = (member: LocalMember, choice: RestoreChoice):
 
 export function removePendingRestore(member: LocalMember): void {
   if (existsSync(pendingFile(member))) removeFile(pendingFile(member));
-}
-
-/**
- * Marks a plan of 0.5.0 as finished. After a rollback, 0.5.0 would otherwise resume it on data that
- * has changed since.
- */
-export function closeOldPlan(): void {
-  const old = read<OldPlan>(oldPlanFile);
-  if (old?.isFinished === false) write(oldPlanFile, { ...old, isFinished: true });
 }

@@ -19,7 +19,7 @@ const machineUrls = ({ ownUrls, listedUrls, others }: Facts): string[] => [
   ...new Set([...ownUrls, ...listedUrls, ...others.map(({ url }) => url)]),
 ];
 
-/** The timelines that these machines may have written. Releases up to 0.4 recorded no addresses. */
+/** The timelines that these machines may have written. An older manifest has no addresses. */
 const ownTimelines = (facts: Facts, timelines: readonly TimelineReport[]): TimelineReport[] =>
   timelines.filter((one) => one.peerUrls === undefined || hasPeerUrl(one, machineUrls(facts)));
 

@@ -1,6 +1,5 @@
 // NAME.setup is everything that one machine needs, as JSON. It has the member's key, but neither the CA's
 // nor a user's. installed.json is the machine's record of the last one that it installed.
-// Version 0.5.0 reads both, and writes them without the optional fields.
 import { isSetupVersions, isTextRecord, type SetupVersions } from "./versions.ts";
 
 export const machineFileFormat = "quorate machine file 1";

@@ -7,7 +7,7 @@ import { readIfExists, refuse } from "../machine/index.ts";
 export const releaseFolder = (): string =>
   dirname(fileURLToPath(new URL("../../../NOTICE", import.meta.url)));
 
-/** The name of this version's archive, such as quorate-0.5.0-linux-x64. */
+/** The name of this version's archive, such as quorate-VERSION-linux-x64. */
 export function releaseName(): string {
   const manifest = readFileSync(join(releaseFolder(), "package.json"), "utf8");
   return `quorate-${(JSON.parse(manifest) as { version: string }).version}-linux-${process.arch}`;

@@ -116,7 +116,7 @@ export class TestSetup {
     }
   }
 
-  /** Removes from a folder and from the machines what version 0.5.0 does not write. */
+  /** Gives a folder and the machines the older format, which has no versions. */
   downgrade(folder = this.folder): void {
     folder.files.delete("history.json");
     for (const name of names) {

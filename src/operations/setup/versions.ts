@@ -8,8 +8,6 @@ export interface Version {
   readonly atMs: number;
   /** The digest of each item: a member's settings, or a file such as ca.crt. */
   readonly digests: Readonly<Record<string, string>>;
-  /** It was read from a machine file of 0.5.0, so earlier versions are missing. */
-  readonly isImported?: true;
 }
 
 /** The content of history.json. */

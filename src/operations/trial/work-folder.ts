@@ -46,9 +46,6 @@ export function openWorkFolder(directory: string): Disposable {
   const made = madeNow ?? (existsSync(marker) ? readFileSync(marker, "utf8") : "");
   const remove = (path: string): void =>
     rmSync(path, { recursive: true, force: true, maxRetries: 3 });
-  // A killed trial of an earlier version has left its files in the directory itself.
-  if (existsSync(join(directory, markerName)))
-    for (const name of ["member", "fixtures", "log", markerName]) remove(join(directory, name));
   remove(folder);
   mkdirSync(folder, { mode: 0o700 });
   writeFileSync(marker, made);

@@ -1,5 +1,5 @@
 // The page's user, and the permissions of all users.
-import type { Etcd, Granted } from "../../../client/index.ts";
+import type { Etcd, Permission } from "../../../client/index.ts";
 import { applicationsPrefix } from "../../../configuration/applications/index.ts";
 import {
   allKeys,
@@ -27,7 +27,7 @@ export const signIn = async (
 
 export const signOut = async ({ login }: Context): Promise<void> => login?.end();
 
-function scopeOf(grant: Granted): Scope {
+function scopeOf(grant: Permission): Scope {
   const range = rangeOfGrant(grant);
   return { label: labelOf(range), from: escapeBytes(range.from), to: escapeBytes(range.to) };
 }
@@ -51,7 +51,7 @@ export interface Rights {
 }
 
 /** A range that is neither a key nor a prefix counts as the prefix that all its keys share. */
-function selectionOf(grant: Granted): Selection {
+function selectionOf(grant: Permission): Selection {
   const range = rangeOfGrant(grant);
   if (isOneKey(range)) return { key: escapeBytes(range.from) };
   const differsAt = range.from.findIndex((byte, at) => byte !== range.to[at]);
@@ -118,7 +118,7 @@ async function readAccounts({ auth }: Etcd) {
 
 export async function accounts({ etcd }: Context) {
   const { roles, ...rest } = await readAccounts(etcd);
-  const describe = (grant: Granted) => ({ ...scopeOf(grant), access: grant.access });
+  const describe = (grant: Permission) => ({ ...scopeOf(grant), access: grant.access });
   return {
     ...rest,
     roles: roles.map(({ name, grants }) => ({ name, grants: grants.map(describe) })),

@@ -117,11 +117,12 @@ export function planAdoption(facts: FolderFacts): Decision<FolderStep> {
     const isAdopted = !folder.has(versionsFile) && folder.has("ca.crt");
     const { ETCD_NAME: model } = folder.variables;
     folder.edit("etcd.conf", patternOf(folder.read("etcd.conf")!));
-    if (isAdopted) changeVersions(folder, guessMembership(folder, model));
-    const imported = importedVersions(folder);
-    if (imported.length > 0)
-      changeVersions(folder, { versions: withVersions(versionsOf(folder).versions, imported) });
-    if (isAdopted) recordVersion(folder, memberSettings(folder));
+    if (!isAdopted) return;
+    changeVersions(folder, {
+      ...guessMembership(folder, model),
+      versions: importedVersions(folder),
+    });
+    recordVersion(folder, memberSettings(folder));
   });
 }
 

@@ -17,7 +17,7 @@ test("replacing all members at once is refused with the safe order", () => {
 });
 
 for (const isOld of [false, true])
-  test(`the last old member leaves only when most new ones serve${isOld ? ", in a folder of 0.5.0" : ""}`, () => {
+  test(`the last old member leaves only when most new ones serve${isOld ? ", in a folder without versions" : ""}`, () => {
     const setup = new TestSetup();
     setup.run(initCommand({ machines }));
     if (isOld) setup.downgrade();

@@ -8,7 +8,7 @@ const ageOf = ({ m1 }: TestSetup): string | undefined =>
   m1.variables["ETCD_QUORATE_BACKUP_RETENTION_AGE"];
 
 for (const isOld of [false, true]) {
-  const version = isOld ? "of 0.5.0" : "with versions";
+  const version = isOld ? "without versions" : "with versions";
   for (const [what, change, difference] of [
     ["a setting", set(age, "90d"), /AGE is 90d on this machine, and 7d in the file/],
     ["a new member", initCommand({ machines: ["m4=db4"] }), /CLUSTER is .*m4.* on this machine/],
@@ -24,20 +24,19 @@ for (const isOld of [false, true]) {
       setup.run(renewAll, from);
       refuses(setup.install({ from }), difference);
     });
-
-  test(`a renewal installs the pending changes of a folder ${version}`, () => {
-    const setup = new TestSetup();
-    if (!isOld) setup.rollOut(set(age, "30d"));
-    setup.run(rotate("trust"));
-    setup.run(set(age, "60d"));
-    setup.run(set(age, "90d"));
-    if (isOld) setup.downgrade();
-    setup.rollOut(renewAll);
-    assert.equal(ageOf(setup), "90d");
-  });
 }
 
-test("a file of 0.5.0 is judged only by its date", () => {
+test("a renewal installs the pending changes of a folder", () => {
+  const setup = new TestSetup();
+  setup.rollOut(set(age, "30d"));
+  setup.run(rotate("trust"));
+  setup.run(set(age, "60d"));
+  setup.run(set(age, "90d"));
+  setup.rollOut(renewAll);
+  assert.equal(ageOf(setup), "90d");
+});
+
+test("a file without versions is judged only by its date", () => {
   const setup = new TestSetup();
   const from = setup.folder.copy();
   setup.rollOut(set(age, "90d"));
@@ -57,53 +56,30 @@ test("a copy cannot bring back a setting that was later undone", () => {
   refuses(setup.install({ from }), /is 7d on this machine, and 1d/);
 });
 
-for (const [what, change, reset, difference] of [
-  ["a setting", set(age, "1d"), set(age, "7d"), /cannot tell[^]*is 7d on this machine, and 1d/],
-  [
-    "an S3 key",
-    initCommand({ credentials: "second" }),
-    initCommand({ credentials: "first" }),
-    /cannot tell[^]*s3.credentials has different contents/,
-  ],
-] as const)
-  for (const folder of ["with an uninstalled file of 0.5.0", "with versions"])
-    test(`a copy ${folder} cannot bring back ${what} that an install of 0.5.0 has reset`, () => {
-      const setup = new TestSetup();
-      setup.rollOut(change);
-      const from = setup.folder.copy();
-      setup.rollOut(reset);
-      setup.run(renewAll, from);
-      if (folder === "with versions") setup.downgradeRecords();
-      else setup.downgrade(from);
-      setup.run(renewAll, from);
-      refuses(setup.install({ from }), difference);
-    });
-
-test("the current folder installs its changes after any installs of 0.5.0", () => {
-  for (const downgrade of ["downgrade", "downgradeRecords"] as const) {
-    const setup = new TestSetup();
-    setup.rollOut(set(age, "1d"), set(age, "7d"), renewAll);
-    setup[downgrade]();
-    setup.run(set(age, "60d"));
-    setup.rollOut(set(age, "90d"));
-    assert.equal(ageOf(setup), "90d");
-  }
+test("after an install without versions, a copy cannot bring back a setting that was reset", () => {
+  const setup = new TestSetup();
+  setup.rollOut(set(age, "1d"));
+  const from = setup.folder.copy();
+  setup.rollOut(set(age, "7d"));
+  setup.downgradeRecords();
+  setup.run(renewAll, from);
+  refuses(setup.install({ from }), /cannot tell[^]*is 7d on this machine, and 1d/);
 });
 
-test("a later pending change of 0.5.0 installs, and needs --allow-older only once its file is rewritten", () => {
+test("after an install without versions, a change needs --allow-older once, and a renewal does not", () => {
   const setup = new TestSetup();
-  setup.rollOut(set("log-level", "debug"));
-  setup.run(set(age, "90d"));
   setup.downgrade();
-  setup.run(initCommand());
-  assert.ok(restarts(setup.install({ on: "m2" })));
   setup.run(renewAll);
+  succeeds(setup.install({ on: "m2" }));
+  setup.run(set(age, "60d"));
   succeeds(setup.install({ on: "m2" }));
   refuses(
     setup.install(),
-    /90d in the file\nIf you want every one of these changes, add --allow-older/,
+    /60d in the file\nIf you want every one of these changes, add --allow-older/,
   );
   succeeds(setup.install({ allowsOlder: true }));
+  setup.run(set(age, "90d"));
+  succeeds(setup.install());
   assert.equal(ageOf(setup), "90d");
 });
 
@@ -175,7 +151,7 @@ test("a certificate keeps its additional names, unless the member moves", () => 
   setup.rollOut(initCommand({ machines: ["m1=db9"] }));
 });
 
-test("a folder that is rebuilt from a record of 0.5.0 does not take a local edit", () => {
+test("a folder that is rebuilt from a record without versions does not take a local edit", () => {
   const setup = new TestSetup();
   setup.downgrade();
   setup.m1.write("etcd.conf", `${setup.m1.read("etcd.conf")}ETCD_LOG_LEVEL=debug\n`);

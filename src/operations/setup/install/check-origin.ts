@@ -14,7 +14,6 @@ import { commonNamesOf, type FileFacts } from "../file-facts.ts";
 import { isVersioned } from "../file-kinds.ts";
 import { descends, digestOf, hasVersion, settingsDigest, settingsItem } from "../versions.ts";
 import { variablesIn } from "../member-list.ts";
-import { type Ancestry, guessAncestry } from "../unversioned-folders.ts";
 import { urlsIn } from "./check-certificates.ts";
 import type { Placed, Slot } from "./facts.ts";
 import { type Context, linesOf } from "./place-files.ts";
@@ -25,18 +24,15 @@ export function divergences(context: Context): string[] {
   const { last, own = "" } = plan;
   if (file.origin === undefined || last === undefined) return [];
   const { versions } = file.origin.history;
-  const known: Ancestry =
-    last.origin === undefined
-      ? guessAncestry(context)
-      : { seen: last.origin.history.versions, exemptSettings: [], exemptFiles: [] };
+  // If the last install recorded no versions, only the folder's present state can match the machine's.
+  const seen = last.origin?.history.versions ?? versions;
   const isBasedOn = (name: string, ...digests: string[]): boolean =>
-    descends(name, versions, { versions: known.seen, digests });
+    descends(name, versions, { versions: seen, digests });
   const installed = variablesIn(last.settings);
   const machine = variablesIn(own);
   const lines = olderSigners(slots);
   if (!isBasedOn(settingsItem(file.name), settingsDigest(installed), settingsDigest(machine))) {
     for (const [name, value] of Object.entries({ ...plan.changes, ...plan.left })) {
-      if (known.exemptSettings.includes(name)) continue;
       const shown = (text: string | undefined): string =>
         text === undefined ? "not set" : String(redactValue(name, text));
       lines.push(
@@ -47,7 +43,6 @@ export function divergences(context: Context): string[] {
   for (const slot of slots.filter(isVersioned)) {
     if (slot.own === undefined || slot.given === undefined || slot.installed === undefined)
       continue;
-    if (known.exemptFiles.includes(slot)) continue;
     if (!isBasedOn(slot.name, slot.installed, digestOf(slot.own.text)))
       lines.push(fileDifference(slot));
   }

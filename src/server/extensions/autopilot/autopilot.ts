@@ -9,9 +9,9 @@ import type { Admission } from "./admission.ts";
 import type { Sender } from "./copies.ts";
 import { CopyGuard } from "./copy-guard.ts";
 import { forkGuard } from "./fork-guard.ts";
+import { forksToCopy } from "./forks.ts";
 import { restoreOf } from "./lineage.ts";
 import { Memory, randomId } from "./memory.ts";
-import { forksToCopy, reportFor } from "./old-releases.ts";
 import { type AutopilotOptions, timeouts } from "./options.ts";
 import { encodeReport, type Listed, listText, type Report } from "./report.ts";
 import { type RequestHead, senderOf } from "./sender.ts";
@@ -111,7 +111,7 @@ export class Autopilot {
     const askerId = memberIdOf(request.header("X-Server-From")) ?? zeroId;
     const sender = senderOf(request);
     const report = { ...this.#report(askerId), reached: sender && this.#copies.note(sender) };
-    return encodeReport(reportFor(askerId, report, reportsOf(this.#survey.answers)));
+    return encodeReport(report);
   }
 
   /**

@@ -1,6 +1,7 @@
 // --force-new-cluster forks a cluster's lineage and keeps its id. Both sides may then commit different
 // entries at the same index and term, so Raft cannot tell them apart. The forced member therefore records
 // where it forked, and the members that join it copy that record.
+import { zeroId } from "../../../base/index.ts";
 import {
   decodeInternalRaftRequest,
   type InternalRaftRequestRequestCase,
@@ -8,7 +9,7 @@ import {
 } from "../../../core/proto/index.ts";
 import { type Entry, EntryType } from "../../../core/raft/index.ts";
 import type { Booted, EtcdMember } from "../../member/index.ts";
-import type { Fork } from "./report.ts";
+import { type Fork, hasMember, type Report } from "./report.ts";
 
 type Storage = Booted["storage"];
 
@@ -97,4 +98,15 @@ export function supersedingFork(
   if (ourLast !== undefined && (ourLast.wallMs - theirLast.wallMs || ourLast.id - theirLast.id) > 0)
     return undefined;
   return [...onlyOurs, ...onlyTheirs].toSorted((a, b) => a.index - b.index)[0];
+}
+
+/**
+ * Returns the forks that `self` should copy from a member of its cluster, if any. Its stored file
+ * may lack the forks from before it joined.
+ */
+export function forksToCopy(self: Report, { forks, cluster }: Report): readonly Fork[] | undefined {
+  const { leaderId } = self.cluster!;
+  const hasSameLeader = leaderId !== zeroId && cluster!.leaderId === leaderId;
+  const isComplete = hasMember(cluster, self.id) && hasEveryFork(forks, self.forks);
+  return hasSameLeader && isComplete ? forks : undefined;
 }

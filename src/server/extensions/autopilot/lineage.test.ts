@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { decideEmpty } from "./admission.ts";
 import { answersOf, empty, idOf, rules, running, urlOf } from "./autopilot.fixture.ts";
-import { reportFor } from "./old-releases.ts";
 import { encodeReport, parseReport, type Report, type Restore } from "./report.ts";
 import { currentSplit, isSplitOver, standingOf } from "./standing.ts";
 
@@ -12,7 +11,7 @@ function member(
   clusterId: bigint,
   more: Partial<Report> = {},
 ): Report {
-  const report = running(name, "abcde", members, { forks: [], knowsRestores: true, ...more });
+  const report = running(name, "abcde", members, { forks: [], ...more });
   return { ...report, cluster: { ...report.cluster!, clusterId } };
 }
 
@@ -74,14 +73,6 @@ test("a replaced member does not resume when the restored member loses its disk"
   assert.equal(isSplitOver(stopped, wiped), true);
   const replaced = { ...stopped, split: currentSplit(stopped, answersOf([restored])) };
   assert.equal(isSplitOver(replaced, wiped), false);
-});
-
-test("a replaced member of release 0.5 is shown a fork, and no other member is", () => {
-  const released = old("b", { knowsRestores: false });
-  const shown = reportFor(idOf("b"), restored, [released]);
-  assert.equal(judged(released, { ...shown, restore: undefined }, old("c")), "split");
-  for (const asker of [old("b"), member("b", "b", 7n, { knowsRestores: false })])
-    assert.equal(reportFor(idOf("b"), restored, [asker]), restored);
 });
 
 test("an empty member copies the record when it joins, and does not join a replaced cluster", () => {

@@ -78,6 +78,6 @@ export function mayOutnumber(rival: Lineage, own: Lineage): boolean {
 export const replacerOf = (member: Report, reports: readonly Report[]): Report | undefined =>
   reports.find((one) => one.cluster !== undefined && replaces(lineageOf(one), lineageOf(member)));
 
-/** The restore that a cluster began with. Its members of earlier releases do not report it. */
+/** The restore that a cluster began with. Not each of its members may have stored it. */
 export const restoreOf = (clusterId: Id64, reports: readonly Report[]): Restore | undefined =>
   reports.find(({ cluster, restore }) => cluster?.clusterId === clusterId && restore)?.restore;

@@ -10,7 +10,7 @@ import type { AutopilotOptions } from "./options.ts";
 import type { Claim, Fork, InitialCluster, RecordedMember, Restore, Split } from "./report.ts";
 
 interface Content {
-  /** The member whose log this file belongs to. Earlier versions did not record it. */
+  /** The member whose log this file belongs to. An older file lacks it. */
   readonly owner?: WalIdentity | undefined;
   /** An id that has sent no Raft message yet. */
   readonly id?: Id64 | undefined;
@@ -240,7 +240,7 @@ export class Memory {
       ...this.#content,
       owner: this.#logOwner(),
       id: founding && id,
-      // An earlier version may have shrunk the cluster to this list, without updating the count.
+      // In an older file, the count may date from before the cluster shrank to this list.
       ...(last?.length === 1 && { memberCount: 1 }),
       names,
       dropped: this.#dropping(left, kept),

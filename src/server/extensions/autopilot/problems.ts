@@ -22,8 +22,8 @@ export function findProblems(
 }
 
 /**
- * Reports members of other clusters that share names with this one. Normally the smaller side stops
- * serving and reports a split with more detail, but members of earlier versions do not.
+ * Reports members of other clusters that share names with this one. Once the smaller side has
+ * stopped serving, it reports a split with more detail.
  */
 function otherClusters(self: Report, reports: readonly Report[]): Wait[] {
   return reports.flatMap((report) => {

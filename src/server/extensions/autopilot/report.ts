@@ -110,7 +110,7 @@ export interface Report {
   readonly forks?: readonly Fork[];
   /** The restore with which this member's cluster began. */
   readonly restore?: Restore | undefined;
-  /** The member stops when a restore has replaced its data. Releases up to 0.5 do not. */
+  /** Always true. The last release shows an invented fork to a member that does not send it. */
   readonly knowsRestores?: boolean;
   /** Set while the member does not run, because it may hold writes that another side lacks. */
   readonly split?: Split | undefined;
@@ -204,7 +204,6 @@ const isReport = shape({
   restore: optional(
     shape({ wallMs: isCount, clusterIds: arrayOf(isText), peerUrls: arrayOf(isText) }),
   ),
-  knowsRestores: optional(isFlag),
   split: optional(shape({ own: shape(side), other: shape(side), isReplaced: optional(isFlag) })),
   isStopping: optional(isFlag),
   isExiting: optional(isFlag),

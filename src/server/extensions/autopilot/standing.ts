@@ -8,8 +8,7 @@
 import { zeroId } from "../../../base/index.ts";
 import { type Member, quorumOf } from "../../../core/membership/index.ts";
 import { hasEveryFork, supersedingFork } from "./forks.ts";
-import { replacerOf } from "./lineage.ts";
-import { rivalsAmong } from "./old-releases.ts";
+import { lineageOf, mayOutnumber, replacerOf } from "./lineage.ts";
 import {
   type Fork,
   hasMember,
@@ -83,6 +82,17 @@ export function standingOf(view: StandingView): Standing {
   return removal.kind === "member" && forked.length > 0 ? { kind: "superseded" } : removal;
 }
 
+/**
+ * Returns the members of other clusters that may stop `self` by outnumbering its cluster. A restore
+ * may cover only some machines of a cluster, so one member that may not stop `self` exempts them all.
+ */
+function rivalsAmong(foreign: readonly Report[], self: Report): Report[] {
+  const exempt = foreign
+    .filter((one) => !mayOutnumber(lineageOf(one)!, lineageOf(self)!))
+    .map(({ cluster }) => cluster!.clusterId);
+  return foreign.filter(({ cluster }) => !exempt.includes(cluster!.clusterId));
+}
+
 /** Decides whether this member was removed, in the case that no recorded fork explains it. */
 function removalOf({ self, answers, isRefused }: StandingView, others: Report[]): Standing {
   const { members, removedId, revision = 0 } = self.cluster!;
@@ -98,7 +108,7 @@ function removalOf({ self, answers, isRefused }: StandingView, others: Report[])
     const isAhead = revision > (witness.cluster!.revision ?? Infinity);
     if (!hasApplied && (isAhead || servesApart(self, witness, answers)))
       return { kind: "split", other: sideOf(witness) };
-    // An earlier version records no forks.
+    // A report without forks cannot rule out a forced start.
     return { kind: "removed", isProved: hasApplied || witness.forks !== undefined };
   }
   const plain = members.filter(({ peerUrls }) =>
