@@ -41,7 +41,7 @@ const walMutants = mutantsOf("seeds", [
     "no-repair",
     "etcd 15069: a log whose last record is torn is not repaired",
     "io/wal/wal-files.ts",
-    "    if (!repairWal(options)) throw error;",
+    "    repairWal(options);",
     "    if (options.directory !== '') throw error;",
   ],
 ]);

@@ -2,7 +2,15 @@
 // recovers when space is freed. In a cluster the other members keep writing. Needs root, to mount a small
 // file system.
 import assert from "node:assert/strict";
-import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from "node:fs";
+import {
+  closeSync,
+  mkdtempSync,
+  openSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test, type TestContext } from "node:test";
@@ -14,6 +22,7 @@ import { steadyLeader, TestCluster } from "./test-cluster.ts";
 import { untilTrue } from "../until.ts";
 
 const sizeMegabytes = 200;
+const megabyte = 1024 * 1024;
 
 /** Mounts a small tmpfs. If that is impossible, skips the test and returns undefined. */
 async function smallDisk(t: TestContext): Promise<string | undefined> {
@@ -89,6 +98,72 @@ test("a full disk refuses writes with NOSPACE, answers reads, and recovers when 
     rmSync(disk, { recursive: true, force: true });
   }
 });
+
+/** Stores a megabyte through the JSON API. Returns false unless the write was acknowledged. */
+function putLarge({ endpoint }: ServerProcess, key: string): Promise<boolean> {
+  const body = JSON.stringify({ key: btoa(key), value: btoa("v".repeat(megabyte)) });
+  const signal = AbortSignal.timeout(3000);
+  return fetch(`http://${endpoint}/v3/kv/put`, { method: "POST", body, signal }).then(
+    ({ ok }) => ok,
+    () => false,
+  );
+}
+
+/**
+ * Fills the disk during writes, so that the log ends in half a record. The member is frozen
+ * meanwhile, or it would notice in time and refuse the writes. Returns the acknowledged keys.
+ */
+async function fillDuringWrites(server: ServerProcess, disk: string): Promise<string[]> {
+  const keys: string[] = [];
+  const write = async (key: string): Promise<void> => {
+    if (await putLarge(server, key)) keys.push(key);
+  };
+  for (let at = 0; at < 25; at++) await write(`before/${at}`);
+  await untilTrue("the log finds the disk full", async () => {
+    rmSync(join(disk, "ballast"), { force: true });
+    await etcdctl(server.endpoint, ["alarm", "disarm"]);
+    const writes = Array.from({ length: 12 }, (_, at) => write(`during/${keys.length}/${at}`));
+    await Promise.race(writes);
+    process.kill(server.pid, "SIGSTOP");
+    fill(disk);
+    process.kill(server.pid, "SIGCONT");
+    await Promise.all(writes);
+    return server.log.includes("no disk space for the write-ahead log");
+  });
+  return keys;
+}
+
+for (const [signal, freeMegabytes] of [
+  ["SIGKILL", 20],
+  ["SIGTERM", 0],
+] as const) {
+  test(`after ${signal} on a full disk, a start with ${freeMegabytes} MB free finds no damage`, async (t) => {
+    const disk = await smallDisk(t);
+    if (disk === undefined) return;
+    try {
+      await using server = await ServerProcess.start({ kind: "quorate", parent: disk });
+      const keys = await fillDuringWrites(server, disk);
+      const exit = await server.end(signal, 20_000);
+      assert.equal(exit.signal, signal, server.log.slice(-2000));
+      const ballast = join(disk, "ballast");
+      truncateSync(ballast, statSync(ballast).size - freeMegabytes * megabyte);
+      const started = server.restart();
+      await untilTrue("the log is repaired", () => server.log.includes("repaired WAL"));
+      if (freeMegabytes === 0) rmSync(ballast);
+      await started;
+      assert.doesNotMatch(server.log, /damage/);
+      const { stdout } = await etcdctl(server.endpoint, ["get", "", "--prefix", "--keys-only"]);
+      const stored = stdout.split("\n");
+      assert.deepEqual(
+        keys.filter((key) => !stored.includes(key)),
+        [],
+      );
+    } finally {
+      await run("umount", ["-l", disk]);
+      rmSync(disk, { recursive: true, force: true });
+    }
+  });
+}
 
 test("a leader whose disk is full steps down, and the other members keep writing", async (t) => {
   const disk = await smallDisk(t);

@@ -247,6 +247,27 @@ test("a full disk keeps everything readable, and the commit succeeds when there 
   assert.deepEqual(backend.check(), []);
 });
 
+test("a stop gives up the last commit on a full disk, but makes it if space has returned", () => {
+  for (const hasSpace of [false, true]) {
+    const disk = new ManualDisk();
+    const backend = open(disk);
+    commitNow(disk, backend);
+    disk.failEvery("write", "ENOSPC");
+    backend.put("meta", bytesFromLatin1("k"), bytesFromLatin1("v"));
+    backend.commit(() => {});
+    settle(disk, backend, 200);
+    if (hasSpace) disk.fault = undefined;
+    let outcome: string | undefined = "waiting";
+    backend.stop((error) => (outcome = error?.message));
+    settle(disk, backend, 201);
+    assert.equal(outcome, hasSpace ? undefined : "write db: no space left on device");
+    disk.fault = undefined;
+    const reopened = open(disk);
+    assert.equal(reopened.get("meta", bytesFromLatin1("k")) !== undefined, hasSpace);
+    assert.deepEqual(reopened.check(), []);
+  }
+});
+
 test("a failed sync stops the member", () => {
   const disk = new ManualDisk();
   let failure: Error | undefined;

@@ -68,6 +68,7 @@ export class FileBackend implements Backend {
   #isForced = false;
   #nowMs = 0;
   readonly #timer = new CommitTimer(() => this.#options.meter?.nowMs() ?? 0);
+  #waitsForSpace = true;
   #retryAtMs = 0;
   #fullError: Error | undefined;
   #defragmentation: Defragmentation | undefined;
@@ -368,14 +369,16 @@ export class FileBackend implements Backend {
   }
 
   /**
-   * Commits, then closes. If a revision is only partly applied, it skips the commit. The raft log
-   * still has everything since the last one.
+   * Commits, then closes. It skips the commit if a revision is only partly applied, and gives it up
+   * if the disk is full. The raft log still has everything since the last one.
    */
   stop(done: Done): void {
     if (this.isHeld) {
       this.close();
       return done(undefined);
     }
+    this.#waitsForSpace = false;
+    this.#retryAtMs = 0;
     this.commit((error) => {
       this.close();
       done(error);
@@ -479,6 +482,7 @@ export class FileBackend implements Backend {
       this.#fullError = error;
       this.#retryAtMs = this.#nowMs + retryMs;
       this.#defragmentation?.fail(error);
+      if (!this.#waitsForSpace) this.#waiters.failAll(error);
       return;
     }
     this.#defragmentation?.fail(error);

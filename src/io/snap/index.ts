@@ -1,7 +1,7 @@
 // io/snap: manages the files in `member/snap` other than the live database: Raft snapshots
 // (`.snap`), and databases received from other members (`.snap.db`). A file gets its final name
 // only once it is complete and durable. The member decides when to take or install a snapshot.
-export { Snapshotter } from "./snapshotter.ts";
+export { SnapError, Snapshotter } from "./snapshotter.ts";
 export { encodeSnapFile, readSnapFile } from "./snap-file.ts";
 export type { DatabaseReceiver } from "./database-receiver.ts";
 export { encodeV2Store, type StoredMembership } from "./v2-store.ts";

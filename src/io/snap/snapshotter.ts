@@ -25,7 +25,7 @@ export interface SnapshotterOptions extends Host {
 }
 
 /** The database of a snapshot is missing. The text is etcd's. */
-class SnapError extends Error {
+export class SnapError extends Error {
   override readonly name = "SnapError";
 }
 

@@ -183,7 +183,7 @@ export function openOrRepairWal(
   } catch (error) {
     if (!isWalError(error, "unexpectedEof")) throw error;
     const fields = { "wal-dir": options.directory, error };
-    if (!repairWal(options)) throw error;
+    repairWal(options);
     options.log?.info("repaired WAL", fields);
     return openWal(options, start);
   }

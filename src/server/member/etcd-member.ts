@@ -268,6 +268,7 @@ export class EtcdMember implements MemberState {
     const { durable } = this.backend;
     this.#deps.booted.wal.close((error) => {
       stopBackend(durable, this.clock, (failed) => {
+        if (failed !== undefined) this.log.warn(uncommittedText, { error: failed });
         if (this.authors === undefined) done(error ?? failed);
         else this.authors.close(() => done(error ?? failed));
       });
@@ -381,6 +382,9 @@ export class EtcdMember implements MemberState {
       .map(({ memberID, alarm }) => `memberID:${memberID} alarm:${enumName(AlarmType, alarm)}`);
   }
 }
+
+const uncommittedText =
+  "closed the database without its last commit; the next start replays the log";
 
 /**
  * Runs a stopping member's last commit, since no more turns will. Calls `done` when the database is

@@ -232,7 +232,7 @@ test(
       }
       const before = (waldump("open", ours, 0, 0) as GoContent).error;
       assert.equal(waldump("repair", go), true);
-      assert.equal(repairWal({ disk: nodeDisk, directory: ours }), true);
+      repairWal({ disk: nodeDisk, directory: ours });
       assert.ok(readFileSync(join(go, name)).equals(readFileSync(join(ours, name))));
       assert.equal(existsSync(join(go, `${name}.broken`)), before !== "");
       assert.equal(existsSync(join(ours, `${name}.broken`)), before !== "");

@@ -11,6 +11,8 @@ import {
   makePutRequest,
 } from "../../../core/proto/index.ts";
 import { FileBackend } from "../../../io/backend/index.ts";
+import { DiskError } from "../../../io/host/index.ts";
+import { Healer } from "../../extensions/healing/index.ts";
 import { OpenedBackend } from "../files/open-backend.ts";
 
 /** The follower is down, and will need a snapshot. */
@@ -43,6 +45,26 @@ test("a start finishes an interrupted installation of a snapshot, and closes the
   assert.equal(install.mock.callCount(), 2);
   assert.equal(follower.server!.store.currentRevision, 121);
   assert.equal(open.mock.callCount() - close.mock.callCount(), 1);
+});
+
+test("a disk that refuses to finish an installation is not taken for damage", (t) => {
+  const { cluster, follower } = withLaggingFollower();
+  const { world } = cluster;
+  const refusal = new DiskError("rename", databasePath, "ENOSPC");
+  const install = t.mock.method(OpenedBackend.prototype, "install");
+  install.mock.mockImplementationOnce(() => {
+    world.crash(follower, { power: false, restartMs: 100 });
+    throw new PowerLoss("before the installation");
+  }, 0);
+  install.mock.mockImplementationOnce(() => {
+    throw refusal;
+  }, 1);
+  const diagnose = t.mock.method(Healer.prototype, "diagnose");
+  world.start(follower);
+  cluster.passUntil(() => follower.isUp);
+  assert.equal(diagnose.mock.callCount(), 0);
+  assert.equal(install.mock.callCount(), 3);
+  assert.equal(follower.server!.store.currentRevision, 121);
 });
 
 test("a power loss that undoes the installation's rename keeps later changes of the members", (t) => {

@@ -2,6 +2,7 @@
 import { errorText, type Job } from "../../../base/index.ts";
 import { ClusterRecords } from "../../../core/apply/index.ts";
 import type { Log } from "../../../io/host/index.ts";
+import { SnapError } from "../../../io/snap/index.ts";
 import { dropForeignMark, walExists } from "../../../io/wal/index.ts";
 import { etcdVersion } from "../../../release/index.ts";
 import {
@@ -130,6 +131,8 @@ function recoverDatabase(log: Log, backend: OpenedBackend, logBegins: number): n
   try {
     backend.install(logBegins);
   } catch (error) {
+    // Only a missing file is damage. A disk that refuses the installation is reported as itself.
+    if (!(error instanceof SnapError)) throw error;
     const why = errorText(error);
     throw new DamageError(
       "database",
