@@ -7,7 +7,7 @@ import { untilTrue } from "../until.ts";
 import { BareClient, under } from "./bare-client.ts";
 import { output, proxyMetric, startProxy, watchersOn } from "./proxy-process.ts";
 
-test("users share watchers but no permissions, in watches, renewals, the cache and leasing", async (t) => {
+test("users share no permissions, in watches, renewals, the cache and leasing", async (t) => {
   const member = await ServerProcess.start({ kind: backingKind, flags: ["--bcrypt-cost=4"] });
   t.after(() => member.dispose());
   const proxy = await startProxy(
@@ -44,10 +44,10 @@ test("users share watchers but no permissions, in watches, renewals, the cache a
   }
   await assert.rejects(bob.put("ann/key", "2"), /permission denied/);
 
-  const watches = [ann.watch(), root.watch()];
+  const watches = [ann.watch(), (await connect().login("ann")).watch(), root.watch()];
   for (const watch of watches) await watch.create(under("ann/"));
-  // The other watcher follows the leasing markers.
-  await untilTrue("they are joined", async () => (await watchersOn(member.endpoint)) === 2);
+  // Ann and root have one watcher each. The third follows the leasing markers.
+  await untilTrue("Ann's are joined", async () => (await watchersOn(member.endpoint)) === 3);
   const [bobs, nobodys] = [bob.watch(), nobody.watch()];
   assert.match((await bobs.create(under("ann/"))).cancelReason, /permission denied/);
   assert.match((await nobodys.create(under("ann/"))).cancelReason, /user name is empty/);

@@ -164,6 +164,16 @@ export class AuthStore {
     throw errors.permissionDenied();
   }
 
+  /** Whether a user, whose identity was established earlier, may read the range now. */
+  mayRead(username: string | undefined, key: Uint8Array, rangeEnd: Uint8Array): boolean {
+    const state = this.#state;
+    if (!state.enabled) return true;
+    if (username === undefined || state.user(username) === undefined) return false;
+    return (
+      state.hasRole(username, rootRole) || state.permissionsOf(username).mayRead(key, rangeEnd)
+    );
+  }
+
   /** @throws userEmpty, authOldRevision, permissionDenied */
   checkPut(info: AuthInfo | undefined, key: Uint8Array): void {
     this.checkDeleteRange(info, key, emptyBytes);

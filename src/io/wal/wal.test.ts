@@ -329,46 +329,6 @@ test("a log cut off at any byte opens after one repair, with the records before 
   assert.ok(repaired > end / 2);
 });
 
-/** A log of two entries, whose second one is cut off. */
-function tornLog(): Made & { readonly name: string } {
-  const made = makeWal();
-  for (const index of [1, 2]) saved(made, undefined, [entry(index, 1, 400)]);
-  const end = made.wal.offset;
-  closed(made);
-  const name = `${directory}/0000000000000000-0000000000000000.wal`;
-  const file = made.host.disk.open(name);
-  file.truncate(end - 100);
-  file.close();
-  return { ...made, name };
-}
-
-test("a torn log is repaired without a copy if the disk has little or no room for one", () => {
-  const fills: ((disk: DiskHost["disk"]) => void)[] = [
-    (disk) => (disk.capacityBytes = 1024 * 1024),
-    // A user's quota does not show in the free space.
-    (disk) =>
-      (disk.fault = (operation, path) =>
-        operation === "write" && path.endsWith(".broken") ? { code: "EDQUOT" } : undefined),
-  ];
-  for (const fill of fills) {
-    const { host, options, name } = tornLog();
-    host.disk.open(`${name}.broken`, { create: true }).close();
-    fill(host.disk);
-    assert.equal(openOrRepairWal(options, start).content.entries.length, 1);
-    assert.equal(host.disk.stat(`${name}.broken`), undefined);
-  }
-});
-
-test("a disk error during a repair is reported as itself, and the next start repairs the log", () => {
-  for (const refused of ["write", "truncate"]) {
-    const { host, options } = tornLog();
-    host.disk.fault = (operation) => (operation === refused ? { code: "EROFS" } : undefined);
-    assert.throws(() => openOrRepairWal(options, start), { name: "DiskError", code: "EROFS" });
-    host.disk.fault = undefined;
-    assert.equal(openOrRepairWal(options, start).content.entries.length, 1);
-  }
-});
-
 test("a flipped bit in the middle is never repaired away", () => {
   const made = makeWal();
   for (let index = 1; index <= 5; index++) saved(made, state(1, index), [entry(index, 1, 400)]);

@@ -1,6 +1,12 @@
 // Forwards calls as bytes, in both directions.
+import { ownBytes } from "../../base/index.ts";
 import { Code } from "../../core/errors/index.ts";
-import { ownServiceDescriptors, serviceDescriptors } from "../../core/proto/index.ts";
+import {
+  decodeAuthenticateRequest,
+  decodeAuthenticateResponse,
+  ownServiceDescriptors,
+  serviceDescriptors,
+} from "../../core/proto/index.ts";
 import type { ByteAccount } from "../../io/byte-account/index.ts";
 import {
   type MethodHandler,
@@ -12,6 +18,7 @@ import type { ClientCall } from "../../io/grpc-client/index.ts";
 import { AnswerPace } from "./answer-pace.ts";
 import { kvPaths } from "./kv/unary.ts";
 import { metadataOf, type Upstream } from "./upstream.ts";
+import type { Logins } from "./watch/logins.ts";
 
 export interface ForwardingOptions {
   readonly channel: Upstream;
@@ -40,7 +47,7 @@ export function forwardingMethods(options: ForwardingOptions): Map<string, Metho
 function forward(
   options: ForwardingOptions,
   call: ServerCall,
-  { isUnary }: { isUnary: boolean },
+  { isUnary, onResponse }: { isUnary: boolean; onResponse?: (bytes: Uint8Array) => void },
 ): ClientCall {
   const timeoutMs = call.deadlineMs === undefined ? undefined : call.deadlineMs - options.nowMs();
   const pacer = new AnswerPace(call, options.account);
@@ -54,6 +61,7 @@ function forward(
     {
       onPart,
       onMessage: (bytes) => {
+        onResponse?.(bytes);
         if (isUnary) call.reply(bytes);
         else onPart(bytes, bytes.length);
         pacer.onDelivered();
@@ -77,6 +85,19 @@ const unaryTo = (options: ForwardingOptions): MethodHandler => ({
   handle: (call, request) => {
     if (!isTooLarge(call, request, options))
       forward(options, call, { isUnary: true }).sendLast(request);
+  },
+});
+
+/** Forwards Authenticate, and notes whom each token belongs to. */
+export const forwardingLogins = (options: ForwardingOptions, logins: Logins): MethodHandler => ({
+  kind: "unary",
+  handle: (call, request) => {
+    if (isTooLarge(call, request, options)) return;
+    const kept = ownBytes(request);
+    // The request is decoded only once a member has accepted it.
+    const onResponse = (bytes: Uint8Array): void =>
+      logins.add(decodeAuthenticateResponse(bytes).token, decodeAuthenticateRequest(kept).name);
+    forward(options, call, { isUnary: true, onResponse }).sendLast(request);
   },
 });
 

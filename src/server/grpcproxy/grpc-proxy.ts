@@ -13,12 +13,13 @@ import {
   type RequestListener,
   type ServerTls,
 } from "../../io/http/index.ts";
-import { forwardingMethods } from "./forwarding.ts";
+import { forwardingLogins, forwardingMethods } from "./forwarding.ts";
 import type { ProxyMeters } from "./metrics.ts";
 import { coalescedRenewals, keepAlivePath } from "./renewals.ts";
 import type { Upstream } from "./upstream.ts";
 import { ProxyWatchStream } from "./watch/proxy-watch-stream.ts";
 import { WatchGroups } from "./watch/groups.ts";
+import { Logins } from "./watch/logins.ts";
 import { watchPath } from "./watch/upstream-stream.ts";
 import { proxyMembers, type Registration } from "./registry.ts";
 
@@ -50,6 +51,7 @@ export interface GrpcProxyOptions {
 
 /** grpc-go's own limit for a request. */
 const receiveBytesMax = 4 * 1024 * 1024;
+const authenticate: MethodPath = "/etcdserverpb.Auth/Authenticate";
 const memberList: MethodPath = "/etcdserverpb.Cluster/MemberList";
 
 export class GrpcProxy {
@@ -67,11 +69,15 @@ export class GrpcProxy {
     } = options;
     const nowMs = (): number => clock.nowMs();
     const account = options.account ?? new ByteAccount({ clock });
-    const methods = forwardingMethods({ channel, account, nowMs, sendBytesMax });
+    const forwarding = { channel, account, nowMs, sendBytesMax };
+    const methods = forwardingMethods(forwarding);
+    const logins = new Logins();
+    methods.set(authenticate, forwardingLogins(forwarding, logins));
     const watching = {
       upstream,
       clock,
       account,
+      logins,
       blocked: new Set<object>(),
       groups: new WatchGroups(upstream, meters),
     };

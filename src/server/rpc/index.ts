@@ -18,7 +18,7 @@ import { clusterHandlers } from "./cluster/cluster.ts";
 import { electionHandlers, lockHandlers } from "./concurrency/index.ts";
 import { contextOf, headerOf } from "./context.ts";
 import { historyHandlers } from "./maintenance/history.ts";
-import { watchRefusal } from "./auth/identity.ts";
+import { watchPermissions } from "./auth/identity.ts";
 import { kvHandlers, type KvOptions } from "./kv/kv.ts";
 import { LateTokens } from "./auth/late-tokens.ts";
 import { LeaderStreams } from "./cluster/leader-streams.ts";
@@ -77,7 +77,7 @@ export function services(member: EtcdMember, options: ServiceOptions): Services 
     hub: member.hub,
     currentRevision: () => member.store.currentRevision,
     header: (revision) => headerOf(context, revision),
-    checkPermission: (call, key, rangeEnd) => watchRefusal(context, call, key, rangeEnd),
+    permissions: watchPermissions(context),
     leaderStreams,
     fragmentBytesMax: options.maxRequestBytes + grpcOverheadBytes,
     failpoints: options.watchFailpoints,

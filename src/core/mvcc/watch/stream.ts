@@ -1,4 +1,4 @@
-import { assert, latin1FromBytes } from "../../../base/index.ts";
+import { assert, bytesFromLatin1, latin1FromBytes } from "../../../base/index.ts";
 import { watchCancelReasons } from "../../errors/index.ts";
 import type { WatchSink } from "./source.ts";
 import type { WatchId } from "./watch-id.ts";
@@ -102,6 +102,12 @@ export class WatchStream {
     this.#host.admit(watcher, spec.startRevision);
     if (spec.progressNotify) this.#host.watchProgress(this);
     return { watchId };
+  }
+
+  /** Returns the range of an existing watcher, in the form of its request. */
+  rangeOf(watchId: WatchId): Pick<WatchSpec, "key" | "rangeEnd"> {
+    const { key, end } = this.#watchers.get(watchId)!;
+    return { key: bytesFromLatin1(key), rangeEnd: bytesFromLatin1(end === openEnd ? "\0" : end) };
   }
 
   /** Cancels a watcher and frees its ID. Returns false if there is no watcher with that ID. */

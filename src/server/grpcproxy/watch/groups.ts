@@ -22,9 +22,9 @@ interface SharedWatcher {
 type JoinOutcome = "joined" | "alone" | "waiting" | "behind";
 
 /**
- * Watchers with equal requests, and the watcher on a member that they share. Only watchers that a member
- * has accepted are added, so the member has checked each client's permission itself. Shared streams are
- * never paused.
+ * One user's watchers with equal requests, and the watcher on a member that they share. Users share
+ * nothing, because a member checks only the shared watcher's user before it sends an event. Only watchers
+ * that a member has accepted are added. Shared streams are never paused.
  */
 export class WatchGroups {
   readonly #upstream: Upstream;

@@ -7,6 +7,7 @@ import type { Cancel, Clock } from "../../../io/host/index.ts";
 import { isMemberLost, type Metadata, metadataOf, statusOf, type Upstream } from "../upstream.ts";
 import type { EventBatch } from "./event-batch.ts";
 import type { WatchGroups } from "./groups.ts";
+import type { Logins } from "./logins.ts";
 import { Outbox } from "./outbox.ts";
 import { UpstreamStream } from "./upstream-stream.ts";
 import { Watcher, type WatcherOwner } from "./watcher.ts";
@@ -34,6 +35,7 @@ const pausedStreamsMax = 16;
 export interface WatchDeps {
   readonly upstream: Upstream;
   readonly groups: WatchGroups;
+  readonly logins: Logins;
   readonly account: ByteAccount;
   /** The streams whose clients do not read. */
   readonly blocked: Set<object>;
@@ -50,6 +52,7 @@ export interface WatchDeps {
  */
 export class ProxyWatchStream implements RequestSink, WatcherOwner {
   readonly metadata: Metadata;
+  readonly caller: string;
   readonly #call: ServerCall;
   readonly #groups: WatchGroups;
   readonly #blocked: Set<object>;
@@ -70,12 +73,13 @@ export class ProxyWatchStream implements RequestSink, WatcherOwner {
   #poll: { readonly atMs: number; readonly cancel: Cancel } | undefined;
   #pollMs = pollMsMin;
 
-  constructor({ upstream, groups, account, blocked, clock }: WatchDeps, call: ServerCall) {
+  constructor({ upstream, groups, logins, account, blocked, clock }: WatchDeps, call: ServerCall) {
     this.#call = call;
     this.#groups = groups;
     this.#blocked = blocked;
     this.#clock = clock;
     this.metadata = metadataOf(call);
+    this.caller = logins.callerOf(this.metadata);
     this.#own = new UpstreamStream(upstream, this.metadata);
     this.#outbox = new Outbox(call, account, () => this.#onFlowChange());
     whenCancelled(call, () => {

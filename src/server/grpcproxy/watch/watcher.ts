@@ -16,6 +16,8 @@ type WatcherSource =
 /** What a group needs from a watcher's client stream. */
 export interface WatcherOwner {
   readonly metadata: Metadata;
+  /** See `Logins.callerOf`. */
+  readonly caller: string;
   deliver(watcher: Watcher, batch: EventBatch): void;
   notify(watcher: Watcher, header: proto.ResponseHeader): void;
   /** The watcher may now be able to join a shared one. */
@@ -45,7 +47,7 @@ export class Watcher {
     this.request = { ...request, key: ownBytes(request.key), rangeEnd: ownBytes(request.rangeEnd) };
     this.nextRevision = request.startRevision;
     const shared = proto.encodeWatchCreateRequest(this.requestFrom(0));
-    this.groupKey = leaderRequirementOf(owner.metadata) + latin1FromBytes(shared);
+    this.groupKey = owner.caller + leaderRequirementOf(owner.metadata) + latin1FromBytes(shared);
   }
 
   get upstream(): UpstreamWatcher | undefined {

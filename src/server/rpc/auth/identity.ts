@@ -1,12 +1,13 @@
 // Identifies a caller and checks permissions (api/v3rpc/auth.go, EtcdServer.AuthInfoFromCtx). With auth
 // off, each check is one comparison and allocates nothing.
-import { emptyBytes } from "../../../base/index.ts";
+import { emptyBytes, latin1FromBytes } from "../../../base/index.ts";
 import { checkTxnAuth } from "../../../core/apply/index.ts";
 import type { AuthInfo, AuthStore } from "../../../core/auth/index.ts";
 import { EtcdError, errors, watchCancelReasons } from "../../../core/errors/index.ts";
 import type { TxnRequest } from "../../../core/proto/index.ts";
 import type { Peer, ServerCall } from "../../../io/grpc/index.ts";
 import type { ServerContext } from "../context.ts";
+import type { WatchPermissions } from "../watch/watch-options.ts";
 
 /**
  * The `peer` of calls that the member makes to itself, which act as root. It is compared by
@@ -137,11 +138,28 @@ function requireCurrent(auth: AuthStore, info: AuthInfo | undefined): void {
   if (info !== undefined && info.revision !== auth.revision) throw errors.authOldRevision();
 }
 
+/** What the Watch service needs to check a watcher, at its creation and before its events. */
+export function watchPermissions(context: ServerContext): WatchPermissions {
+  const { auth, log } = context.member;
+  return {
+    // Enabling auth does not advance the revision, which is never 0.
+    version: () => (auth.isEnabled ? auth.revision : 0),
+    userOf: (call) => (call.peer === ownPeer ? "root" : userNameOf(context, call)),
+    refusalOf: (call, key, rangeEnd) => watchRefusal(context, call, key, rangeEnd),
+    mayRead: (user, key, rangeEnd) => {
+      if (auth.mayRead(user, key, rangeEnd)) return true;
+      const fields = { "user-name": user ?? "", key: latin1FromBytes(key) };
+      log.warn("ending a watch stream whose user may no longer read a watched key", fields);
+      return false;
+    },
+  };
+}
+
 /**
  * Returns the cancel reason if the caller may not watch the range, or else undefined
  * (v3rpc/watch.go).
  */
-export function watchRefusal(
+function watchRefusal(
   context: ServerContext,
   call: ServerCall,
   key: Uint8Array,

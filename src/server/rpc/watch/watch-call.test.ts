@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { seedOf } from "../../../../test/seed.ts";
 import { seededRandom } from "../../../base/index.ts";
 import { World } from "../../../core/mvcc/watch/hub.fixture.ts";
-import { type Client, eventTexts, serve } from "./watch.fixture.ts";
+import { type Client, eventTexts, openPermissions, serve } from "./watch.fixture.ts";
 import { ManualClock } from "../../../../test/manual-clock.ts";
 import { ByteAccount } from "../../../io/byte-account/index.ts";
 import type { WatchServiceOptions } from "./watch-options.ts";
@@ -50,9 +50,12 @@ test("refused creations are created and canceled at once, with id -1 and etcd's 
   const denied = "rpc error: code = PermissionDenied desc = etcdserver: permission denied";
   const asked: string[] = [];
   const { connect } = start({
-    checkPermission: (_call, key, rangeEnd) => {
-      asked.push(`${new TextDecoder().decode(key)},${new TextDecoder().decode(rangeEnd)}`);
-      return key[0] === 0 ? denied : undefined;
+    permissions: {
+      ...openPermissions,
+      refusalOf: (_call, key, rangeEnd) => {
+        asked.push(`${new TextDecoder().decode(key)},${new TextDecoder().decode(rangeEnd)}`);
+        return key[0] === 0 ? denied : undefined;
+      },
     },
   });
   const client = connect();

@@ -18,6 +18,7 @@ import {
 import type { EventRun, WatchId, WatchSink, WatchStream } from "../../../core/mvcc/watch/index.ts";
 import { fits } from "../waits.ts";
 import type { Handlers } from "../service.ts";
+import { WatchAccess } from "./watch-access.ts";
 import { WatchOutbox } from "./watch-outbox.ts";
 import { plainResponse, RunResponses } from "./watch-response.ts";
 import type { WatchServiceOptions } from "./watch-options.ts";
@@ -47,6 +48,7 @@ class WatchCall implements WatchSink {
   readonly #options: WatchServiceOptions;
   readonly #watchers: WatchStream;
   readonly #outbox: WatchOutbox;
+  readonly #access: WatchAccess;
   #accounts: WatcherAccounts | undefined;
   /** Why the stream's watchers are paused, if they are. They catch up from history afterwards. */
   #waitsFor: "client" | "scheduler" | "memory" | undefined;
@@ -62,6 +64,7 @@ class WatchCall implements WatchSink {
   constructor(options: WatchServiceOptions, call: ServerCall) {
     this.#options = options;
     this.call = call;
+    this.#access = new WatchAccess(options.permissions, call);
     this.#watchers = options.hub.openStream(this);
     this.#outbox = new WatchOutbox(call, options.scheduler, () => {
       if (this.#waitsFor === "client") this.#resume();
@@ -125,6 +128,10 @@ class WatchCall implements WatchSink {
   halfClose(): void {}
 
   events(watchId: WatchId, run: EventRun, fragment: boolean): void {
+    // End the stream as a stopping member does: clients then create their watchers again, and only
+    // the forbidden one is refused. If just that one were cancelled, Go's client would close its
+    // channel without an error.
+    if (!this.#access.allows(watchId, this.#watchers)) return this.call.fail(errors.stopped());
     const { failpoints } = this.#options;
     failpoints?.reach("beforeSendWatchResponse", (ms) => {
       failpoints.after(ms, this.#outbox.hold());
@@ -197,7 +204,7 @@ class WatchCall implements WatchSink {
     if (request.startRevision < 0) return this.#refuse(watchCancelReasons.negativeStart);
     const { rangeEnd } = request;
     const key = request.key.length === 0 ? Uint8Array.of(0) : request.key;
-    const denied = options.checkPermission(this.call, key, rangeEnd);
+    const denied = this.#access.refusalOf(key, rangeEnd);
     if (denied !== undefined) return this.#refuse(denied);
     const { watchId, refused } = this.#watchers.create({
       key,
@@ -224,6 +231,7 @@ class WatchCall implements WatchSink {
 
   #cancel(watchId: WatchId): void {
     if (!this.#watchers.cancel(watchId)) return;
+    this.#access.forget(watchId);
     this.#accounts?.remove(watchId);
     this.#answer(watchId, { canceled: true }, this.#options.currentRevision());
   }

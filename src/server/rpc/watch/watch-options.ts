@@ -12,6 +12,21 @@ export interface WatchFailpoints {
   after(ms: number, fn: () => void): void;
 }
 
+export interface WatchPermissions {
+  /** Changes whenever a permission may have changed. */
+  readonly version: () => number;
+  /** Undefined for an anonymous call, for an invalid token, and while auth is off. */
+  readonly userOf: (call: ServerCall) => string | undefined;
+  /** Returns one of `watchCancelReasons` if the caller may not create a watcher of [key, rangeEnd). */
+  readonly refusalOf: (
+    call: ServerCall,
+    key: Uint8Array,
+    rangeEnd: Uint8Array,
+  ) => string | undefined;
+  /** Whether the user's current roles permit reading [key, rangeEnd). */
+  readonly mayRead: (user: string | undefined, key: Uint8Array, rangeEnd: Uint8Array) => boolean;
+}
+
 export interface WatchServiceOptions {
   readonly scheduler: Pick<Scheduler, "later" | "hasEventBudget" | "countEvents">;
   readonly account: ByteAccount;
@@ -20,16 +35,7 @@ export interface WatchServiceOptions {
   readonly currentRevision: () => number;
   /** Returns the response header for a revision, which may be 0. */
   readonly header: (revision: number) => ResponseHeader;
-  /**
-   * Returns one of `watchCancelReasons` if the caller may not read [key, rangeEnd), or else
-   * undefined. It is checked only at creation, so revoking a permission does not cancel existing
-   * watches.
-   */
-  readonly checkPermission: (
-    call: ServerCall,
-    key: Uint8Array,
-    rangeEnd: Uint8Array,
-  ) => string | undefined;
+  readonly permissions: WatchPermissions;
   readonly leaderStreams: Pick<LeaderStreams, "add" | "remove">;
   /** Responses of this size are fragmented, if the watcher allows it. It equals the receive limit. */
   readonly fragmentBytesMax: number;

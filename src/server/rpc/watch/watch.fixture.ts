@@ -18,7 +18,7 @@ import { ManualClock } from "../../../../test/manual-clock.ts";
 import { ByteAccount, type Holder } from "../../../io/byte-account/index.ts";
 import { FakeCallEnd, openStream } from "../call.fixture.ts";
 import { watchHandlers } from "./watch-call.ts";
-import type { WatchServiceOptions } from "./watch-options.ts";
+import type { WatchPermissions, WatchServiceOptions } from "./watch-options.ts";
 
 /** A client stream. While it does not read, what it is sent counts as buffered. */
 class FakeCall extends FakeCallEnd {
@@ -94,6 +94,14 @@ export interface Client {
   halfClose(): void;
 }
 
+/** The permissions while auth is off. */
+export const openPermissions: WatchPermissions = {
+  version: () => 0,
+  userOf: () => undefined,
+  refusalOf: () => undefined,
+  mayRead: () => true,
+};
+
 export function serve(
   hub: WatchHub,
   more: Partial<WatchServiceOptions> & Pick<WatchServiceOptions, "currentRevision">,
@@ -102,7 +110,7 @@ export function serve(
     hub,
     header: (revision) =>
       makeResponseHeader({ clusterId: 7n, memberId: 8n, revision, raftTerm: 9 }),
-    checkPermission: () => undefined,
+    permissions: openPermissions,
     leaderStreams: { add: () => {}, remove: () => {} },
     fragmentBytesMax: 2 * 1024 * 1024,
     account: new ByteAccount({ clock: new ManualClock() }),

@@ -1,0 +1,51 @@
+// Checks a stream's watchers against the current roles before they get an event. etcd checks a watcher
+// only when it is created, so a deleted user would receive the secret that is rotated afterwards.
+import type { WatchId, WatchStream } from "../../../core/mvcc/watch/index.ts";
+import type { ServerCall } from "../../../io/grpc/index.ts";
+import type { WatchPermissions } from "./watch-options.ts";
+
+export class WatchAccess {
+  readonly #permissions: WatchPermissions;
+  readonly #call: ServerCall;
+  /** The name is kept, so that an expired token or a changed password ends no watch. */
+  #user: string | undefined;
+  #version: number;
+  /**
+   * The watchers that were checked again at `#version`. Undefined while the roles are those with which
+   * the stream began, and under which each watcher was created.
+   */
+  #rechecked: Set<WatchId> | undefined;
+
+  constructor(permissions: WatchPermissions, call: ServerCall) {
+    this.#permissions = permissions;
+    this.#call = call;
+    this.#version = permissions.version();
+  }
+
+  /** Returns the cancel reason if the caller may not create this watcher. */
+  refusalOf(key: Uint8Array, rangeEnd: Uint8Array): string | undefined {
+    this.#user ??= this.#permissions.userOf(this.#call);
+    return this.#permissions.refusalOf(this.#call, key, rangeEnd);
+  }
+
+  /** Whether the watcher may get an event now. */
+  allows(watchId: WatchId, watchers: WatchStream): boolean {
+    const permissions = this.#permissions;
+    const version = permissions.version();
+    if (version !== this.#version) {
+      this.#version = version;
+      this.#rechecked = new Set();
+    }
+    if (this.#rechecked === undefined || this.#rechecked.has(watchId)) return true;
+    // A stream from before auth was enabled has no user yet, but its certificate may name one.
+    this.#user ??= permissions.userOf(this.#call);
+    const { key, rangeEnd } = watchers.rangeOf(watchId);
+    if (!permissions.mayRead(this.#user, key, rangeEnd)) return false;
+    this.#rechecked.add(watchId);
+    return true;
+  }
+
+  forget(watchId: WatchId): void {
+    this.#rechecked?.delete(watchId);
+  }
+}

@@ -1,0 +1,251 @@
+// A revoked permission ends an open watch, and the client's other watches continue. Go's etcd does not do
+// this, but its clients must cope, because they see the same as after a restart.
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { test, type TestContext } from "node:test";
+import { setTimeout as pause } from "node:timers/promises";
+import { Etcd3 } from "etcd3";
+import { connect, type Etcd, isPermissionDenied } from "../../src/client/index.ts";
+import { encodeUtf8 } from "../../src/base/index.ts";
+import { take } from "../client/servers.ts";
+import { BareClient, under } from "../proxy/bare-client.ts";
+import { follow, startProxy, watchersOn } from "../proxy/proxy-process.ts";
+import { untilTrue } from "../until.ts";
+import { waitMsMax as timeoutMs } from "../wait-limit.ts";
+import { bothKinds, ServerProcess } from "./server-process.ts";
+
+const password = "secret";
+const secrets = { prefix: "secret/" };
+const stopped = { code: 14, message: "etcdserver: server stopped" };
+
+interface Site {
+  readonly endpoint: string;
+  readonly root: Etcd;
+  readonly revoke: () => Promise<unknown>;
+  readonly watchers: (count: number) => Promise<void>;
+}
+
+function clientOf(t: TestContext, endpoints: string, username: string): Etcd {
+  const client = connect({ endpoints, timeoutMs, username, password });
+  t.after(() => client.close());
+  return client;
+}
+
+/** Ann may use `open/` and `secret/`. Auth is still off. */
+async function startOpen(t: TestContext, ...flags: string[]): Promise<Site> {
+  const server = await ServerProcess.start({
+    kind: "quorate",
+    flags: ["--bcrypt-cost=4", ...flags],
+  });
+  t.after(() => server.dispose());
+  const { endpoint } = server;
+  const root = clientOf(t, endpoint, "root");
+  for (const name of ["root", "ann"]) await root.auth.addUser(name, password);
+  await root.auth.grantRole("root", "root");
+  for (const role of ["open", "secret"]) {
+    await root.auth.addRole(role);
+    await root.auth.allow(role, "readwrite", { prefix: `${role}/` });
+    await root.auth.grantRole("ann", role);
+  }
+  return {
+    endpoint,
+    root,
+    revoke: () => root.auth.revokeRole("ann", "secret"),
+    watchers: (count) =>
+      untilTrue(`${count} watchers exist`, async () => (await watchersOn(endpoint)) === count),
+  };
+}
+
+async function start(t: TestContext, ...flags: string[]): Promise<Site> {
+  const site = await startOpen(t, ...flags);
+  await site.root.auth.enable();
+  return site;
+}
+
+/** Go's client, with the watches of these prefixes on one stream. */
+function goWatch(t: TestContext, endpoint: string, user: string, ...prefixes: string[]) {
+  const running = follow(t, endpoint, [`--user=${user}:${password}`, "watch", "-i"]);
+  running.child.stderr.on("data", (text) => (running.printed += String(text)));
+  for (const prefix of prefixes) running.child.stdin.write(`watch ${prefix} --prefix\n`);
+  const prints = (text: string): Promise<void> =>
+    untilTrue(`etcdctl prints "${text}"`, () => running.printed.includes(text));
+  return Object.assign(running, { prints });
+}
+
+test("Go's client is told of the forbidden watch, and its other watch misses nothing", async (t) => {
+  const { endpoint, root, revoke, watchers } = await start(t);
+  const ann = goWatch(t, endpoint, "ann", "open/", "secret/");
+  await watchers(2);
+  await root.put("secret/db", "old");
+  await ann.prints("old");
+  await revoke();
+  await root.put("secret/db", "rotated");
+  await root.put("open/a", "later");
+  await ann.prints("later");
+  await ann.prints("permission denied");
+  assert.doesNotMatch(ann.printed, /rotated/);
+});
+
+test("npm's etcd3 is told of the forbidden watch, and its other watch misses nothing", async (t) => {
+  const { endpoint, root, revoke } = await start(t);
+  const ann = new Etcd3({ hosts: endpoint, auth: { username: "ann", password } });
+  t.after(() => ann.close());
+  const values: string[] = [];
+  // After a refusal, etcd3 creates no further watch on the stream, on any etcd. So the order matters.
+  const open = await ann.watch().prefix("open/").create();
+  const secret = await ann.watch().prefix("secret/").create();
+  for (const watcher of [secret, open])
+    watcher.on("put", ({ value }) => values.push(String(value)));
+  const failed = once(secret, "error");
+  await revoke();
+  await root.put("secret/db", "rotated");
+  await root.put("open/a", "later");
+  assert.match(String((await failed)[0]), /permission denied/);
+  await untilTrue("the other watch continues", () => values.length > 0);
+  assert.deepEqual(values, ["later"]);
+});
+
+test("our client reports the forbidden watch, and resumes it once it is permitted again", async (t) => {
+  const { endpoint, root, revoke } = await start(t);
+  const ann = clientOf(t, endpoint, "ann");
+  await using secret = ann.watch(secrets);
+  await using open = ann.watch({ prefix: "open/" });
+  await Promise.all([secret.ready, open.ready]);
+  await revoke();
+  await root.put("secret/db", "rotated");
+  await root.put("open/a", "later");
+  assert.equal((await take(open, 1))[0]!.key, "open/a");
+  await untilTrue("the watch is refused", () => isPermissionDenied(secret.error));
+  await root.auth.grantRole("ann", "secret");
+  assert.equal((await take(secret, 1))[0]!.key, "secret/db");
+});
+
+test("every way to lose a permission ends the stream before the next event", async (t) => {
+  const { endpoint, root } = await start(t);
+  const { auth } = root;
+  const losses: Record<string, (name: string) => Promise<unknown>> = {
+    user: (name) => auth.deleteUser(name),
+    role: (name) => auth.deleteRole(name),
+    grant: (name) => auth.revokeRole(name, name),
+    writeOnly: (name) => auth.allow(name, "write", secrets),
+  };
+  for (const [name, lose] of Object.entries(losses)) {
+    await auth.addUser(name, password);
+    await auth.addRole(name);
+    await auth.allow(name, "read", secrets);
+    await auth.grantRole(name, name);
+    const client = await new BareClient(t, endpoint).login(name);
+    const [byPrefix, byKey] = [client.watch(), client.watch()];
+    await byPrefix.create(under("secret/"));
+    await byKey.create({ key: encodeUtf8("secret/db") });
+    await lose(name);
+    await root.put("secret/db", "rotated");
+    for (const watch of [byPrefix, byKey]) {
+      await untilTrue(`the stream ends (${name})`, () => watch.status !== undefined);
+      assert.deepEqual({ code: watch.status!.code, message: watch.status!.message }, stopped);
+      assert.deepEqual(watch.revisions(), []);
+    }
+  }
+});
+
+test("an expired token, a new password and a grant that is given again end nothing", async (t) => {
+  const { endpoint, root, revoke } = await start(t, "--auth-token-ttl=1");
+  await root.auth.addRole("rest");
+  await root.auth.allow("rest", "read", { from: "z" });
+  await root.auth.grantRole("ann", "rest");
+  const watch = (await new BareClient(t, endpoint).login("ann")).watch();
+  await watch.create(under("secret/"));
+  await watch.create(under("open/"));
+  await watch.create({ key: encodeUtf8("z"), rangeEnd: Uint8Array.of(0) });
+  const arrives = async (key: string, watchId: number): Promise<void> =>
+    watch.reach((await root.put(key, "1")).revision, watchId);
+  await pause(2500);
+  await revoke();
+  await arrives("open/a", 1);
+  await root.auth.grantRole("ann", "secret");
+  await arrives("secret/db", 0);
+  await root.auth.changePassword("ann", "another");
+  await arrives("secret/db", 0);
+  await arrives("zz", 2);
+  await revoke();
+  await root.auth.disable();
+  await arrives("secret/db", 0);
+});
+
+test("a watch from before auth was on ends, and clients with credentials resume it", async (t) => {
+  const { endpoint, root, watchers } = await startOpen(t);
+  const anonymous = new BareClient(t, endpoint).watch();
+  await anonymous.create(under("secret/"));
+  const go = goWatch(t, endpoint, "ann", "secret/");
+  await using ours = clientOf(t, endpoint, "ann").watch(secrets);
+  const proxy = await startProxy(t, "quorate", endpoint);
+  const proxied = goWatch(t, proxy.address, "ann", "secret/");
+  await watchers(4);
+  await root.auth.enable();
+  await root.put("secret/db", "first");
+  await go.prints("first");
+  await proxied.prints("first");
+  assert.equal((await take(ours, 1))[0]!.key, "secret/db");
+  assert.equal(anonymous.status?.code, stopped.code);
+  assert.deepEqual(anonymous.revisions(), []);
+});
+
+for (const kind of bothKinds) {
+  test(`a revoked user gets no event through ${kind}'s proxy, and other watches continue`, async (t) => {
+    const { endpoint, root, revoke, watchers } = await start(t);
+    const proxy = await startProxy(t, kind, endpoint);
+    const before = await watchersOn(endpoint);
+    const ann = goWatch(t, proxy.address, "ann", "open/", "secret/");
+    await watchers(before + 2);
+    await revoke();
+    await root.put("secret/db", "rotated");
+    await root.put("open/a", "later");
+    await ann.prints("later");
+    if (kind === "quorate") await ann.prints("permission denied");
+    assert.doesNotMatch(ann.printed, /rotated/);
+  });
+}
+
+test("our proxy does not give a revoked user what another user may read", async (t) => {
+  const { endpoint, root, revoke, watchers } = await start(t);
+  const proxy = await startProxy(t, "quorate", endpoint);
+  const watches = [];
+  for (const user of ["root", "root", "ann", "ann"]) {
+    const watch = (await new BareClient(t, proxy.address).login(user)).watch();
+    await watch.create(under("secret/"));
+    watches.push(watch);
+  }
+  await watchers(2);
+  await revoke();
+  const { revision } = await root.put("secret/db", "rotated");
+  for (const watch of watches.slice(0, 2)) await watch.reach(revision);
+  for (const watch of watches.slice(2)) {
+    await untilTrue("Ann's stream ends", () => watch.status !== undefined);
+    assert.equal(watch.status!.code, stopped.code);
+    assert.deepEqual(watch.revisions(), []);
+  }
+});
+
+test("a watch and an election's observer end on the JSON gateway", async (t) => {
+  const { endpoint, root, revoke, watchers } = await start(t);
+  const { token } = (await new BareClient(t, endpoint).login("ann")).metadata;
+  const post = (path: string, body: object): Promise<Response> =>
+    fetch(`http://${endpoint}/v3/${path}`, {
+      method: "POST",
+      headers: { authorization: token! },
+      body: JSON.stringify(body),
+    });
+  const key = "secret/vote/1";
+  const observe = (): Promise<Response> => post("election/observe", { name: btoa("secret/vote") });
+  await root.put(key, "old");
+  const streams = [await post("watch", { create_request: { key: btoa(key) } }), await observe()];
+  await watchers(2);
+  await revoke();
+  await root.put(key, "rotated");
+  for (const stream of streams) {
+    const text = await stream.text();
+    assert.ok(text.includes(stopped.message), text);
+    assert.ok(!text.includes(btoa("rotated")), text);
+  }
+  assert.match(await (await observe()).text(), /permission denied/);
+});
