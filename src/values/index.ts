@@ -4,7 +4,7 @@ export { bytesLiteral, type Commands, commandsOf, csvLine, type Recipe } from ".
 export { type DiffLine, difference, type DiffSize, isCut } from "./difference.ts";
 export { bytesOfDraft, type Draft, draftOf, unescaped } from "./drafts.ts";
 export { escapeBytes, escapeText, keyList, namedKeysMax, textOf } from "../io/text/index.ts";
-export { type Format, formatted, indentJson, isJson, render } from "./formats.ts";
+export { type Format, formats, formatted, indentJson, isJson, render } from "./formats.ts";
 export { isEncryptedByKubernetes, kubernetesMetadata } from "./kubernetes.ts";
 export { entryReadAsText, isEntryReadAsText } from "./yaml-spaces.ts";
 export { shortValue } from "./short-value.ts";

@@ -71,6 +71,16 @@ test("other origins, other host names and files outside the page are refused", a
   assert.deepEqual([(await fetch(link)).status, (await fetch(link)).status], [200, 404]);
 });
 
+test("arguments of the wrong shape are refused by name, without their value", async () => {
+  await assert.rejects(ask(url, "value"), /Invalid request: key is missing\./);
+  await assert.rejects(ask(url, "run", { action: "constructor", args: {} }), /action must be/);
+  await assert.rejects(
+    ask(url, "run", { action: "addUser", args: { user: "ann", password: 4711 } }),
+    { message: "Invalid request: password must be string. Reload the page." },
+  );
+  assert.deepEqual(await etcd.auth.users(), []);
+});
+
 test("the page is smaller than 300 kB compressed", () => {
   const files = ["index.html", "main.js", "style.css"].map((name) =>
     readFileSync(join(projectRoot, "dist/console", name)),

@@ -125,7 +125,7 @@ function callArguments(store: Store): Record<keyof Calls, object[]> {
     authors: [{ revisions: [revision] }],
     canaries: [{}],
     canary: [closedRequest],
-    changeAuthors: [{ changes: [{ key: closedKey, revision }] }],
+    changeAuthors: [{ changes: [{ key: closedKey, revision, digest: "" }] }],
     changeReasons: [{ changes: [{ key: closedKey, revision }] }],
     changeRequest: [closedRequest],
     changes: [...withSelections({}), ...withSelections({ onlyDeletions: true })],
@@ -184,6 +184,7 @@ async function shownBy(visitor: Visitor, name: string, requests: object[]): Prom
     const line = JSON.stringify(
       await (name === "changes" ? allOf(visitor.lines(name, args)) : visitor.first(name, args)),
     );
+    assert.doesNotMatch(line, /Invalid request/, name);
     const link = /download\/[\w-]+/.exec(line)?.[0];
     // The server breaks a download off if etcd refuses it.
     shown += line + (link && (await visitor.get(link).then(({ text }) => text, String)));

@@ -1,11 +1,10 @@
 // Calls to the console's server.
-import type { Calls, Failure } from "../server/index.ts";
+import type { ArgumentsOf, Calls, Failure } from "../server/index.ts";
 import { host } from "./host.ts";
 import { askToSignIn, loginId, pageUser, signIns } from "./session.ts";
 
 export type CallName = keyof Calls;
-export type Arguments<Name extends CallName> =
-  Parameters<Calls[Name]> extends [unknown, infer Given] ? Given : object;
+export type Arguments<Name extends CallName> = ArgumentsOf<Calls[Name]>;
 export type Answer<Name extends CallName> =
   ReturnType<Calls[Name]> extends AsyncIterable<infer Item>
     ? Item

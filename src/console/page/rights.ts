@@ -47,29 +47,5 @@ export function isOffered(action: ActionName, args: object, keys: readonly strin
   if (keys.length > 0 && !keys.some((key) => mayWrite({ key }))) return false;
   const selection = "selection" in args ? (args.selection as Selection) : { prefix: "" };
   if (action === "copy") return writable().length > 0;
-  return keyActions.has(action) ? mayWriteSome(selection) : isRoot();
+  return mayWriteSome(selection) && rights.value?.deniedActions.includes(action) !== true;
 }
-
-const keyActions: ReadonlySet<ActionName> = new Set([
-  "put",
-  "saveRows",
-  "remove",
-  "rename",
-  "importFile",
-  "promoteKeys",
-  "approveRequest",
-  "rejectRequest",
-  "renewRequest",
-  "withdrawRequest",
-  "startCanary",
-  "stopCanary",
-  "undo",
-  "undelete",
-  "revert",
-  "grantLease",
-  "renewLease",
-  "revokeLease",
-  "dismiss",
-  "declareApplication",
-  "markDifference",
-]);

@@ -1,8 +1,9 @@
 // Who made changes, as far as the members and the audit logs on this machine know.
+import * as v from "valibot";
 import { describeAuthor, readAuthors } from "../../configuration/history/index.ts";
 import { unescaped } from "../../values/index.ts";
+import { arg, checked, type Parsed } from "./arguments.ts";
 import { auditSlackMs, findAuthors } from "./audit-search.ts";
-import type { Context } from "./context.ts";
 import { mayReadEverything } from "./permissions.ts";
 import { spansOf } from "./reads/times.ts";
 import { readVersionDigest } from "./reads/version-digest.ts";
@@ -12,21 +13,21 @@ const askedRevisionsMax = 100;
 export const askedChangesMax = 256;
 
 /** A change as a page shows it. */
-export interface ShownChange {
-  readonly key: string;
-  readonly revision: number;
+const shownChangeShape = v.object({
+  key: arg.text,
+  revision: arg.number,
   /** Its `versionDigest`. */
-  readonly digest: string;
-}
+  digest: arg.text,
+});
+export type ShownChange = Parsed<typeof shownChangeShape>;
+
+const changeAuthorsShape = v.object({ changes: arg.list(shownChangeShape) });
 
 /**
  * Returns one author for each change, in order. It asks the members as the page's user, so they
  * check that this user may read each key.
  */
-export async function changeAuthors(
-  context: Context,
-  { changes }: { changes: readonly ShownChange[] },
-) {
+export const changeAuthors = checked(changeAuthorsShape, async (context, { changes }) => {
   const { etcd, signal } = context;
   const asked = changes
     .slice(0, askedChangesMax)
@@ -46,10 +47,12 @@ export async function changeAuthors(
     authors: confirmed.map((author) => ({ kind: author.kind, text: describeAuthor(author) })),
     unavailable: found.unavailable,
   };
-}
+});
+
+const authorsShape = v.object({ revisions: arg.list(arg.number) });
 
 /** Searches the audit logs. `isPending` says that a recent revision has no author yet: a log is written in the background. */
-export async function authors(context: Context, { revisions }: { revisions: readonly number[] }) {
+export const authors = checked(authorsShape, async (context, { revisions }) => {
   const { etcd, clock, auditLogs = [] } = context;
   if (!(await mayReadEverything(etcd)))
     throw new Error("You need permission to read all keys to see who made a change.");
@@ -67,4 +70,4 @@ export async function authors(context: Context, { revisions }: { revisions: read
     ]),
   );
   return { asked: revisions, byRevision, isPending };
-}
+});

@@ -1,4 +1,5 @@
 // Every call that the page can make. The page takes its types from this table.
+import { type Handler } from "./arguments.ts";
 import { preview, previewMore, run } from "./actions/index.ts";
 import { applicationMachines, applications, applicationSummaries } from "./applications/list.ts";
 import { prefixSuggestions } from "./applications/prefixes.ts";
@@ -78,7 +79,7 @@ const calls = {
   waitingRequests,
   watch,
   whoMay,
-};
+} satisfies Record<string, Handler>;
 
 export type Calls = typeof calls;
 export const callNames = Object.keys(calls) as (keyof Calls)[];
@@ -93,12 +94,12 @@ export const failureLine = (error: unknown): string =>
 export async function* answerLines(
   context: Context,
   name: string,
-  args: object,
+  args: unknown,
 ): AsyncGenerator<string> {
   try {
     if (!Object.hasOwn(calls, name))
       throw new Error(`Unknown API call "${name}". Reload the page.`);
-    const result = calls[name as keyof Calls](context, args as never);
+    const result = calls[name as keyof Calls](context, args);
     for await (const answer of result instanceof Promise ? [result] : result)
       yield `${JSON.stringify({ answer })}\n`;
   } catch (error) {

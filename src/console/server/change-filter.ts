@@ -1,21 +1,23 @@
 // Which changes a list shows.
+import * as v from "valibot";
 import type { WatchEvent } from "../../client/index.ts";
 import { contains, isOwnTarget, isRecordKey, rangeOf } from "../../configuration/history/index.ts";
 import { canariesPrefix, isReportKey, reportsPrefix } from "../../settings/index.ts";
 import { escapeBytes, render } from "../../values/index.ts";
-import type { Selection } from "./context.ts";
+import { arg, type Parsed } from "./arguments.ts";
 
-export interface ChangeFilter {
-  readonly selection: Selection;
+export const changeFilterShape = v.object({
+  selection: arg.selection,
   /** Narrows the list to these prefixes, such as those of an application. */
-  readonly within?: readonly string[];
+  within: v.optional(arg.list(arg.text)),
   /** Must occur in the key, or in its value before or after. */
-  readonly text?: string;
-  readonly onlyDeletions?: boolean;
-  readonly hidesLeased?: boolean;
+  text: arg.optionalText,
+  onlyDeletions: arg.flag,
+  hidesLeased: arg.flag,
   /** Keys to leave out. One that ends in a slash stands for its folder. */
-  readonly hidden?: readonly string[];
-}
+  hidden: v.optional(arg.list(arg.text)),
+});
+export type ChangeFilter = Parsed<typeof changeFilterShape>;
 
 const includes = (whole: string | undefined, text: string): boolean =>
   whole?.toLowerCase().includes(text.toLowerCase()) === true;

@@ -8,10 +8,11 @@ import { httpUrlOf, parseEndpoints } from "../../base/index.ts";
 import type { ClusterAccess } from "../../connection/index.ts";
 import type { Clock } from "../../io/host/index.ts";
 import type { ConsoleAddress } from "../../server/extensions/console-settings/index.ts";
+import { parseArguments } from "./arguments.ts";
 import { answerLines, failureLine } from "./calls.ts";
 import type { ConsoleOptions, Context } from "./context.ts";
 import { failureOf } from "./failure.ts";
-import type { CallBody, Gate } from "./gate.ts";
+import { type CallBody, callBodyShape, type Gate } from "./gate.ts";
 import { loopbackGate } from "./loopback-gate.ts";
 import { sendPageFile } from "./page-files.ts";
 import { SharedGate } from "./shared/shared-gate.ts";
@@ -112,9 +113,9 @@ async function respond(
 class NotJsonError extends Error {}
 
 async function readBody(request: IncomingMessage): Promise<CallBody> {
-  const body = (await json(request).catch(() => null)) as CallBody | null;
+  const body = await json(request).catch(() => null);
   if (body === null) throw new NotJsonError("The request body is not valid JSON.");
-  return body;
+  return parseArguments(callBodyShape, body);
 }
 
 async function respondToCall(
@@ -140,7 +141,7 @@ async function respondToCall(
   let lines;
   try {
     const caller = await state.gate.admitCall({ name, request, response, body });
-    const { timeZone = "UTC", isPoll, args = {} } = await body();
+    const { timeZone, isPoll, args } = await body();
     const context = { ...state, ...caller, timeZone, isPoll, signal: left.signal };
     lines = answerLines(context, name, args);
   } catch (error) {

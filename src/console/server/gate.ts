@@ -1,15 +1,20 @@
 // Who may use the console, and as whom. The console on loopback and the shared one each have a gate.
 import type { IncomingMessage, ServerResponse } from "node:http";
+import * as v from "valibot";
 import { type ClusterAccess, connectWith } from "../../connection/index.ts";
 import type { Clock } from "../../io/host/index.ts";
+import { arg, type Parsed } from "./arguments.ts";
 import type { Context } from "./context.ts";
 import { Logins } from "./login/logins.ts";
 
-export type CallBody = Partial<Pick<Context, "timeZone" | "isPoll">> & {
+export const callBodyShape = v.object({
   /** The user who has signed in on the page. The call runs as nobody else. */
-  readonly user?: string;
-  readonly args?: object;
-};
+  user: arg.optionalText,
+  timeZone: v.optional(arg.text, "UTC"),
+  isPoll: arg.flag,
+  args: v.optional(v.unknown(), {}),
+});
+export type CallBody = Parsed<typeof callBodyShape>;
 
 export interface CallRequest {
   readonly name: string;

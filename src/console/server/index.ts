@@ -12,6 +12,7 @@ export type { RowEdit } from "./actions/save-rows.ts";
 export type { Effects } from "./applications/effects.ts";
 export type { MachineSummary } from "./applications/machines.ts";
 export type { ShownApplication, ShownTable } from "./applications/table.ts";
+export type { ArgumentsOf } from "./arguments.ts";
 export type { Author } from "./audit-search.ts";
 export type { ShownChange } from "./authors.ts";
 export { answerLines, callNames, type Calls, failureLine } from "./calls.ts";

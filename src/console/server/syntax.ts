@@ -4,8 +4,10 @@ import { type Document, isCollection, isScalar, parseAllDocuments, visit } from 
 import { errorText } from "../../base/index.ts";
 import { entryReadAsText, indentJson, isEntryReadAsText } from "../../values/index.ts";
 
-export type Syntax = "Text" | "JSON" | "YAML";
-export type Layout = "JSON" | "compact JSON" | "YAML";
+export const syntaxes = ["Text", "JSON", "YAML"] as const;
+export type Syntax = (typeof syntaxes)[number];
+export const layouts = ["JSON", "compact JSON", "YAML"] as const;
+export type Layout = (typeof layouts)[number];
 
 export interface SyntaxProblem {
   readonly message: string;

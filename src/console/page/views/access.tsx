@@ -52,7 +52,8 @@ export function Access() {
 }
 
 function WhoMay({ isEnabled }: { isEnabled: boolean }) {
-  const question = useSettled({ access: setting("access", "write"), key: setting("key") });
+  const access = setting("access") === "read" ? "read" : "write";
+  const question = useSettled({ access, key: setting("key") } as const);
   const answer = useCall("whoMay", question);
   return (
     <section class="card stack" aria-label="Who may">

@@ -1,13 +1,27 @@
 // Changes to users, roles and permissions.
+import * as v from "valibot";
 import type { Access, Target } from "../../../client/index.ts";
 import { isOneKey, type KeyRange } from "../../../configuration/history/index.ts";
 import { shownValuesText, targetShownBy } from "../../../configuration/requests/index.ts";
 import { unescaped } from "../../../values/index.ts";
-import { type Context, rangeOf } from "../context.ts";
+import { arg, checked } from "../arguments.ts";
+import { rangeOf } from "../context.ts";
 import { rangeForms } from "../recipes.ts";
 import type { Plan } from "./plan.ts";
 
-type Named<Names extends string> = Readonly<Record<Names, string>>;
+const userShape = v.object({ user: arg.text });
+/** A preview gets no password. */
+const passwordShape = v.object({ user: arg.text, password: v.optional(arg.text, "") });
+const roleShape = v.object({ role: arg.text });
+const userRoleShape = v.object({ user: arg.text, role: arg.text });
+const allowShape = v.object({
+  role: arg.text,
+  access: v.picklist(["read", "write", "readwrite"]),
+  covers: v.picklist(["prefix", "key"]),
+  key: arg.text,
+});
+const disallowShape = v.object({ role: arg.text, from: arg.text, to: arg.text });
+const switchShape = v.object({ to: v.picklist(["enable", "disable"]) });
 
 const code = (text: string): string => JSON.stringify(text);
 const targetOf = (range: KeyRange): Target => (isOneKey(range) ? range.from : range);
@@ -20,66 +34,63 @@ function prefixWarnings(prefix: string, access: Access): string[] {
 }
 
 export const accessActions = {
-  addUser: ({ etcd }: Context, { user, password }: Named<"user" | "password">): Plan => ({
+  addUser: checked(passwordShape, ({ etcd }, { user, password }): Plan => ({
     recipe: {
       etcdctl: ["user", "add", "--", user],
       gateway: ["auth/user/add", { name: user, password: "PASSWORD" }],
       typescript: `await etcd.auth.addUser(${code(user)}, password);`,
     },
     run: () => etcd.auth.addUser(user, password),
-  }),
-  changePassword: ({ etcd }: Context, { user, password }: Named<"user" | "password">): Plan => ({
+  })),
+  changePassword: checked(passwordShape, ({ etcd }, { user, password }): Plan => ({
     recipe: {
       etcdctl: ["user", "passwd", "--", user],
       gateway: ["auth/user/changepw", { name: user, password: "PASSWORD" }],
       typescript: `await etcd.auth.changePassword(${code(user)}, password);`,
     },
     run: () => etcd.auth.changePassword(user, password),
-  }),
-  deleteUser: ({ etcd }: Context, { user }: Named<"user">): Plan => ({
+  })),
+  deleteUser: checked(userShape, ({ etcd }, { user }): Plan => ({
     recipe: {
       etcdctl: ["user", "delete", "--", user],
       gateway: ["auth/user/delete", { name: user }],
       typescript: `await etcd.auth.deleteUser(${code(user)});`,
     },
     run: () => etcd.auth.deleteUser(user),
-  }),
-  grantRole: ({ etcd }: Context, { user, role }: Named<"user" | "role">): Plan => ({
+  })),
+  grantRole: checked(userRoleShape, ({ etcd }, { user, role }): Plan => ({
     recipe: {
       etcdctl: ["user", "grant-role", "--", user, role],
       gateway: ["auth/user/grant", { user, role }],
       typescript: `await etcd.auth.grantRole(${code(user)}, ${code(role)});`,
     },
     run: () => etcd.auth.grantRole(user, role),
-  }),
-  revokeRole: ({ etcd }: Context, { user, role }: Named<"user" | "role">): Plan => ({
+  })),
+  revokeRole: checked(userRoleShape, ({ etcd }, { user, role }): Plan => ({
     recipe: {
       etcdctl: ["user", "revoke-role", "--", user, role],
       gateway: ["auth/user/revoke", { name: user, role }],
       typescript: `await etcd.auth.revokeRole(${code(user)}, ${code(role)});`,
     },
     run: () => etcd.auth.revokeRole(user, role),
-  }),
-  addRole: ({ etcd }: Context, { role }: Named<"role">): Plan => ({
+  })),
+  addRole: checked(roleShape, ({ etcd }, { role }): Plan => ({
     recipe: {
       etcdctl: ["role", "add", "--", role],
       gateway: ["auth/role/add", { name: role }],
       typescript: `await etcd.auth.addRole(${code(role)});`,
     },
     run: () => etcd.auth.addRole(role),
-  }),
-  deleteRole: ({ etcd }: Context, { role }: Named<"role">): Plan => ({
+  })),
+  deleteRole: checked(roleShape, ({ etcd }, { role }): Plan => ({
     recipe: {
       etcdctl: ["role", "delete", "--", role],
       gateway: ["auth/role/delete", { role }],
       typescript: `await etcd.auth.deleteRole(${code(role)});`,
     },
     run: () => etcd.auth.deleteRole(role),
-  }),
-  allow(
-    { etcd }: Context,
-    { role, access, covers, key }: Named<"role" | "covers" | "key"> & { access: Access },
-  ): Plan {
+  })),
+  allow: checked(allowShape, ({ etcd }, { role, access, covers, key }): Plan => {
     const range = rangeOf(covers === "prefix" ? { prefix: key } : { key });
     const forms = rangeForms(range, role, access);
     return {
@@ -94,8 +105,8 @@ export const accessActions = {
       },
       run: () => etcd.auth.allow(role, access, targetOf(range)),
     };
-  },
-  disallow({ etcd }: Context, { role, from, to }: Named<"role" | "from" | "to">): Plan {
+  }),
+  disallow: checked(disallowShape, ({ etcd }, { role, from, to }): Plan => {
     const range = { from: unescaped(from), to: unescaped(to) };
     const forms = rangeForms(range, role);
     return {
@@ -106,8 +117,8 @@ export const accessActions = {
       },
       run: () => etcd.auth.disallow(role, targetOf(range)),
     };
-  },
-  switchAuth: ({ etcd, sharing }: Context, { to }: { to: "enable" | "disable" }): Plan => ({
+  }),
+  switchAuth: checked(switchShape, ({ etcd, sharing }, { to }): Plan => ({
     warnings: [
       to === "enable"
         ? "Clients without credentials will stop working. A root user with the root role must exist."
@@ -122,5 +133,5 @@ export const accessActions = {
       typescript: `await etcd.auth.${to}();`,
     },
     run: () => (to === "enable" ? etcd.auth.enable() : etcd.auth.disable()),
-  }),
+  })),
 };

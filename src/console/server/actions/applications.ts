@@ -1,10 +1,10 @@
 // Declaring an application, and remembering the settings that differ on purpose. Both write only its definition.
 import { isDeepStrictEqual } from "node:util";
+import * as v from "valibot";
 import { errorText } from "../../../base/index.ts";
 import type { Pair } from "../../../client/index.ts";
 import {
   applicationsPrefix,
-  type Definition,
   definitionKeyOf,
   encodeDefinition,
   type Environment,
@@ -25,28 +25,32 @@ import {
 } from "../../../configuration/history/index.ts";
 import { OperationError } from "../../../connection/index.ts";
 import { escapeText, textOf, unescaped } from "../../../values/index.ts";
+import { renderFormats } from "../../../settings/index.ts";
+import { arg, checked, type Parsed } from "../arguments.ts";
 import { type Context, currentRevision } from "../context.ts";
 import { permissionsOf } from "../permissions.ts";
 import { describeChanges, recipeOf } from "./key-changes.ts";
 import { type Plan, waitingFor } from "./plan.ts";
 
-export interface Declaration {
-  readonly name: string;
+const declarationShape = v.object({
+  name: arg.text,
   /** The form always has an empty prefix to type into, and may have an empty environment. */
-  readonly environments: readonly Environment[];
-  readonly format: Definition["format"];
+  environments: arg.list(v.object({ name: arg.text, prefixes: arg.list(arg.text) })),
+  format: v.picklist(renderFormats),
   /** The revision of the definition that was edited; 0 for a new application. */
-  readonly modRevision: number;
-  readonly at?: number;
-}
+  modRevision: arg.number,
+  at: arg.optionalNumber,
+});
+export type Declaration = Parsed<typeof declarationShape>;
 
-export interface Marking {
-  readonly name: string;
+const markingShape = v.object({
+  name: arg.text,
   /** A key without its prefix. */
-  readonly setting: string;
-  readonly differs: boolean;
-  readonly at?: number;
-}
+  setting: arg.text,
+  differs: v.boolean(),
+  at: arg.optionalNumber,
+});
+export type Marking = Parsed<typeof markingShape>;
 
 interface StoredDefinition {
   readonly key: Uint8Array;
@@ -57,7 +61,7 @@ interface StoredDefinition {
 
 async function readDefinition(
   context: Context,
-  args: { name: string; at?: number },
+  args: { name: string; at?: number | undefined },
 ): Promise<StoredDefinition> {
   const key = Buffer.from(definitionKeyOf(args.name));
   const at = args.at ?? (await currentRevision(context, { from: key }));
@@ -176,4 +180,7 @@ export function ownKeyWarnings(key: string, value: Uint8Array): string[] {
     : [];
 }
 
-export const applicationActions = { declareApplication, markDifference };
+export const applicationActions = {
+  declareApplication: checked(declarationShape, declareApplication),
+  markDifference: checked(markingShape, markDifference),
+};

@@ -1,4 +1,5 @@
 // Starting and stopping the canary of a change request.
+import * as v from "valibot";
 import { equalBytes } from "../../../base/index.ts";
 import {
   canaryOf,
@@ -10,17 +11,19 @@ import { commit, type Permissions } from "../../../configuration/history/index.t
 import { missingGrants, type Review } from "../../../configuration/requests/index.ts";
 import { targetOf, whyNotGroup } from "../../../settings/index.ts";
 import { escapeBytes } from "../../../values/index.ts";
+import { arg, checked, type Parsed } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { permissionsOf } from "../permissions.ts";
 import type { Plan } from "./plan.ts";
 import { statementOf } from "./reason.ts";
-import { releasePreview, type RequestArguments, reviewed } from "./requests.ts";
+import { releasePreview, requestShape, reviewed } from "./requests.ts";
 
-export interface GroupArguments {
-  readonly group: string;
+const groupShape = v.object({
+  group: arg.text,
   /** The revision of the group's pointer that the page shows, or 0 if it shows none. */
-  readonly replaces: number;
-}
+  replaces: arg.number,
+});
+export type GroupArguments = Parsed<typeof groupShape>;
 
 /** Returns the group's pointer. A dialog never moves on to a canary that its page did not show. */
 async function shownPointer({ etcd, signal }: Context, { group, replaces }: GroupArguments) {
@@ -58,10 +61,13 @@ async function replacedText(
   return `The group ${args.group} has the canary of the request ${escapeBytes(other.pointer.id)}.`;
 }
 
-async function startCanary(
-  context: Context,
-  args: RequestArguments & GroupArguments & { readonly endsOther?: boolean },
-): Promise<Plan> {
+const startShape = v.object({
+  ...requestShape.entries,
+  ...groupShape.entries,
+  endsOther: arg.flag,
+});
+
+async function startCanary(context: Context, args: Parsed<typeof startShape>): Promise<Plan> {
   const { review, forbidden } = await reviewed(context, args);
   const permissions = await permissionsOf(context);
   const toStart = whyForbidden("start", args.group, permissions);
@@ -97,4 +103,7 @@ async function stopCanary(context: Context, args: GroupArguments): Promise<Plan>
   };
 }
 
-export const canaryActions = { startCanary, stopCanary };
+export const canaryActions = {
+  startCanary: checked(startShape, startCanary),
+  stopCanary: checked(groupShape, stopCanary),
+};

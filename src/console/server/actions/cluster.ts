@@ -1,14 +1,16 @@
 // Changes to members and their space, and the snapshot.
+import * as v from "valibot";
 import { id64FromHex } from "../../../base/index.ts";
-import type { Alarm } from "../../../client/index.ts";
 import { planRecovery } from "../../../operations/space/index.ts";
 import { type SeenMember, seenMembers } from "../../../operations/members/index.ts";
+import { arg, checked, type Parsed } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import type { Plan } from "./plan.ts";
 
-export interface MemberArguments {
-  readonly id: string;
-}
+const memberShape = v.object({
+  id: arg.text,
+});
+export type MemberArguments = Parsed<typeof memberShape>;
 
 /**
  * The page sends member ids, never addresses. So the console connects only to URLs that the cluster
@@ -57,7 +59,7 @@ async function defragment(context: Context, { id }: MemberArguments): Promise<Pl
   };
 }
 
-const addLearner = ({ etcd }: Context, { peerUrl }: { peerUrl: string }): Plan => ({
+const addLearner = checked(v.object({ peerUrl: arg.text }), ({ etcd }, { peerUrl }): Plan => ({
   steps: [
     "add the learner here",
     "start it with --initial-cluster-state=existing",
@@ -69,11 +71,10 @@ const addLearner = ({ etcd }: Context, { peerUrl }: { peerUrl: string }): Plan =
     typescript: `await etcd.cluster.add(${JSON.stringify([peerUrl])}, { isLearner: true });`,
   },
   run: () => etcd.cluster.add([peerUrl], { isLearner: true }),
-});
+}));
 
-const memberChange =
-  (verb: "promote" | "remove", ...warnings: string[]) =>
-  ({ etcd }: Context, { id }: MemberArguments): Plan => ({
+const memberChange = (verb: "promote" | "remove", ...warnings: string[]) =>
+  checked(memberShape, ({ etcd }, { id }): Plan => ({
     warnings,
     recipe: {
       etcdctl: ["member", verb, id],
@@ -81,9 +82,11 @@ const memberChange =
       typescript: `await etcd.cluster.${verb}(0x${id}n);`,
     },
     run: () => etcd.cluster[verb](id64FromHex(id)),
-  });
+  }));
 
-const disarm = ({ etcd }: Context, { id, alarm }: MemberArguments & { alarm: Alarm }): Plan => ({
+const alarmShape = v.object({ ...memberShape.entries, alarm: v.picklist(["NOSPACE", "CORRUPT"]) });
+
+const disarm = checked(alarmShape, ({ etcd }, { id, alarm }): Plan => ({
   warnings: ["The alarm will be raised again unless its cause has been fixed."],
   recipe: {
     etcdctl: ["alarm", "disarm"],
@@ -91,9 +94,11 @@ const disarm = ({ etcd }: Context, { id, alarm }: MemberArguments & { alarm: Ala
     typescript: `await etcd.maintenance.disarm({ memberId: 0x${id}n, alarm: "${alarm}" });`,
   },
   run: () => etcd.maintenance.disarm({ memberId: id64FromHex(id), alarm }),
-});
+}));
 
-async function recover(context: Context, args: { keep: string; at?: number }): Promise<Plan> {
+const recoverShape = v.object({ keep: arg.text, at: arg.optionalNumber });
+
+const recover = checked(recoverShape, async (context, args): Promise<Plan> => {
   const { keep } = args;
   if (!/^\d+$/.test(keep)) throw new Error("Enter how many revisions to keep: 0 or more.");
   const at = args.at ?? (await context.etcd.maintenance.status()).revision;
@@ -113,7 +118,7 @@ async function recover(context: Context, args: { keep: string; at?: number }): P
         yield { stepResult: [step.what, await step.run()].filter(Boolean).join(": ") };
     },
   };
-}
+});
 
 async function snapshot(context: Context): Promise<Plan> {
   const { maintenance } = context.etcd;
@@ -145,9 +150,9 @@ async function snapshot(context: Context): Promise<Plan> {
 
 export const clusterActions = {
   addLearner,
-  defragment,
+  defragment: checked(memberShape, defragment),
   disarm,
-  moveLeader,
+  moveLeader: checked(memberShape, moveLeader),
   promote: memberChange("promote"),
   recover,
   removeMember: memberChange(

@@ -1,8 +1,9 @@
 // Takes a renderer that has died out of the count of machines, by deleting its record.
+import * as v from "valibot";
 import { op, when } from "../../../client/index.ts";
 import { revokeIfUnused } from "../../../client/settings/index.ts";
 import { unwritable } from "../../../configuration/history/index.ts";
-import type { Context } from "../context.ts";
+import { arg, checked } from "../arguments.ts";
 import { permissionsOf } from "../permissions.ts";
 import { decodeRecord } from "../../../settings/index.ts";
 import { escapeBytes, unescaped } from "../../../values/index.ts";
@@ -12,11 +13,10 @@ import type { Plan } from "./plan.ts";
 const changedError = (): Error =>
   new Error("Nothing was dismissed. The renderer has reported again, or was dismissed already.");
 
+const dismissShape = v.object({ key: arg.text, modRevision: arg.number });
+
 /** `modRevision` is that of the record that the page shows. */
-export async function dismiss(
-  context: Context,
-  args: { key: string; modRevision: number },
-): Promise<Plan> {
+export const dismiss = checked(dismissShape, async (context, args): Promise<Plan> => {
   const { etcd, signal } = context;
   const key = unescaped(args.key);
   const pair = await etcd.get(key, { signal });
@@ -38,4 +38,4 @@ export async function dismiss(
       await revokeIfUnused(etcd, pair.lease);
     },
   };
-}
+});

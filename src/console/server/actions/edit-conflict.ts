@@ -1,14 +1,18 @@
 // What an editor is offered when somebody else has written the key meanwhile.
+import * as v from "valibot";
 import { id64FromHex, id64Hex } from "../../../base/index.ts";
 import type { Pair } from "../../../client/index.ts";
-import { bytesOfDraft, type Draft, draftOf, textOf } from "../../../values/index.ts";
+import { bytesOfDraft, draftOf, textOf } from "../../../values/index.ts";
+import { arg, draftShape, type Parsed } from "../arguments.ts";
 import { editOfVersions, type EditOptions } from "../reads/edit.ts";
 import { mergeTexts } from "./merge.ts";
 import type { Conflict } from "./plan.ts";
 
-export interface OpenedVersion extends Draft {
-  readonly lease: string;
-}
+export const openedShape = v.object({
+  ...draftShape.entries,
+  lease: arg.text,
+});
+export type OpenedVersion = Parsed<typeof openedShape>;
 
 interface Edited extends OpenedVersion {
   readonly modRevision: number;

@@ -1,4 +1,5 @@
 // Promoting keys from one prefix to another.
+import * as v from "valibot";
 import { concatBytes } from "../../../base/index.ts";
 import { applyPromotion, planPromotion } from "../../../configuration/environments/index.ts";
 import {
@@ -9,16 +10,19 @@ import {
   withPairs,
 } from "../../../configuration/history/index.ts";
 import { unescaped } from "../../../values/index.ts";
+import { arg, checked, type Parsed } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { permissionsOf } from "../permissions.ts";
-import { type Prefixes, readPrefixes } from "../reads/environments.ts";
+import { prefixesShape, readPrefixes } from "../reads/environments.ts";
 import { describeChanges, recipeOf, typeWarningsOf } from "./key-changes.ts";
 import type { Plan } from "./plan.ts";
 
-export interface Promotion extends Prefixes {
+const promotionShape = v.object({
+  ...prefixesShape.entries,
   /** The keys without their prefix. */
-  readonly names: readonly string[];
-}
+  names: arg.list(arg.text),
+});
+export type Promotion = Parsed<typeof promotionShape>;
 
 /** Such a key may have been fixed in the target, and its promotion would take the fix back. */
 async function newerTargetsOf(
@@ -66,4 +70,4 @@ async function promoteKeys(context: Context, args: Promotion): Promise<Plan> {
   };
 }
 
-export const environmentActions = { promoteKeys };
+export const environmentActions = { promoteKeys: checked(promotionShape, promoteKeys) };

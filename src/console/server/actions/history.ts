@@ -1,4 +1,5 @@
 // Undoing and reverting changes. Each is a new, guarded write, so it can be undone too.
+import * as v from "valibot";
 import { latin1FromBytes } from "../../../base/index.ts";
 import {
   allKeys,
@@ -13,24 +14,22 @@ import {
   timeText,
   unwritable,
 } from "../../../configuration/history/index.ts";
-import { type ChangeFilter, passes } from "../change-filter.ts";
-import {
-  type Context,
-  currentRevision,
-  eventsBetween,
-  rangeOf,
-  type Selection,
-} from "../context.ts";
+import { arg, checked, type Parsed } from "../arguments.ts";
+import { changeFilterShape, passes } from "../change-filter.ts";
+import { type Context, currentRevision, eventsBetween, rangeOf } from "../context.ts";
 import { hiddenKeyWarnings, permissionsOf } from "../permissions.ts";
 import { withTimes } from "../reads/times.ts";
-import { type PlanArguments, planOptions, actionPlanOf, forbiddenText } from "./key-changes.ts";
+import { planShape, planOptions, actionPlanOf, forbiddenText } from "./key-changes.ts";
 import type { Plan } from "./plan.ts";
 
 /** The keys of a revision that a list shows, or with `isWhole` all of its keys. */
-export interface RevisionArguments extends PlanArguments, ChangeFilter {
-  readonly revision: number;
-  readonly isWhole?: boolean;
-}
+const revisionShape = v.object({
+  ...planShape.entries,
+  ...changeFilterShape.entries,
+  revision: arg.number,
+  isWhole: arg.flag,
+});
+export type RevisionArguments = Parsed<typeof revisionShape>;
 
 const targetOf = ({ selection, isWhole }: RevisionArguments): KeyRange =>
   isWhole === true ? rangeOf({ prefix: "" }) : rangeOf(selection);
@@ -117,10 +116,9 @@ async function undelete(context: Context, args: RevisionArguments): Promise<Plan
   });
 }
 
-async function revert(
-  context: Context,
-  args: PlanArguments & { selection: Selection; to: number },
-): Promise<Plan> {
+const revertShape = v.object({ ...planShape.entries, selection: arg.selection, to: arg.number });
+
+async function revert(context: Context, args: Parsed<typeof revertShape>): Promise<Plan> {
   const { selection, to } = args;
   const permissions = await permissionsOf(context);
   const range = rangeOf(selection);
@@ -155,7 +153,7 @@ const restoring =
   });
 
 export const historyActions = {
-  revert: restoring(revert),
-  undelete: restoring(undelete),
-  undo: restoring(undo),
+  revert: checked(revertShape, restoring(revert)),
+  undelete: checked(revisionShape, restoring(undelete)),
+  undo: checked(revisionShape, restoring(undo)),
 };

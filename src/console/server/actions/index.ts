@@ -1,8 +1,10 @@
 // Everything the page can change. Each action makes a plan, which the page shows before it asks to run it.
+import * as v from "valibot";
 import { assert } from "../../../base/index.ts";
 import { isCompacted } from "../../../client/index.ts";
 import { changedKeysError, keyList } from "../../../configuration/history/index.ts";
 import { unescaped } from "../../../values/index.ts";
+import { arg, type ArgumentsOf, checked, type Handler, type Parsed } from "../arguments.ts";
 import { checkOf, failedCheckError, reachOf } from "../applications/check.ts";
 import { checkEffects, effectsOf } from "../applications/effects.ts";
 import { writeOnlyRuleOf } from "../applications/known.ts";
@@ -39,33 +41,31 @@ const actions = {
   ...accessActions,
   ...clusterActions,
   dismiss,
-};
+} satisfies Record<string, Handler<Plan | Promise<Plan>>>;
 
 export type ActionName = keyof typeof actions;
 export const actionNames = Object.keys(actions) as ActionName[];
-export type ActionArguments<Name extends ActionName> =
-  Parameters<(typeof actions)[Name]> extends [Context, infer Arguments] ? Arguments : object;
+export type ActionArguments<Name extends ActionName> = ArgumentsOf<(typeof actions)[Name]>;
 
 const firstPageKeys = 20;
 const laterPageKeys = 500;
 const typeWarningsMax = 128;
 
-interface Request {
-  readonly action: ActionName;
-  /** With `at`, the plan is made from the revision that the user reviewed. */
-  readonly args: { readonly at?: number | undefined; readonly [name: string]: unknown };
+const requestShape = v.object({
+  action: v.picklist(actionNames),
+  /** The action checks its own arguments. With `at`, the plan is made from the revision that the user reviewed. */
+  args: v.looseObject({ at: arg.optionalNumber }),
   /** The fingerprint of the preview. */
-  readonly fingerprint?: string | undefined;
+  fingerprint: arg.optionalText,
   /** The fingerprint of the effects that the preview showed for these arguments. */
-  readonly effects?: string | undefined;
-}
+  effects: arg.optionalText,
+});
+type Request = Parsed<typeof requestShape>;
 
 async function planOf(context: Context, { action, args }: Request): Promise<Plan> {
   if (context.isReadOnly === true) throw new Error("This console is read-only.");
-  if (!Object.hasOwn(actions, action))
-    throw new Error(`Unknown action "${action}". Reload the page.`);
   try {
-    const plan = await actions[action](context, args as never);
+    const plan = await actions[action](context, args);
     assert(
       plan.edits === undefined || plan.writes !== undefined,
       "a plan that lists keys names its writes",
@@ -107,10 +107,10 @@ const ruleFor = async (context: Context, { writes }: Pick<Plan, "writes">) =>
 const changedSinceReview = async ({ changedKeys }: Pick<Plan, "changedKeys">, { args }: Request) =>
   args.at === undefined || changedKeys === undefined ? [] : changedKeys();
 
-export async function preview(context: Context, request: Request) {
-  const { reach, check, lacksOverride, ...checked } = await checkedPlanOf(context, request);
-  const { run: _run, writes, recipe, edits, changedKeys, hasSecrets, ...plan } = checked.plan;
-  const isWriteOnly = await ruleFor(context, checked.plan);
+export const preview = checked(requestShape, async (context, request) => {
+  const { reach, check, lacksOverride, ...made } = await checkedPlanOf(context, request);
+  const { run: _run, writes, recipe, edits, changedKeys, hasSecrets, ...plan } = made.plan;
+  const isWriteOnly = await ruleFor(context, made.plan);
   const changed = await changedSinceReview({ changedKeys }, request);
   const size = (plan.count ?? 1) === 1 ? "full" : "brief";
   const showsSecrets = request.args["showsSecrets"] === true;
@@ -144,34 +144,46 @@ export async function preview(context: Context, request: Request) {
     commands: hidesRecipe ? undefined : commandsFor(context, recipe),
     edits: listed,
   };
-}
+});
+
+const previewMoreShape = v.object({
+  ...requestShape.entries,
+  start: arg.number,
+  isWhole: arg.flag,
+});
 
 /**
  * The keys of a preview from position `start` on. With `isWhole`, only that key, without
  * truncation.
  */
-export async function previewMore(
-  context: Context,
-  { start, isWhole, ...request }: Request & { start: number; isWhole: boolean },
-) {
-  const plan = await planOf(context, request);
-  checkFingerprint(plan, request.fingerprint);
-  const end = start + (isWhole ? 1 : laterPageKeys);
-  const showsSecrets = request.args["showsSecrets"] === true;
-  const isWriteOnly = await ruleFor(context, plan);
-  const size = isWhole ? "whole" : "brief";
-  return (await plan.edits?.({ start, end, size, showsSecrets, isWriteOnly })) ?? [];
-}
+export const previewMore = checked(
+  previewMoreShape,
+  async (context, { start, isWhole, ...request }) => {
+    const plan = await planOf(context, request);
+    checkFingerprint(plan, request.fingerprint);
+    const end = start + (isWhole ? 1 : laterPageKeys);
+    const showsSecrets = request.args["showsSecrets"] === true;
+    const isWriteOnly = await ruleFor(context, plan);
+    const size = isWhole ? "whole" : "brief";
+    return (await plan.edits?.({ start, end, size, showsSecrets, isWriteOnly })) ?? [];
+  },
+);
 
-export async function* run(context: Context, request: Request): AsyncGenerator<Progress> {
-  const { plan, reach, check, confirmation, lacksOverride } = await checkedPlanOf(context, request);
-  const changed = await changedSinceReview(plan, request);
-  if (changed.length > 0) throw changedKeysError(changed);
-  checkFingerprint(plan, request.fingerprint);
-  if (plan.forbidden !== undefined) throw new Error(plan.forbidden);
-  if (lacksOverride) throw failedCheckError(check!);
-  if (plan.allowsBusyKeys !== true) await checkEffects(context, reach, request.effects);
-  const running = plan.run(confirmation);
-  if (running instanceof Promise) await running;
-  else yield* running;
-}
+export const run = checked(
+  requestShape,
+  async function* (context, request): AsyncGenerator<Progress> {
+    const { plan, reach, check, confirmation, lacksOverride } = await checkedPlanOf(
+      context,
+      request,
+    );
+    const changed = await changedSinceReview(plan, request);
+    if (changed.length > 0) throw changedKeysError(changed);
+    checkFingerprint(plan, request.fingerprint);
+    if (plan.forbidden !== undefined) throw new Error(plan.forbidden);
+    if (lacksOverride) throw failedCheckError(check!);
+    if (plan.allowsBusyKeys !== true) await checkEffects(context, reach, request.effects);
+    const running = plan.run(confirmation);
+    if (running instanceof Promise) await running;
+    else yield* running;
+  },
+);

@@ -1,5 +1,6 @@
 // Shows and applies a plan of `configuration/history`. Undo, restore, copy, rename and import all use
 // it.
+import * as v from "valibot";
 import {
   applyPlan,
   type ApplyOptions,
@@ -26,6 +27,7 @@ import {
   unwritable,
 } from "../../../configuration/history/index.ts";
 import { escapeBytes } from "../../../values/index.ts";
+import { arg, type Parsed } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { secrecyOfAll } from "../../../configuration/secrets/index.ts";
 import { editOf } from "../reads/edit.ts";
@@ -38,15 +40,16 @@ export const plannedKeysMax = 100_000;
 export const plannedBytesMax = 256 * 1024 * 1024;
 const progressMs = 500;
 
-export interface PlanArguments {
+export const planShape = v.object({
   /** The revision of the preview. */
-  readonly at?: number | undefined;
-  readonly includeLeased?: boolean;
-  readonly includeExpired?: boolean;
-  readonly partial?: boolean;
+  at: arg.optionalNumber,
+  includeLeased: arg.flag,
+  includeExpired: arg.flag,
+  partial: arg.flag,
   /** A large plan skips the keys that changed after the preview, instead of being refused. */
-  readonly skipsChanged?: boolean;
-}
+  skipsChanged: arg.flag,
+});
+export type PlanArguments = Parsed<typeof planShape>;
 
 /** An unticked box keeps the default, which includes a leased key only if it is the single target. */
 export const planOptions = (
@@ -171,7 +174,7 @@ interface Extras extends Pick<ApplyOptions, "onConflict"> {
 export async function actionPlanOf(
   context: Context,
   plan: KeyPlan,
-  args: PlanArguments & { readonly isWhole?: boolean },
+  args: PlanArguments & { readonly isWhole?: boolean | undefined },
   { permissions, warnings = [], wholeLabel, expiredLabel, onConflict, sourceOf }: Extras,
 ): Promise<Plan> {
   await checkLimits(context.etcd, plan);

@@ -1,8 +1,10 @@
 // Writing and deleting keys. Nothing is overwritten that the user has not seen.
+import * as v from "valibot";
 import { id64FromHex, parseDuration } from "../../../base/index.ts";
 import type { Etcd } from "../../../client/index.ts";
 import { currentOf } from "../../../configuration/history/index.ts";
-import { bytesOfDraft, type Draft, isJson, unescaped } from "../../../values/index.ts";
+import { bytesOfDraft, isJson, unescaped } from "../../../values/index.ts";
+import { arg, checked, draftShape, type Parsed } from "../arguments.ts";
 import { writeOnlyRuleOf } from "../applications/known.ts";
 import { helpOfKey } from "../applications/help.ts";
 import type { Context } from "../context.ts";
@@ -10,25 +12,27 @@ import { permissionsOf } from "../permissions.ts";
 import { editOfVersions } from "../reads/edit.ts";
 import { writesRecipe } from "../recipes.ts";
 import { ownKeyWarnings } from "./applications.ts";
-import { conflictOf, type OpenedVersion } from "./edit-conflict.ts";
+import { conflictOf, openedShape } from "./edit-conflict.ts";
 import { hasConflictMarkers } from "./merge.ts";
 import type { Plan } from "./plan.ts";
 import { remove } from "./remove.ts";
 import { typeWarningOf } from "./type-warnings.ts";
 
-export interface Put extends Draft {
-  readonly key: string;
-  readonly lease: string;
+const putShape = v.object({
+  ...draftShape.entries,
+  key: arg.text,
+  lease: arg.text,
   /** The time to live of a new lease for the key, such as `90` or `10m`. */
-  readonly ttl?: string;
+  ttl: arg.optionalText,
   /** Revision of the version that was edited; 0 for a new key. */
-  readonly modRevision: number;
+  modRevision: arg.number,
   /** That version. The page keeps it, because history may be compacted while somebody types. */
-  readonly opened?: OpenedVersion | undefined;
+  opened: v.optional(openedShape),
   /** The text comes from a merge that left conflict markers in it. */
-  readonly hadConflicts?: boolean;
-  readonly showsSecrets?: boolean;
-}
+  hadConflicts: arg.flag,
+  showsSecrets: arg.flag,
+});
+export type Put = Parsed<typeof putShape>;
 
 /** A program that reads a JSON document may depend on its syntax, and on its being one line. */
 export function jsonWarnings(
@@ -121,4 +125,4 @@ async function put(context: Context, args: Put): Promise<Plan> {
   };
 }
 
-export const keyActions = { put, remove };
+export const keyActions = { put: checked(putShape, put), remove };

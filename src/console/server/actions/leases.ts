@@ -1,12 +1,17 @@
 // Granting, renewing and revoking leases.
+import * as v from "valibot";
 import { compareBytes, id64FromHex, id64Signed } from "../../../base/index.ts";
 import { withPairs } from "../../../configuration/history/index.ts";
-import type { Context } from "../context.ts";
+import { arg, checked } from "../arguments.ts";
 import { editOf } from "../reads/edit.ts";
 import type { Plan } from "./plan.ts";
 import { fingerprintOf } from "./review.ts";
 
-function grantLease({ etcd }: Context, { seconds }: { seconds: string }): Plan {
+const leaseShape = v.object({ id: arg.text, at: arg.optionalNumber });
+
+const grantLeaseShape = v.object({ seconds: arg.text });
+
+const grantLease = checked(grantLeaseShape, ({ etcd }, { seconds }): Plan => {
   const ttlSeconds = Number(seconds);
   return {
     recipe: {
@@ -16,18 +21,18 @@ function grantLease({ etcd }: Context, { seconds }: { seconds: string }): Plan {
     },
     run: async () => (await etcd.lease({ ttlSeconds })).release(),
   };
-}
+});
 
-const renewLease = ({ etcd }: Context, { id }: { id: string }): Plan => ({
+const renewLease = checked(leaseShape, ({ etcd }, { id }): Plan => ({
   recipe: {
     etcdctl: ["lease", "keep-alive", "--once", id],
     gateway: ["lease/keepalive", { ID: id64Signed(id64FromHex(id)) }],
     typescript: `await etcd.leases.renew(0x${id}n);`,
   },
   run: () => etcd.leases.renew(id64FromHex(id)),
-});
+}));
 
-async function revokeLease({ etcd }: Context, args: { id: string; at?: number }): Promise<Plan> {
+const revokeLease = checked(leaseShape, async ({ etcd }, args): Promise<Plan> => {
   const { id } = args;
   // The user may have no permission for any particular key. An empty transaction needs none.
   const at = args.at ?? (await etcd.txn().commit({ idempotent: true })).revision;
@@ -63,6 +68,6 @@ async function revokeLease({ etcd }: Context, args: { id: string; at?: number })
     },
     run: () => etcd.leases.revoke(id64FromHex(id)),
   };
-}
+});
 
 export const leaseActions = { grantLease, renewLease, revokeLease };

@@ -1,4 +1,5 @@
 // Deletes a key, or the readable keys of a prefix, in one transaction.
+import * as v from "valibot";
 import { op, when } from "../../../client/index.ts";
 import {
   changedKeysError,
@@ -9,7 +10,8 @@ import {
   readableParts,
   sideBySide,
 } from "../../../configuration/history/index.ts";
-import { type Context, currentRevision, rangeOf, type Selection } from "../context.ts";
+import { arg, checked } from "../arguments.ts";
+import { type Context, currentRevision, rangeOf } from "../context.ts";
 import { hiddenKeyWarnings, labelOf, permissionsOf } from "../permissions.ts";
 import { type Edit, editOfVersions } from "../reads/edit.ts";
 import { deleteRecipe } from "../recipes.ts";
@@ -40,10 +42,9 @@ async function changedKeysIn(
   return changed;
 }
 
-export async function remove(
-  context: Context,
-  args: { selection: Selection; at?: number },
-): Promise<Plan> {
+const removeShape = v.object({ selection: arg.selection, at: arg.optionalNumber });
+
+export const remove = checked(removeShape, async (context, args): Promise<Plan> => {
   const { etcd } = context;
   const permissions = await permissionsOf(context);
   const ranges = readableParts(rangeOf(args.selection), permissions);
@@ -88,4 +89,4 @@ export async function remove(
       if (!succeeded) throw changedKeysError(await changedKeysIn(context, ranges, at));
     },
   };
-}
+});

@@ -1,4 +1,5 @@
 // Approving, rejecting, withdrawing and renewing a change request.
+import * as v from "valibot";
 import { type Change, commit, keyList } from "../../../configuration/history/index.ts";
 import {
   firstRequesterNote,
@@ -10,6 +11,7 @@ import {
   targetOf,
 } from "../../../configuration/requests/index.ts";
 import { escapeBytes, unescaped } from "../../../values/index.ts";
+import { arg, checked, type Parsed } from "../arguments.ts";
 import { writeOnlyRuleOf } from "../applications/known.ts";
 import type { Context } from "../context.ts";
 import { permissionsOf, userOf } from "../permissions.ts";
@@ -20,13 +22,14 @@ import type { Plan } from "./plan.ts";
 import { requestPrompt, statementOf } from "./reason.ts";
 import { renewalOf } from "./renewal.ts";
 
-export interface RequestArguments {
-  readonly id: string;
+export const requestShape = v.object({
+  id: arg.text,
   /** The `digest` of the review that the page shows. */
-  readonly digest: string;
-  readonly reason?: string;
-  readonly showsSecrets?: boolean;
-}
+  digest: arg.text,
+  reason: arg.optionalText,
+  showsSecrets: arg.flag,
+});
+export type RequestArguments = Parsed<typeof requestShape>;
 
 /** A dialog never moves on to a version of the request or its keys that its page did not show. */
 export async function reviewed(context: Context, { id, digest }: RequestArguments) {
@@ -140,4 +143,9 @@ async function renewRequest(context: Context, args: RequestArguments): Promise<P
   };
 }
 
-export const requestActions = { approveRequest, rejectRequest, renewRequest, withdrawRequest };
+export const requestActions = {
+  approveRequest: checked(requestShape, approveRequest),
+  rejectRequest: checked(requestShape, rejectRequest),
+  renewRequest: checked(requestShape, renewRequest),
+  withdrawRequest: checked(requestShape, withdrawRequest),
+};

@@ -1,4 +1,5 @@
 // Saves the edited rows of a table in one transaction.
+import * as v from "valibot";
 import { equalBytes } from "../../../base/index.ts";
 import type { Pair } from "../../../client/index.ts";
 import {
@@ -12,28 +13,32 @@ import {
   withPairs,
   type Write,
 } from "../../../configuration/history/index.ts";
-import { bytesOfDraft, type Draft, unescaped } from "../../../values/index.ts";
+import { bytesOfDraft, unescaped } from "../../../values/index.ts";
+import { arg, checked, draftShape, type Parsed } from "../arguments.ts";
 import { writeOnlyRuleOf } from "../applications/known.ts";
 import type { Context } from "../context.ts";
 import { permissionsOf } from "../permissions.ts";
 import type { EditOptions } from "../reads/edit.ts";
-import { conflictOf, type OpenedVersion } from "./edit-conflict.ts";
+import { conflictOf, openedShape } from "./edit-conflict.ts";
 import { describeChanges, recipeOf, typeWarningsOf } from "./key-changes.ts";
 import { jsonWarnings } from "./keys.ts";
 import type { Conflict, Plan } from "./plan.ts";
 
-export interface RowEdit extends Draft {
-  readonly key: string;
+const rowEditShape = v.object({
+  ...draftShape.entries,
+  key: arg.text,
   /** The revision of the version that was edited, or 0 to create a deleted key again. */
-  readonly modRevision: number;
+  modRevision: arg.number,
   /** That version. The page keeps it, because history may be compacted while somebody types. */
-  readonly opened?: OpenedVersion | undefined;
-}
+  opened: v.optional(openedShape),
+});
+export type RowEdit = Parsed<typeof rowEditShape>;
 
-export interface Rows {
-  readonly edits: readonly RowEdit[];
-  readonly showsSecrets?: boolean;
-}
+const rowsShape = v.object({
+  edits: arg.list(rowEditShape),
+  showsSecrets: arg.flag,
+});
+export type Rows = Parsed<typeof rowsShape>;
 
 interface Row {
   readonly edit: RowEdit;
@@ -130,4 +135,4 @@ async function saveRows(context: Context, args: Rows): Promise<Plan> {
   };
 }
 
-export const rowActions = { saveRows };
+export const rowActions = { saveRows: checked(rowsShape, saveRows) };

@@ -1,4 +1,5 @@
 // Copying, renaming and importing keys.
+import * as v from "valibot";
 import { concatBytes, equalBytes, hasPrefix, humanSize, keyAfter } from "../../../base/index.ts";
 import {
   contains,
@@ -20,11 +21,12 @@ import {
   warningsLast,
 } from "../../../configuration/transfer/index.ts";
 import { escapeBytes, unescaped } from "../../../values/index.ts";
-import { type Context, currentRevision, rangeOf, type Selection } from "../context.ts";
+import { arg, checked, type Parsed } from "../arguments.ts";
+import { type Context, currentRevision, rangeOf } from "../context.ts";
 import { hiddenKeyWarnings, permissionsOf } from "../permissions.ts";
 import { commandsFor, deleteRecipe } from "../recipes.ts";
 import {
-  type PlanArguments,
+  planShape,
   plannedBytesMax,
   plannedKeysMax,
   planOptions,
@@ -32,27 +34,31 @@ import {
 } from "./key-changes.ts";
 import { type Plan, type PlanOption, waitingFor } from "./plan.ts";
 
-export interface Move extends PlanArguments {
-  readonly selection: Selection;
+const moveShape = v.object({
+  ...planShape.entries,
+  selection: arg.selection,
   /** The new name of the key, or the new prefix. */
-  readonly target: string;
-}
+  target: arg.text,
+});
+export type Move = Parsed<typeof moveShape>;
 
-export interface Import extends PlanArguments {
-  readonly file?: { readonly name: string; readonly base64: string };
-  readonly prefix: string;
+const importShape = v.object({
+  ...planShape.entries,
+  file: v.optional(v.object({ name: arg.text, base64: arg.text })),
+  prefix: arg.text,
   /** The open folder, with which the page has filled in `prefix`. */
-  readonly folder?: string;
+  folder: arg.optionalText,
   /** Adds the open folder as a prefix even if the file's keys are already complete. */
-  readonly addsFolder?: boolean;
+  addsFolder: arg.flag,
   /** One of `importFormats`. Anything else lets the file decide. */
-  readonly format: string;
+  format: arg.text,
   /** Such as `gbk`. Empty for UTF-8. */
-  readonly encoding?: string;
+  encoding: arg.optionalText,
   /** Spring profiles, with commas. */
-  readonly profile?: string;
-  readonly ifAbsent?: boolean;
-}
+  profile: arg.optionalText,
+  ifAbsent: arg.flag,
+});
+export type Import = Parsed<typeof importShape>;
 
 function overwriteWarnings({ changes }: KeyPlan): string[] {
   const count = changes.filter(({ current, wanted }) => current && wanted).length;
@@ -204,7 +210,7 @@ async function importFile(context: Context, args: Import): Promise<Plan> {
 }
 
 export const transferActions = {
-  copy: moveAction({ isRename: false }),
-  rename: moveAction({ isRename: true }),
-  importFile,
+  copy: checked(moveShape, moveAction({ isRename: false })),
+  rename: checked(moveShape, moveAction({ isRename: true })),
+  importFile: checked(importShape, importFile),
 };

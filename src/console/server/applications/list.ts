@@ -1,8 +1,9 @@
 // The list of applications. It comes at once, and the counts of each application follow.
+import * as v from "valibot";
 import { applicationsPrefix, definitionKeyOf } from "../../../configuration/applications/index.ts";
 import { missingGrants } from "../../../configuration/requests/index.ts";
 import { escapeText } from "../../../values/index.ts";
-import type { Context } from "../context.ts";
+import { arg, checked, nameShape } from "../arguments.ts";
 import { grantedRanges } from "../permissions.ts";
 import { knownApplications } from "./known.ts";
 import { Machines } from "./machines.ts";
@@ -10,11 +11,10 @@ import { applicationOf, tableOf } from "./table.ts";
 
 const applicationsMax = 20;
 
+const applicationsShape = v.object({ text: arg.text, start: arg.number });
+
 /** One page of the applications whose name contains the text. */
-export async function applications(
-  context: Context,
-  { text, start }: { text: string; start: number },
-) {
+export const applications = checked(applicationsShape, async (context, { text, start }) => {
   const known = await knownApplications(context);
   const all = [...known.applications, ...known.invalid].toSorted((a, b) =>
     a.name < b.name ? -1 : 1,
@@ -40,35 +40,37 @@ export async function applications(
       ? undefined
       : missingGrants("seeApplications", new Uint8Array(), known.permissions),
   };
-}
+});
+
+const applicationSummariesShape = v.object({ names: arg.list(arg.text) });
 
 /** Yields the counts of one application after another. `machines` is undefined if the user may read no reports. */
-export async function* applicationSummaries(
-  context: Context,
-  { names }: { names: readonly string[] },
-) {
-  let read: { at: number; machines: Machines | undefined } | undefined;
-  for (const name of names.slice(0, applicationsMax)) {
-    const found = await applicationOf(context, name);
-    if (found === undefined || "problem" in found) continue;
-    read ??= { at: found.revision, machines: await Machines.read(context, found.revision) };
-    const table = await tableOf(context, found, read.at);
-    yield {
-      name,
-      settingCount: table.rows.length,
-      unexpectedCount: table.unexpectedCount,
-      isComplete: table.isComplete,
-      refused: table.environments
-        .filter(({ refusal }) => refusal !== undefined)
-        .map(({ environment }) => environment.name),
-      machines: await read.machines?.of(found.definition),
-    };
-  }
-}
+export const applicationSummaries = checked(
+  applicationSummariesShape,
+  async function* (context, { names }) {
+    let read: { at: number; machines: Machines | undefined } | undefined;
+    for (const name of names.slice(0, applicationsMax)) {
+      const found = await applicationOf(context, name);
+      if (found === undefined || "problem" in found) continue;
+      read ??= { at: found.revision, machines: await Machines.read(context, found.revision) };
+      const table = await tableOf(context, found, read.at);
+      yield {
+        name,
+        settingCount: table.rows.length,
+        unexpectedCount: table.unexpectedCount,
+        isComplete: table.isComplete,
+        refused: table.environments
+          .filter(({ refusal }) => refusal !== undefined)
+          .map(({ environment }) => environment.name),
+        machines: await read.machines?.of(found.definition),
+      };
+    }
+  },
+);
 
 /** Null if the user may read no reports, or there is no such application. */
-export async function applicationMachines(context: Context, { name }: { name: string }) {
+export const applicationMachines = checked(nameShape, async (context, { name }) => {
   const found = await applicationOf(context, name);
   if (found === undefined || "problem" in found) return null;
   return (await (await Machines.read(context, found.revision))?.of(found.definition)) ?? null;
-}
+});

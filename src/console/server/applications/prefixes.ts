@@ -1,44 +1,47 @@
 // The folders that exist, as suggestions for an application's prefixes.
+import * as v from "valibot";
 import { isPermissionDenied } from "../../../client/index.ts";
 import { ownPrefix } from "../../../settings/index.ts";
-import type { Context } from "../context.ts";
+import { arg, checked } from "../arguments.ts";
 import { tree } from "../reads/key-tree.ts";
 
 const suggestionsMax = 500;
 const depthMax = 3;
 const searchMs = 1500;
 
+const prefixSuggestionsShape = v.object({ typed: arg.list(arg.text) });
+
 /**
  * Goes through the key tree level by level, until it has enough folders or its time is up. The folders of
  * the typed prefixes come first, so that a large store still suggests what lies below them.
  */
-export async function prefixSuggestions(
-  context: Context,
-  { typed }: { typed: readonly string[] },
-): Promise<string[]> {
-  const untilMs = context.clock.nowMs() + searchMs;
-  const open = [...new Set([...typed.map((prefix) => prefix.replace(/[^/]*$/, "")), ""])]
-    .filter((prefix) => !prefix.includes("\\"))
-    .map((prefix) => ({ prefix, depth: 1 }));
-  const found = new Set<string>();
-  for (const { prefix, depth } of open) {
-    if (found.size >= suggestionsMax || context.clock.nowMs() > untilMs) break;
-    const { items } = await tree(context, { prefix, separator: "/" }).catch(unlessDenied);
-    for (const { path, count } of items) {
-      // A definition has plain text, so a folder whose name needs an escape is not suggested.
-      if (
-        count === undefined ||
-        found.has(path) ||
-        path.startsWith(ownPrefix) ||
-        path.includes("\\")
-      )
-        continue;
-      found.add(path);
-      if (depth < depthMax) open.push({ prefix: path, depth: depth + 1 });
+export const prefixSuggestions = checked(
+  prefixSuggestionsShape,
+  async (context, { typed }): Promise<string[]> => {
+    const untilMs = context.clock.nowMs() + searchMs;
+    const open = [...new Set([...typed.map((prefix) => prefix.replace(/[^/]*$/, "")), ""])]
+      .filter((prefix) => !prefix.includes("\\"))
+      .map((prefix) => ({ prefix, depth: 1 }));
+    const found = new Set<string>();
+    for (const { prefix, depth } of open) {
+      if (found.size >= suggestionsMax || context.clock.nowMs() > untilMs) break;
+      const { items } = await tree(context, { prefix, separator: "/" }).catch(unlessDenied);
+      for (const { path, count } of items) {
+        // A definition has plain text, so a folder whose name needs an escape is not suggested.
+        if (
+          count === undefined ||
+          found.has(path) ||
+          path.startsWith(ownPrefix) ||
+          path.includes("\\")
+        )
+          continue;
+        found.add(path);
+        if (depth < depthMax) open.push({ prefix: path, depth: depth + 1 });
+      }
     }
-  }
-  return [...found].slice(0, suggestionsMax).toSorted();
-}
+    return [...found].slice(0, suggestionsMax).toSorted();
+  },
+);
 
 function unlessDenied(error: unknown): { items: [] } {
   if (!isPermissionDenied(error)) throw error;

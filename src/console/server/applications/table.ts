@@ -1,4 +1,5 @@
 // An application's settings by environment, as a machine would get them.
+import * as v from "valibot";
 import { equalBytes } from "../../../base/index.ts";
 import {
   type Application,
@@ -17,6 +18,7 @@ import {
   type StoredSchema,
 } from "../../../configuration/applications/index.ts";
 import { escapeBytes, escapeText, shortValue, unescaped } from "../../../values/index.ts";
+import { arg, checked, nameShape } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { storedVersionOf } from "../reads/stored-version.ts";
 import { withTimes } from "../reads/times.ts";
@@ -184,7 +186,7 @@ async function shownTable(context: Context, application: Application, at: number
 export type ShownTable = Awaited<ReturnType<typeof shownTable>>;
 
 /** Null if there is no such application that the user may read. It has a `problem` or a `table`. */
-export async function application(context: Context, { name }: { name: string }) {
+export const application = checked(nameShape, async (context, { name }) => {
   const found = await applicationOf(context, name);
   if (found === undefined) return null;
   return {
@@ -195,7 +197,7 @@ export async function application(context: Context, { name }: { name: string }) 
     problem: "problem" in found ? found.problem : undefined,
     table: "problem" in found ? undefined : await shownTable(context, found, found.revision),
   };
-}
+});
 
 /** An application whose definition can be read. */
 export type ShownApplication = NonNullable<Awaited<ReturnType<typeof application>>> & {
@@ -203,7 +205,7 @@ export type ShownApplication = NonNullable<Awaited<ReturnType<typeof application
 };
 
 /** The stored values that do not fit the schema, as after an override or a change of the schema. */
-export async function applicationCheck(context: Context, { name }: { name: string }) {
+export const applicationCheck = checked(nameShape, async (context, { name }) => {
   const found = await applicationOf(context, name);
   if (found === undefined || "problem" in found) return { failed: [], uncheckedCount: 0 };
   const known = await knownApplications(context);
@@ -223,13 +225,15 @@ export async function applicationCheck(context: Context, { name }: { name: strin
       .slice(0, settingsMax),
     uncheckedCount: keys.filter(({ outcome }) => outcome === "not-checked").length,
   };
-}
+});
+
+const lastChangesShape = v.object({ keys: arg.list(arg.text) });
 
 /** The last change of each of the keys that exists. */
-export async function lastChanges(context: Context, { keys }: { keys: readonly string[] }) {
+export const lastChanges = checked(lastChangesShape, async (context, { keys }) => {
   const { etcd, signal } = context;
   const pairs = await Promise.all(
     keys.slice(0, askedKeysMax).map((key) => etcd.get(unescaped(key), { signal })),
   );
   return withTimes(context, pairs.filter((pair) => pair !== undefined).map(storedVersionOf));
-}
+});

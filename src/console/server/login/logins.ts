@@ -18,7 +18,7 @@ const loginsMax = 500;
 const loginsPerUserMax = 16;
 
 const filledText = v.pipe(v.string(), v.nonEmpty());
-const credentialsShape = v.object({ name: filledText, password: filledText });
+export const credentialsShape = v.object({ name: filledText, password: filledText });
 
 export type Credentials = v.InferOutput<typeof credentialsShape>;
 

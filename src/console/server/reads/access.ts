@@ -1,4 +1,5 @@
 // The page's user, and the permissions of all users.
+import * as v from "valibot";
 import type { Etcd, Permission } from "../../../client/index.ts";
 import { applicationsPrefix } from "../../../configuration/applications/index.ts";
 import {
@@ -12,18 +13,20 @@ import {
   readGrants,
 } from "../../../configuration/history/index.ts";
 import { escapeBytes, unescaped } from "../../../values/index.ts";
+import { accessActions } from "../actions/access.ts";
+import { clusterActions } from "../actions/cluster.ts";
+import { arg, checked } from "../arguments.ts";
 import { type Context, prefixOf, type Scope, type Selection } from "../context.ts";
-import type { Credentials } from "../login/logins.ts";
+import { credentialsShape } from "../login/logins.ts";
 import { labelOf, mayReadEverything, userOf } from "../permissions.ts";
 import { cachedForPolls } from "../role-cache.ts";
 
 const grantsOfUser = cachedForPolls(readGrants);
 
 /** The gate has signed the user in. The page gets the login's secret unless that is in a cookie. */
-export const signIn = async (
-  { login, sharing }: Context,
-  _credentials: Credentials,
-): Promise<string> => (sharing === undefined ? login!.id : "");
+export const signIn = checked(credentialsShape, async ({ login, sharing }) =>
+  sharing === undefined ? login!.id : "",
+);
 
 export const signOut = async ({ login }: Context): Promise<void> => login?.end();
 
@@ -48,6 +51,8 @@ export async function checkMaySeeMetrics(context: Context): Promise<void> {
 export interface Rights {
   readonly isRoot: boolean;
   readonly writable: readonly Selection[];
+  /** The actions that need the root role, if the user lacks it. */
+  readonly deniedActions: readonly string[];
 }
 
 /** A range that is neither a key nor a prefix counts as the prefix that all its keys share. */
@@ -79,6 +84,7 @@ export async function identity(context: Context) {
   const grantsBut = (other: string) => roles?.grants.filter(({ access }) => access !== other) ?? [];
   const rights: Rights | undefined = roles && {
     isRoot: roles.isRoot,
+    deniedActions: roles.isRoot ? [] : Object.keys({ ...accessActions, ...clusterActions }),
     writable: roles.isRoot ? [{ prefix: "" }] : grantsBut("read").map(selectionOf),
   };
   const readable = readsEverything ? [rangeOf(allKeys)] : grantsBut("write").map(rangeOfGrant);
@@ -125,8 +131,10 @@ export async function accounts({ etcd }: Context) {
   };
 }
 
+const whoMayShape = v.object({ access: v.picklist(["read", "write"]), key: arg.text });
+
 /** The users who may read or write a key, each with the reasons. */
-export async function whoMay({ etcd }: Context, { access, key }: { access: string; key: string }) {
+export const whoMay = checked(whoMayShape, async ({ etcd }, { access, key }) => {
   const { users, roles } = await readAccounts(etcd);
   const reasonsOf = (role: string): string[] => {
     if (role === "root") return ["role root (everything)"];
@@ -139,4 +147,4 @@ export async function whoMay({ etcd }: Context, { access, key }: { access: strin
   return users
     .map((user) => ({ name: user.name, reasons: user.roles.flatMap(reasonsOf) }))
     .filter(({ reasons }) => reasons.length > 0);
-}
+});

@@ -1,4 +1,5 @@
 // The canaries of one request: where it can be started, and how the machines are doing with it.
+import * as v from "valibot";
 import { equalBytes } from "../../../base/index.ts";
 import {
   type Canary,
@@ -37,6 +38,7 @@ import {
   targetOf,
 } from "../../../settings/index.ts";
 import { escapeBytes, namedKeysMax, unescaped } from "../../../values/index.ts";
+import { arg, checked } from "../arguments.ts";
 import { type Context, currentRevision } from "../context.ts";
 import { liveAnswers } from "../live.ts";
 import { grantedRanges, mayRead, permissionsOf, readableRanges } from "../permissions.ts";
@@ -181,14 +183,15 @@ async function readFacts(context: Context, followed: Followed): Promise<Facts | 
   return { review, readers, pointers, permissions, historyStart, revisions, hidesMachines };
 }
 
+const canaryShape = v.object({ id: arg.text });
+
 /**
  * Follows the canaries of an open request. Each response contains the complete state. A response with
  * `whyUnknown` or `isClosed` is the last.
  */
-export async function* canary(
-  context: Context,
-  asked: { id: string },
-): AsyncGenerator<CanaryView | { whyUnknown: string } | { isClosed: true }> {
+export const canary = checked(canaryShape, async function* (context, asked): AsyncGenerator<
+  CanaryView | { whyUnknown: string } | { isClosed: true }
+> {
   const id = unescaped(asked.id);
   const permissions = await permissionsOf(context);
   const review = (await readReview(context, id, permissions))?.review;
@@ -229,4 +232,4 @@ export async function* canary(
     yield answer;
     if ("isClosed" in answer) return;
   }
-}
+});

@@ -1,9 +1,11 @@
 // Changes by revision, newest first, from history and as they happen.
+import * as v from "valibot";
 import { isCompacted, type WatchEvent } from "../../../client/index.ts";
 import type { Clock } from "../../../io/host/index.ts";
 import { escapeBytes, unescaped } from "../../../values/index.ts";
+import { arg, checked } from "../arguments.ts";
 import { writeOnlyRuleOf } from "../applications/known.ts";
-import { type ChangeFilter, passes } from "../change-filter.ts";
+import { type ChangeFilter, changeFilterShape, passes } from "../change-filter.ts";
 import { type Context, currentRevision, eventsBetween, rangeOf } from "../context.ts";
 import { liveAnswers } from "../live.ts";
 import { readableRanges } from "../permissions.ts";
@@ -247,14 +249,13 @@ function endsBefore(clock: Clock, endMs: number, work: Promise<unknown>): Promis
   });
 }
 
+const changesShape = v.object({ ...changeFilterShape.entries, cursor: arg.optionalNumber });
+
 /**
  * Yields a page of changes up to revision `cursor`. A response with `searchedTo` is complete only
  * back to that revision, and the next response replaces it.
  */
-export async function* changes(
-  context: Context,
-  { cursor, ...asked }: ChangeFilter & { cursor?: number | undefined },
-) {
+export const changes = checked(changesShape, async function* (context, { cursor, ...asked }) {
   const filter = { ...asked, ranges: await listedRanges(context, asked) };
   const range = filter.ranges[0]!;
   const revision = Math.min(cursor ?? Infinity, await currentRevision(context, range));
@@ -283,7 +284,7 @@ export async function* changes(
       commands,
     };
   }
-}
+});
 
 /** How far back undo reaches. Undefined if nothing is compacted. */
 async function reachOf(context: Context, key: Uint8Array) {
@@ -291,14 +292,13 @@ async function reachOf(context: Context, key: Uint8Array) {
   return revision > 1 ? (await withTimes(context, [{ revision }]))[0] : undefined;
 }
 
+const oldestVersionShape = v.object({ key: arg.text, compactedAt: arg.number });
+
 /**
  * The version of a key that survived a compaction. History has no event for it. Null if there is
  * none.
  */
-export async function oldestVersion(
-  context: Context,
-  { key, compactedAt }: { key: string; compactedAt: number },
-) {
+export const oldestVersion = checked(oldestVersionShape, async (context, { key, compactedAt }) => {
   const pair = await context.etcd.get(unescaped(key), {
     revision: compactedAt,
     signal: context.signal,
@@ -320,16 +320,15 @@ export async function oldestVersion(
   ]);
   const [reasons] = await reasonsOf(context, [{ key: pair.keyBytes, revision: pair.modRevision }]);
   return { ...version!, reasons };
-}
+});
+
+const watchShape = v.object({ ...changeFilterShape.entries, after: arg.number });
 
 /**
  * Yields the changes after a revision, a few times a second. `isFull` means that older changes may
  * be missing from a response, because a busy cluster makes more than anybody can read.
  */
-export async function* watch(
-  context: Context,
-  { after, ...filter }: ChangeFilter & { after: number },
-) {
+export const watch = checked(watchShape, async function* (context, { after, ...filter }) {
   const ranges = await listedRanges(context, filter);
   const collected: RevisionEvents[] = [];
   let newest = after;
@@ -355,4 +354,4 @@ export async function* watch(
       return { isFull: found.length === revisionsMax, items };
     },
   });
-}
+});

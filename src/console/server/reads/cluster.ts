@@ -1,12 +1,7 @@
 // Members, alarms and what fills the database.
+import * as v from "valibot";
 import { id64Hex } from "../../../base/index.ts";
-import {
-  Code,
-  type Etcd,
-  EtcdError,
-  type MemberStatus,
-  type TrafficDimension,
-} from "../../../client/index.ts";
+import { Code, type Etcd, EtcdError, type MemberStatus } from "../../../client/index.ts";
 import {
   alarmsOf,
   autopilotOf,
@@ -26,6 +21,7 @@ import {
   trafficOfMembers,
   trafficTable,
 } from "../../../operations/traffic/index.ts";
+import { checked } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { checkMaySeeMetrics, maySeeMetrics } from "./access.ts";
 
@@ -109,8 +105,10 @@ export const largest = async ({ etcd }: Context) =>
 
 const rowsMax = 25;
 
+const trafficShape = v.object({ by: v.picklist([...trafficDimensions, "all"]) });
+
 /** Who calls each member. */
-export async function traffic({ etcd, signal }: Context, { by }: { by: TrafficDimension | "all" }) {
+export const traffic = checked(trafficShape, async ({ etcd, signal }, { by }) => {
   const groupBy = trafficDimensions.filter((dimension) => by === "all" || by === dimension);
   const options = { groupBy, limit: rowsMax, signal };
   const members = await trafficOfMembers(etcd, await seenMembers(etcd), options);
@@ -122,4 +120,4 @@ export async function traffic({ etcd, signal }: Context, { by }: { by: TrafficDi
       overload: one.report && culpritText(one.report),
       tables: one.report ? [trafficTable(one.report, groupBy), quotaTable(one.report)] : [],
     }));
-}
+});

@@ -1,8 +1,10 @@
 // What differs between two revisions.
+import * as v from "valibot";
 import { changesBetween, isOwnTarget, isRecordKey } from "../../../configuration/history/index.ts";
 import { escapeBytes } from "../../../values/index.ts";
+import { arg, checked } from "../arguments.ts";
 import { writeOnlyRuleOf } from "../applications/known.ts";
-import { type Context, currentRevision, rangeOf, type Selection } from "../context.ts";
+import { currentRevision, rangeOf } from "../context.ts";
 import { fromCursor, readableRanges } from "../permissions.ts";
 import { commandsFor, listRecipe } from "../recipes.ts";
 import { type Edit, editOfVersions } from "./edit.ts";
@@ -11,10 +13,14 @@ import { moment, withTimes } from "./times.ts";
 const comparedKeysMax = 20;
 const usualDistance = 10;
 
-export async function compare(
-  context: Context,
-  asked: { selection: Selection; from: string; to: string; cursor?: string | undefined },
-) {
+const compareShape = v.object({
+  selection: arg.selection,
+  from: arg.text,
+  to: arg.text,
+  cursor: arg.optionalText,
+});
+
+export const compare = checked(compareShape, async (context, asked) => {
   const ranges = await readableRanges(context, asked.selection);
   const range = ranges[0]!;
   const oldest = await context.etcd.maintenance.oldestRevision(range.from);
@@ -57,4 +63,4 @@ export async function compare(
     }
   }
   return page;
-}
+});

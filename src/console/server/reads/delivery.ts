@@ -1,5 +1,6 @@
 // Which machines have a change, from the reports of `render --watch --report`.
 import { createHash } from "node:crypto";
+import * as v from "valibot";
 import { isCompacted } from "../../../client/index.ts";
 import { CanaryPatches } from "../../../configuration/canaries/index.ts";
 import {
@@ -21,7 +22,8 @@ import {
   revisionAt,
   UnknownRevisionError,
 } from "../../../configuration/history/index.ts";
-import { type Context, currentRevision, eventsBetween, type Selection } from "../context.ts";
+import { arg, checked, type Parsed } from "../arguments.ts";
+import { type Context, currentRevision, eventsBetween } from "../context.ts";
 import { liveAnswers } from "../live.ts";
 import { mayRead, permissionsOf, readableRanges } from "../permissions.ts";
 import {
@@ -42,15 +44,16 @@ const recentMs = 24 * 60 * 60 * 1000;
 const historyRevisionsMax = 100_000;
 export const rowsMax = 200;
 
-interface Request {
-  readonly selection: Selection;
-  readonly revision: number;
+const deliveryShape = v.object({
+  selection: arg.selection,
+  revision: arg.number,
   /**
    * The digest from an earlier response. After a restore, the same revision can be a different
    * change.
    */
-  readonly digest?: string | undefined;
-}
+  digest: arg.optionalText,
+});
+type Request = Parsed<typeof deliveryShape>;
 
 interface Change {
   readonly revision: number;
@@ -60,7 +63,7 @@ interface Change {
   readonly remaining: RemainingKeys;
 }
 
-interface Unknown {
+export interface Unknown {
   readonly whyUnknown: string;
   /** The revision no longer stands for the change, so it must not be undone. */
   readonly isLost?: boolean;
@@ -304,14 +307,13 @@ export type DeliverySummary =
  * Follows the reports. Each response contains the complete state. A response with `whyUnknown` is
  * the last.
  */
-export async function* delivery(
-  context: Context,
-  request: Request,
-): AsyncGenerator<DeliverySummary | Unknown> {
+export const delivery = checked(deliveryShape, async function* (context, request): AsyncGenerator<
+  DeliverySummary | Unknown
+> {
   const change = await readChange(context, request);
   if ("whyUnknown" in change) return yield change;
   const ranges = await readableRanges(context, { prefix: reportsPrefix });
   if (!(await mayRead(context.etcd, ranges[0]!)))
     return yield { whyUnknown: `Your roles do not let you read the reports in ${reportsPrefix}.` };
   yield* follow(context, change, ranges);
-}
+});

@@ -1,17 +1,17 @@
 // What happened to one key, or is about to.
+import * as v from "valibot";
 import { id64Hex } from "../../../base/index.ts";
 import {
   bytesOfDraft,
   difference,
   type DiffLine,
   type DiffSize,
-  type Draft,
   draftOf,
   escapeBytes,
   isCut,
 } from "../../../values/index.ts";
-import type { Context } from "../context.ts";
-import { checkSyntax, layOut, type Layout, type Syntax } from "../syntax.ts";
+import { arg, checked, draftShape } from "../arguments.ts";
+import { checkSyntax, layOut, layouts, syntaxes } from "../syntax.ts";
 import {
   maskedDifference,
   secrecyOfAll,
@@ -91,12 +91,16 @@ export const editOfVersions = (
 /** The calls that the editor makes for a value that is not stored yet. */
 export const draftCalls = {
   /** Returns the same bytes in the given encoding, or in the most suitable one if none is given. */
-  convertDraft: async (_context: Context, asked: { draft: Draft; encoding?: Draft["encoding"] }) =>
-    draftOf(bytesOfDraft(asked.draft), asked.encoding),
-  checkSyntax: async (
-    _context: Context,
-    { name, text, syntax }: { name: string; text: string; syntax: Syntax | undefined },
-  ) => checkSyntax(name, text, syntax),
-  layOut: async (_context: Context, { text, layout }: { text: string; layout: Layout }) =>
-    layOut(text, layout),
+  convertDraft: checked(
+    v.object({ draft: draftShape, encoding: v.optional(draftShape.entries.encoding) }),
+    async (_context, { draft, encoding }) => draftOf(bytesOfDraft(draft), encoding),
+  ),
+  checkSyntax: checked(
+    v.object({ name: arg.text, text: arg.text, syntax: v.optional(v.picklist(syntaxes)) }),
+    async (_context, { name, text, syntax }) => checkSyntax(name, text, syntax),
+  ),
+  layOut: checked(
+    v.object({ text: arg.text, layout: v.picklist(layouts) }),
+    async (_context, { text, layout }) => layOut(text, layout),
+  ),
 };

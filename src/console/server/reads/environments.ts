@@ -1,4 +1,5 @@
 // What differs between two prefixes.
+import * as v from "valibot";
 import { concatBytes } from "../../../base/index.ts";
 import type { Pair } from "../../../client/index.ts";
 import { differsOnPurpose } from "../../../configuration/applications/index.ts";
@@ -10,6 +11,7 @@ import {
 import { rangeOf } from "../../../configuration/history/index.ts";
 import { commonTarget, missingGrants } from "../../../configuration/requests/index.ts";
 import { escapeBytes, unescaped } from "../../../values/index.ts";
+import { arg, checked, type Parsed } from "../arguments.ts";
 import { knownApplications } from "../applications/known.ts";
 import { type Context, currentRevision } from "../context.ts";
 import { permissionsOf } from "../permissions.ts";
@@ -21,7 +23,7 @@ import { withTimes } from "./times.ts";
 
 const listedKeysMax = 128;
 
-interface ComparedKey extends Edit {
+export interface ComparedKey extends Edit {
   /** Changes whenever the key is written on either side. */
   readonly versions: string;
   readonly sides: Sides;
@@ -31,12 +33,13 @@ interface ComparedKey extends Edit {
   readonly differsOnPurpose: boolean;
 }
 
-export interface Prefixes {
-  readonly source: string;
-  readonly target: string;
+export const prefixesShape = v.object({
+  source: arg.text,
+  target: arg.text,
   /** The revision of an earlier response. */
-  readonly at?: number | undefined;
-}
+  at: arg.optionalNumber,
+});
+export type Prefixes = Parsed<typeof prefixesShape>;
 
 /** The user must be able to read both prefixes completely, because a hidden key would look deleted. */
 export async function readPrefixes(context: Context, asked: Prefixes) {
@@ -55,8 +58,10 @@ export async function readPrefixes(context: Context, asked: Prefixes) {
 const isTargetNewer = ({ source, target }: KeyComparison): boolean =>
   source !== undefined && target !== undefined && target.modRevision > source.modRevision;
 
+const environmentsShape = v.object({ ...prefixesShape.entries, start: arg.number });
+
 /** Each item is what a promotion would do to the target, under the key's name without a prefix. */
-export async function environments(context: Context, asked: Prefixes & { start: number }) {
+export const environments = checked(environmentsShape, async (context, asked) => {
   const { prefixes, options } = await readPrefixes(context, asked);
   const known = await knownApplications(context);
   const counts = { same: 0, different: 0, leased: 0 };
@@ -100,4 +105,4 @@ export async function environments(context: Context, asked: Prefixes & { start: 
     lastChanges: await withTimes(context, listed),
     grantsToRequest: missingGrants("request", requestTarget, await permissionsOf(context)),
   };
-}
+});

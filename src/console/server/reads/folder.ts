@@ -1,4 +1,5 @@
 // The keys of a folder with their values, as the rows of a table.
+import * as v from "valibot";
 import { id64Hex, openEnd } from "../../../base/index.ts";
 import type { Pair } from "../../../client/index.ts";
 import {
@@ -8,9 +9,9 @@ import {
   type RangeSet,
 } from "../../../configuration/history/index.ts";
 import { draftOf, escapeBytes, render, shortValue, unescaped } from "../../../values/index.ts";
+import { arg, checked, keyShape, type Parsed } from "../arguments.ts";
 import { writeOnlyRuleOf } from "../applications/known.ts";
 import { helpOfKey } from "../applications/help.ts";
-import type { Context } from "../context.ts";
 import { fromCursor, hiddenKeyWarnings, readableRanges } from "../permissions.ts";
 import { looksSecret, type WriteOnlyRule } from "../../../configuration/secrets/index.ts";
 import { withTimes } from "./times.ts";
@@ -21,15 +22,19 @@ const rowsMax = 50;
 const polledKeysMax = 10_000;
 const polledBytesMax = 1024 * 1024;
 
-interface FolderPage {
-  readonly prefix: string;
+const folderShape = v.object({
+  prefix: arg.text,
   /** The `next` of the page before. */
-  readonly cursor?: string | undefined;
+  cursor: arg.optionalText,
   /** The keys whose values the user has asked to see, although they look like secrets. */
-  readonly revealed?: readonly string[];
-}
+  revealed: v.optional(arg.list(arg.text)),
+});
 
-function rowOf(pair: Pair, { prefix, revealed = [] }: FolderPage, isWriteOnly: WriteOnlyRule) {
+function rowOf(
+  pair: Pair,
+  { prefix, revealed = [] }: Parsed<typeof folderShape>,
+  isWriteOnly: WriteOnlyRule,
+) {
   const key = escapeBytes(pair.keyBytes);
   const isSecret = looksSecret(pair.keyBytes, pair.bytes, isWriteOnly);
   return {
@@ -53,7 +58,7 @@ function remainingRanges(ranges: RangeSet, cursor: string | undefined): RangeSet
 }
 
 /** Returns one page of the readable keys under the prefix, including those of its subfolders. */
-export async function folder(context: Context, asked: FolderPage) {
+export const folder = checked(folderShape, async (context, asked) => {
   const { etcd, signal } = context;
   const selection = { prefix: asked.prefix };
   const ranges = await readableRanges(context, selection);
@@ -80,10 +85,10 @@ export async function folder(context: Context, asked: FolderPage) {
     isSmall: restCount < polledKeysMax && bytes < polledBytesMax,
     warnings: hiddenKeyWarnings(selection, ranges),
   };
-}
+});
 
 /** Returns the whole value for editing in a row, or null if the key does not exist. */
-export async function rowDraft(context: Context, { key }: { key: string }) {
+export const rowDraft = checked(keyShape, async (context, { key }) => {
   const { etcd, signal } = context;
   const pair = await etcd.get(unescaped(key), { signal });
   if (pair === undefined) return null;
@@ -96,4 +101,4 @@ export async function rowDraft(context: Context, { key }: { key: string }) {
     modRevision: pair.modRevision,
     help: await helpOfKey(context, pair.keyBytes),
   };
-}
+});

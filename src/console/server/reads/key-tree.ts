@@ -1,9 +1,10 @@
 // One level of the key tree. etcd has no folders, so the listing jumps over the keys inside each one.
+import * as v from "valibot";
 import { isOpenEnd, keyAfter, openEnd } from "../../../base/index.ts";
 import { prefixEnd } from "../../../client/wire/index.ts";
 import { intersect, rangeOf } from "../../../configuration/history/index.ts";
 import { escapeBytes, unescaped } from "../../../values/index.ts";
-import type { Context } from "../context.ts";
+import { arg, checked } from "../arguments.ts";
 import { fromCursor, readableRanges } from "../permissions.ts";
 
 export interface TreeEntry {
@@ -18,53 +19,53 @@ const treeEntriesMin = 10;
 const treeEntriesMax = 100;
 const treePageMs = 250;
 
-interface Level {
-  readonly prefix: string;
-  readonly separator: string;
+const levelShape = v.object({
+  prefix: arg.text,
+  separator: arg.text,
   /** The `next` of the page before. */
-  readonly cursor?: string | undefined;
-}
+  cursor: arg.optionalText,
+});
 
-export async function tree(
-  context: Context,
-  level: Level,
-): Promise<{ items: TreeEntry[]; next?: string }> {
-  const { etcd, signal, clock } = context;
-  const [prefix, separator] = [unescaped(level.prefix), unescaped(level.separator)];
-  const ranges = await readableRanges(context, { prefix: level.prefix });
-  const untilMs = clock.nowMs() + treePageMs;
-  const entries = new Map<string, TreeEntry>();
-  const add = (path: Uint8Array, count?: number): unknown =>
-    entries.set(escapeBytes(path), {
-      path: escapeBytes(path),
-      name: escapeBytes(path.subarray(prefix.length)),
-      count,
-    });
-  let rest = fromCursor(ranges, level.cursor);
-  while (rest.length > 0) {
-    const isLate = entries.size >= treeEntriesMin && clock.nowMs() >= untilMs;
-    if (entries.size >= treeEntriesMax || isLate)
-      return { items: [...entries.values()], next: escapeBytes(rest[0]!.from) };
-    const limit = treeEntriesMax - entries.size;
-    const { pairs, count } = await etcd.list(rest[0]!, { keysOnly: true, limit, signal }).first();
-    let folder: Uint8Array | undefined;
-    for (const { keyBytes } of pairs) {
-      folder = folderOf(keyBytes, prefix, separator);
-      add(folder ?? keyBytes, folder && (entries.get(escapeBytes(folder))?.count ?? 0) + 1);
+export const tree = checked(
+  levelShape,
+  async (context, level): Promise<{ items: TreeEntry[]; next?: string }> => {
+    const { etcd, signal, clock } = context;
+    const [prefix, separator] = [unescaped(level.prefix), unescaped(level.separator)];
+    const ranges = await readableRanges(context, { prefix: level.prefix });
+    const untilMs = clock.nowMs() + treePageMs;
+    const entries = new Map<string, TreeEntry>();
+    const add = (path: Uint8Array, count?: number): unknown =>
+      entries.set(escapeBytes(path), {
+        path: escapeBytes(path),
+        name: escapeBytes(path.subarray(prefix.length)),
+        count,
+      });
+    let rest = fromCursor(ranges, level.cursor);
+    while (rest.length > 0) {
+      const isLate = entries.size >= treeEntriesMin && clock.nowMs() >= untilMs;
+      if (entries.size >= treeEntriesMax || isLate)
+        return { items: [...entries.values()], next: escapeBytes(rest[0]!.from) };
+      const limit = treeEntriesMax - entries.size;
+      const { pairs, count } = await etcd.list(rest[0]!, { keysOnly: true, limit, signal }).first();
+      let folder: Uint8Array | undefined;
+      for (const { keyBytes } of pairs) {
+        folder = folderOf(keyBytes, prefix, separator);
+        add(folder ?? keyBytes, folder && (entries.get(escapeBytes(folder))?.count ?? 0) + 1);
+      }
+      if (count === pairs.length) rest = rest.slice(1);
+      if (rest.length === 0 || pairs.length === 0) continue;
+      if (folder !== undefined) {
+        let total = 0;
+        for (const part of intersect(ranges, rangeOf({ prefix: folder })))
+          total += await etcd.count(part, { signal });
+        add(folder, total);
+      }
+      const from = folder === undefined ? keyAfter(pairs.at(-1)!.keyBytes) : prefixEnd(folder);
+      rest = isOpenEnd(from) ? [] : intersect(rest, { from, to: openEnd });
     }
-    if (count === pairs.length) rest = rest.slice(1);
-    if (rest.length === 0 || pairs.length === 0) continue;
-    if (folder !== undefined) {
-      let total = 0;
-      for (const part of intersect(ranges, rangeOf({ prefix: folder })))
-        total += await etcd.count(part, { signal });
-      add(folder, total);
-    }
-    const from = folder === undefined ? keyAfter(pairs.at(-1)!.keyBytes) : prefixEnd(folder);
-    rest = isOpenEnd(from) ? [] : intersect(rest, { from, to: openEnd });
-  }
-  return { items: [...entries.values()] };
-}
+    return { items: [...entries.values()] };
+  },
+);
 
 /** A separator at the very start of a key makes no folder of its own. */
 function folderOf(

@@ -1,8 +1,10 @@
 // Leases with their time left and their keys.
+import * as v from "valibot";
 import { compareBytes, id64Hex } from "../../../base/index.ts";
 import { isPermissionDenied } from "../../../client/index.ts";
 import { escapeBytes } from "../../../values/index.ts";
 import { listRanges } from "../../../configuration/history/index.ts";
+import { arg, checked } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { readableRanges } from "../permissions.ts";
 
@@ -26,8 +28,10 @@ async function leasesUnder(context: Context, prefix: string): Promise<Set<bigint
   }
 }
 
+const leasesShape = v.object({ text: arg.text, page: arg.number });
+
 /** `text` is part of an id or the start of a key. Leases with unreadable keys are left out. */
-export async function leases(context: Context, { text, page }: { text: string; page: number }) {
+export const leases = checked(leasesShape, async (context, { text, page }) => {
   const { etcd, signal } = context;
   const wanted = text.trim().toLowerCase().replace(/^0+/, "");
   const byKey = await leasesUnder(context, text);
@@ -48,4 +52,4 @@ export async function leases(context: Context, { text, page }: { text: string; p
       keys: keys.toSorted(compareBytes).slice(0, leaseKeysMax).map(escapeBytes),
     }));
   return { items, count: ids.length, pageCount: Math.ceil(ids.length / leasesMax) };
-}
+});

@@ -1,4 +1,5 @@
 // The machines that have not gone back to the stored values after a canary.
+import * as v from "valibot";
 import { equalBytes } from "../../../base/index.ts";
 import {
   canaryOf,
@@ -23,6 +24,7 @@ import {
   requestKeyOf,
 } from "../../../settings/index.ts";
 import { unescaped } from "../../../values/index.ts";
+import { arg, checked } from "../arguments.ts";
 import { type Context, currentRevision } from "../context.ts";
 import { liveAnswers } from "../live.ts";
 import { grantedRanges, permissionsOf } from "../permissions.ts";
@@ -93,8 +95,10 @@ export async function revisionsOf(
   return revisions;
 }
 
+const lingeringShape = v.object({ id: arg.optionalText });
+
 /** Follows the machines that still have a rejected or withdrawn request, or without `id`, any canary that has ended. */
-export async function* lingering(context: Context, asked: { id?: string | undefined }) {
+export const lingering = checked(lingeringShape, async function* (context, asked) {
   const permissions = await permissionsOf(context);
   const ranges = grantedRanges(reportsPrefix, permissions);
   if (ranges.length === 0) {
@@ -132,4 +136,4 @@ export async function* lingering(context: Context, asked: { id?: string | undefi
       return { ...lingeringRowsOf(holders.filter(isAsked)), isLast: false };
     },
   });
-}
+});

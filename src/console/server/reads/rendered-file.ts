@@ -1,10 +1,11 @@
 // The file that `quorate render` would write, without the values that look like secrets.
+import * as v from "valibot";
 import { errorText } from "../../../base/index.ts";
 import { readLayers } from "../../../client/settings/index.ts";
 import { renderLayers, type RenderOptions } from "../../../configuration/render/index.ts";
 import { OperationError } from "../../../connection/index.ts";
+import { arg, checked } from "../arguments.ts";
 import { writeOnlyRuleOf } from "../applications/known.ts";
-import type { Context } from "../context.ts";
 import { commandsFor } from "../recipes.ts";
 import { looksSecret, type WriteOnlyRule } from "../../../configuration/secrets/index.ts";
 import { lacksSeparator } from "../../../settings/index.ts";
@@ -17,13 +18,13 @@ const shownCharactersMax = 1_000_000;
 const shownNotesMax = 100;
 const placeholder = Buffer.from("<hidden>");
 
-interface FileRequest {
+const fileShape = v.object({
   /** A later prefix overrides an earlier one. */
-  readonly prefixes: readonly string[];
-  readonly format: FileFormat;
-  readonly separator: string;
-  readonly showsSecrets?: boolean;
-}
+  prefixes: arg.list(arg.text),
+  format: v.picklist(fileFormats),
+  separator: arg.text,
+  showsSecrets: arg.flag,
+});
 
 type Layers = Parameters<typeof renderLayers>[0];
 
@@ -82,9 +83,8 @@ function prefixText(escaped: string): string {
   return prefix;
 }
 
-export async function renderedFile(context: Context, asked: FileRequest) {
+export const renderedFile = checked(fileShape, async (context, asked) => {
   const { format, separator } = asked;
-  if (!fileFormats.includes(format)) throw new Error("Unknown format. Reload the page.");
   if (separator === "") throw new Error("Enter a separator.");
   const prefixes = asked.prefixes.map(prefixText);
   const sources = prefixes.map((key) => ({ kind: "prefix", key, isOptional: false }) as const);
@@ -116,4 +116,4 @@ export async function renderedFile(context: Context, asked: FileRequest) {
       ? undefined
       : commandsFor(context, { quorate: ["render", ...prefixes, ...flags] }),
   };
-}
+});

@@ -1,4 +1,5 @@
 // Change requests and their decisions.
+import * as v from "valibot";
 import { isPermissionDenied, type Pair } from "../../../client/index.ts";
 import {
   decisionsPrefix,
@@ -31,6 +32,7 @@ import {
   writersOf,
 } from "../../../configuration/requests/index.ts";
 import { escapeBytes, unescaped } from "../../../values/index.ts";
+import { arg, checked } from "../arguments.ts";
 import { forbiddenText } from "../actions/key-changes.ts";
 import { fingerprintOf } from "../actions/review.ts";
 import { checkOf, reachOf } from "../applications/check.ts";
@@ -135,14 +137,13 @@ async function decisionSummaries(
   return Promise.all(checked.map((each) => decisionSummary(context, each)));
 }
 
+const requestsShape = v.object({
+  list: v.picklist(["open", "decided"]),
+  cursor: v.optional(v.object({ key: arg.text, revision: arg.number })),
+});
+
 /** One page of the open requests or of the decisions, for the targets that the user may read. */
-export async function requests(
-  context: Context,
-  {
-    list,
-    cursor,
-  }: { list: "open" | "decided"; cursor?: { key: string; revision: number } | undefined },
-) {
+export const requests = checked(requestsShape, async (context, { list, cursor }) => {
   const { etcd, signal } = context;
   const prefix = list === "open" ? requestsPrefix : decisionsPrefix;
   const permissions = await permissionsOf(context);
@@ -161,7 +162,7 @@ export async function requests(
     isGranted: ranges.length > 0,
     advice: permissions && ranges.length === 0 ? listAdvice(list, permissions) : undefined,
   };
-}
+});
 
 /** It covers the values as well as the revisions, because a restore can give a revision to another value. */
 const digestOf = ({ revision, request, changes }: Review): string =>
@@ -241,11 +242,10 @@ async function effectsOfReview(context: Context, { changes }: Review, showsSecre
   );
 }
 
+const changeRequestShape = v.object({ id: arg.text, showsSecrets: arg.flag });
+
 /** An open request with its differences from the current values, or else its decision. Null if there is neither. */
-export async function changeRequest(
-  context: Context,
-  asked: { id: string; showsSecrets?: boolean },
-) {
+export const changeRequest = checked(changeRequestShape, async (context, asked) => {
   const id = unescaped(asked.id);
   const permissions = await permissionsOf(context);
   const seesOnlyDecisions =
@@ -280,7 +280,7 @@ export async function changeRequest(
     revision: undefined,
     uncheckedRevision: undefined,
   };
-}
+});
 
 /** Who asked for each change, who approved it and why, as far as the user may read the decisions. */
 export async function reasonsOf(
@@ -300,14 +300,15 @@ export async function reasonsOf(
   }
 }
 
+const changeReasonsShape = v.object({
+  changes: arg.list(v.object({ key: arg.text, revision: arg.number })),
+});
+
 /** Returns those of the changes that have a reason. */
-export async function changeReasons(
-  context: Context,
-  { changes }: { changes: readonly { readonly key: string; readonly revision: number }[] },
-) {
+export const changeReasons = checked(changeReasonsShape, async (context, { changes }) => {
   const asked = changes
     .slice(0, askedChangesMax)
     .map(({ key, revision }) => ({ key: unescaped(key), revision }));
   const reasons = await reasonsOf(context, asked);
   return reasons.flatMap((lines, at) => (lines === undefined ? [] : [{ ...changes[at]!, lines }]));
-}
+});

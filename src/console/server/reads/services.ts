@@ -1,8 +1,10 @@
 // Registered instances, locks and elections, live.
+import * as v from "valibot";
 import { groupBy, latin1FromBytes } from "../../../base/index.ts";
 import type { Pair } from "../../../client/index.ts";
 import { listRanges } from "../../../configuration/history/index.ts";
 import { unescaped } from "../../../values/index.ts";
+import { arg, checked } from "../arguments.ts";
 import { writeOnlyRuleOf } from "../applications/known.ts";
 import { type Context, currentRevision } from "../context.ts";
 import { liveAnswers } from "../live.ts";
@@ -63,8 +65,10 @@ async function overviewOf(context: Context, tracked: readonly ServiceKey[]) {
   };
 }
 
+const servicesShape = v.object({ prefix: arg.text });
+
 /** Reads the prefix once, and then follows it. Each response contains the complete state. */
-export async function* services(context: Context, { prefix }: { prefix: string }) {
+export const services = checked(servicesShape, async function* (context, { prefix }) {
   const { etcd, signal } = context;
   const ranges = await readableRanges(context, { prefix });
   const tracked = new Map<string, ServiceKey>();
@@ -90,4 +94,4 @@ export async function* services(context: Context, { prefix }: { prefix: string }
       return overviewOf(context, [...tracked.values()]);
     },
   });
-}
+});

@@ -1,4 +1,5 @@
 // When revisions were made, where the server records it, and the revision of a typed time.
+import * as v from "valibot";
 import type { RevisionSpan } from "../../../client/index.ts";
 import {
   momentForms,
@@ -6,6 +7,7 @@ import {
   revisionAt,
   timeText,
 } from "../../../configuration/history/index.ts";
+import { arg, checked } from "../arguments.ts";
 import type { Context } from "../context.ts";
 
 export interface RevisionTime {
@@ -66,21 +68,26 @@ export interface TypedMoment {
 /** The clocks of the browser and of this machine may differ a little. */
 const futureMsMax = 60_000;
 
+const momentShape = v.object({ text: arg.text, includesSecond: arg.flag });
+
 /**
  * Parses a revision, or a time in the browser's zone. Returns undefined for "now" and for no text. With
  * `includesSecond`, the revision also covers the changes made during the named second.
  */
-export async function moment(
-  { etcd, clock, timeZone }: Context,
-  { text, includesSecond = false }: { text: string; includesSecond?: boolean },
-): Promise<TypedMoment | undefined> {
-  if (/^\s*(now)?\s*$/i.test(text)) return undefined;
-  const nowMs = clock.wallMs();
-  const parsed = parseMoment(text, nowMs, timeZone);
-  if (parsed === undefined) throw new Error(`Enter ${momentForms}.`);
-  if ("revision" in parsed) return parsed;
-  const typedMs = parsed.timeMs;
-  if (typedMs > nowMs + futureMsMax)
-    throw new Error(`${timeText(typedMs, timeZone)} is in the future.`);
-  return { revision: await revisionAt(etcd, includesSecond ? typedMs + 1000 : typedMs), typedMs };
-}
+export const moment = checked(
+  momentShape,
+  async (
+    { etcd, clock, timeZone },
+    { text, includesSecond = false },
+  ): Promise<TypedMoment | undefined> => {
+    if (/^\s*(now)?\s*$/i.test(text)) return undefined;
+    const nowMs = clock.wallMs();
+    const parsed = parseMoment(text, nowMs, timeZone);
+    if (parsed === undefined) throw new Error(`Enter ${momentForms}.`);
+    if ("revision" in parsed) return parsed;
+    const typedMs = parsed.timeMs;
+    if (typedMs > nowMs + futureMsMax)
+      throw new Error(`${timeText(typedMs, timeZone)} is in the future.`);
+    return { revision: await revisionAt(etcd, includesSecond ? typedMs + 1000 : typedMs), typedMs };
+  },
+);
