@@ -1,7 +1,7 @@
 // `quorate recover`.
 import { memberFlagPrefix, storeFlags } from "../../backup/flags/index.ts";
 import { variableOfFlag } from "../../base/index.ts";
-import { type Call, ExitError, UsageError } from "../../io/command-line/index.ts";
+import { type Call, UsageError } from "../../io/command-line/index.ts";
 import {
   groupedAdviceLines,
   lockSettings,
@@ -20,7 +20,7 @@ import {
   type WithBackupStorage,
 } from "../../operations/recovery/index.ts";
 import { loadWorkspace } from "../backup/index.ts";
-import { ProgressLine } from "../printing/index.ts";
+import { askToContinue, ProgressLine } from "../printing/index.ts";
 import { linesOf, reportingFailure, safeLinesOf } from "./failures.ts";
 
 const sayTo = (call: Call) => (line: string) => call.out(linesOf([line]));
@@ -53,22 +53,11 @@ function recoverWith(
       say,
       remark: remarkTo(call),
       advise: (advice) => call.out(safeLinesOf(groupedAdviceLines(advice))),
-      confirm: call.flags.bool("yes") ? undefined : () => ask(call),
+      confirm: call.flags.bool("yes") ? undefined : () => askToContinue(call),
       isDryRun: call.flags.bool("dry-run"),
     });
     if (result.kind === "refuse") throwRefusal(result);
   });
-}
-
-async function ask({ out, input }: Call): Promise<void> {
-  out("Type yes to continue: ");
-  let answer = "";
-  for await (const chunk of input?.() ?? []) {
-    answer += Buffer.from(chunk).toString();
-    if (answer.includes("\n") || answer.length > 100) break;
-  }
-  if (!/^y(?:es)?$/i.test(answer.split("\n")[0]!.trim()))
-    throw new ExitError(1, "nothing was done. To confirm in a script, pass --yes");
 }
 
 const namesStore = ({ flags }: Call): boolean =>
