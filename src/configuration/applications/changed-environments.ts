@@ -86,7 +86,15 @@ export interface Transition {
 
 export async function readTransition(
   reader: PrefixReader,
-  { application: { definition }, environment, changes }: ChangedEnvironment,
+  {
+    application: { definition },
+    environment,
+    changes,
+  }: {
+    readonly application: Pick<Application, "definition">;
+    readonly environment: Environment;
+    readonly changes: readonly KeyChange[];
+  },
 ): Promise<Transition> {
   const prefixes = layerPrefixesOf(environment);
   const contents = await reader.read(prefixes);

@@ -18,6 +18,11 @@ export {
   whyInvalidName,
 } from "../../settings/index.ts";
 export {
+  type DefinitionEffect,
+  type DefinitionVersions,
+  readDefinitionEffects,
+} from "./definition-effects.ts";
+export {
   type Cell,
   type EffectiveSetting,
   type EffectiveSettings,
@@ -41,6 +46,7 @@ export {
   readApplications,
 } from "./list.ts";
 export { markRuleOf } from "./marks.ts";
+export { declaredApplicationOf } from "./named.ts";
 export { settingNameOf } from "./naming.ts";
 export { type PrefixKey, PrefixReader } from "./prefixes.ts";
 export type { ReadAtOptions, ReadOptions } from "./read-options.ts";

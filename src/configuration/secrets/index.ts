@@ -1,5 +1,6 @@
 // configuration/secrets: decides which values the console and the commands hide until the user asks for them.
 // An application declares its secrets, and the rest are guessed from their names and contents.
+export { secretsAmongSettings } from "./among-settings.ts";
 export { mask, maskedDifference, maskedDocument, maskedText, secrecyOfAll } from "./masking.ts";
 export { combinedRule, readRules, type Rules } from "./rules.ts";
 export { looksSecret, noWriteOnlyRule, type WriteOnlyRule } from "./secrecy.ts";

@@ -61,3 +61,7 @@ function anyOf(rules: readonly Rule[]): WriteOnlyRule {
 
 /** The rule for hiding: it is true for a key that is declared as a secret, or may be. */
 export const combinedRule = (rules: Rules): WriteOnlyRule => anyOf([...rules.values()]);
+
+/** The rule for storing: it is true only for a key that is known to be declared as a secret. */
+export const declaredRule = (rules: Rules): WriteOnlyRule =>
+  anyOf([...rules.values()].filter(({ rule }) => rule !== "unknown"));

@@ -3,6 +3,7 @@ import { storeFlagSpecs } from "../backup/index.ts";
 import { atLeast, between, type CommandSpec, exactly, flags } from "../../io/command-line/index.ts";
 import type { ImportFormat } from "../../configuration/transfer/index.ts";
 import { dryRun, json, valueFlags } from "./flags.ts";
+import { app } from "./app/commands.ts";
 import { render, run } from "./render/commands.ts";
 
 const { bool, int64, string } = flags;
@@ -355,6 +356,7 @@ const migrate: CommandSpec = {
 };
 
 export const keyCommands = [
+  app,
   history,
   diff,
   promote,

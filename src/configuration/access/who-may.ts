@@ -1,0 +1,76 @@
+// Who may read and write an environment, through made roles and through any other.
+import { type Environment, sourcesOf, statusesPrefixOf } from "../../settings/index.ts";
+import {
+  covers,
+  intersect,
+  type RangeSet,
+  rangeOf,
+  rangeOfGrant,
+  unionOf,
+} from "../history/index.ts";
+import { type Accounts, grantsOf } from "./accounts.ts";
+
+type Right = "read" | "write";
+type User = Accounts["users"][number];
+
+export interface Holder {
+  readonly user: string;
+  /** The roles that give the right. */
+  readonly roles: readonly string[];
+  /** The right covers only some of the keys. */
+  readonly isPartial: boolean;
+}
+
+export interface PrefixAccess {
+  readonly prefix: string;
+  readonly holdsSecrets: boolean;
+  readonly read: readonly Holder[];
+  readonly write: readonly Holder[];
+}
+
+function rangesOf(accounts: Accounts, role: string, right: Right): RangeSet {
+  if (role === "root") return [rangeOf({ prefix: "" })];
+  // Old versions of etcd accepted a grant with an empty key, which permits nothing.
+  const grants = (grantsOf(accounts, role) ?? []).filter(({ key }) => key.length > 0);
+  return grants.filter(({ access }) => access.includes(right)).map(rangeOfGrant);
+}
+
+function holderOf(
+  accounts: Accounts,
+  user: User,
+  { prefix, right }: { prefix: string; right: Right },
+): Holder | undefined {
+  const range = rangeOf({ prefix });
+  const roles = user.roles.filter(
+    (role) => intersect(rangesOf(accounts, role, right), range).length > 0,
+  );
+  if (roles.length === 0) return undefined;
+  const ranges = unionOf(roles.flatMap((role) => rangesOf(accounts, role, right)));
+  return { user: user.name, roles, isPartial: !covers(ranges, range) };
+}
+
+/** Has an entry for each prefix of the environment, in the order in which a machine applies them. */
+export function accessOf(accounts: Accounts, environment: Environment): PrefixAccess[] {
+  return sourcesOf(environment).map(({ key: prefix }) => {
+    const holders = (right: Right): Holder[] =>
+      accounts.users.flatMap((user) => holderOf(accounts, user, { prefix, right }) ?? []);
+    const holdsSecrets = prefix === environment.secrets;
+    return { prefix, holdsSecrets, read: holders("read"), write: holders("write") };
+  });
+}
+
+/** The users as whom a machine could run: they read all of the environment, and write its statuses. */
+export function machineUsersOf(
+  accounts: Accounts,
+  application: string,
+  environment: Environment,
+): string[] {
+  const statuses = statusesPrefixOf({ app: application, env: environment.name });
+  const needs = [
+    ...sourcesOf(environment).map(({ key }) => ({ prefix: key, right: "read" as const })),
+    { prefix: statuses, right: "write" as const },
+  ];
+  return accounts.users
+    .filter((user) => needs.every((need) => holderOf(accounts, user, need)?.isPartial === false))
+    .map(({ name }) => name);
+}

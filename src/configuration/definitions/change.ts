@@ -1,0 +1,127 @@
+// A change of a definition is a change of production, because machines follow it. This plans one, with the
+// grants that it needs, and carries it out.
+import { isDeepStrictEqual } from "node:util";
+import { OperationError } from "../../base/index.ts";
+import type { Etcd, Pair } from "../../client/index.ts";
+import {
+  applicationsPrefix,
+  type Definition,
+  definitionKeyOf,
+  parseDefinition,
+} from "../../settings/index.ts";
+import { textOf } from "../../values/index.ts";
+import {
+  type AccessStep,
+  accountsAfter,
+  differingRoles,
+  readAccountsIfRoot,
+  runAccessStep,
+  scopeOf,
+  stepsOf,
+} from "../access/index.ts";
+import {
+  type DefinitionEffect,
+  type ReadAtOptions,
+  readApplications,
+  readDefinitionEffects,
+} from "../applications/index.ts";
+import { type Change, commit, currentOf, writeOf } from "../history/index.ts";
+import { type DefinitionFinding, findingsOf } from "./findings.ts";
+import { summaryOf } from "./summary.ts";
+
+export interface WantedDefinition {
+  readonly name: string;
+  /** The definition's key at the revision of the plan. */
+  readonly stored: Pair | undefined;
+  /** Undefined deletes the application, with its schemas but without any setting. */
+  readonly value: Uint8Array | undefined;
+  /** Moves of settings, which go into the same transaction and must alter nothing that a machine gets. */
+  readonly moves?: readonly Change[];
+}
+
+export interface DefinitionPlan {
+  readonly changes: readonly Change[];
+  /** Says how the definition changes, and which other keys do. */
+  readonly summary: readonly string[];
+  readonly effects: readonly DefinitionEffect[];
+  readonly findings: readonly DefinitionFinding[];
+  /** Made before the transaction, so that machines may read a new prefix when they learn of it. */
+  readonly additions: readonly AccessStep[];
+  /** Made after it, when no machine needs the old prefix. */
+  readonly removals: readonly AccessStep[];
+}
+
+function validOf(bytes: Uint8Array | undefined): Definition | undefined {
+  const parsed = bytes && parseDefinition(bytes);
+  return parsed === undefined || "problem" in parsed ? undefined : parsed;
+}
+
+/** A definition that somebody has indented stays so, or its difference would show every line. */
+function indentedLike(stored: Pair | undefined, value: Uint8Array): Uint8Array {
+  if (stored?.text.trim().includes("\n") !== true) return value;
+  return Buffer.from(JSON.stringify(JSON.parse(textOf(value)!), undefined, 2));
+}
+
+async function ownChanges(
+  etcd: Etcd,
+  { name, stored, value }: WantedDefinition,
+  { at, signal }: ReadAtOptions,
+): Promise<Change[]> {
+  if (value === undefined) {
+    const prefix = `${applicationsPrefix}${name}/`;
+    const pairs = await etcd.list({ prefix }, { revision: at, signal }).all();
+    return pairs.map((pair) => ({
+      key: pair.keyBytes,
+      current: currentOf(pair),
+      wanted: undefined,
+    }));
+  }
+  if (isDeepStrictEqual(validOf(stored?.bytes), validOf(value))) return [];
+  const wanted = { value: indentedLike(stored, value), lease: 0n };
+  return [{ key: Buffer.from(definitionKeyOf(name)), current: currentOf(stored), wanted }];
+}
+
+/** @throws OperationError if the wanted definition is invalid. */
+export async function planDefinition(
+  etcd: Etcd,
+  wanted: WantedDefinition,
+  options: ReadAtOptions,
+): Promise<DefinitionPlan> {
+  const { name, moves = [] } = wanted;
+  const parsed = wanted.value && parseDefinition(wanted.value);
+  if (parsed !== undefined && "problem" in parsed)
+    throw new OperationError(`the definition is invalid: ${parsed.problem}`);
+  const versions = { before: validOf(wanted.stored?.bytes), after: parsed, changes: moves };
+  const effects = await readDefinitionEffects(etcd, versions, options);
+  const known = await readApplications(etcd, options);
+  const others = known.applications.filter((each) => each.name !== name);
+  const accounts = await readAccountsIfRoot(etcd);
+  const state = accounts && {
+    accounts,
+    applications: parsed === undefined ? others : [...others, { name, definition: parsed }],
+    invalid: known.invalid.filter((each) => each.name !== name),
+  };
+  const roles = state ? differingRoles(state, scopeOf(name, versions.before, parsed)) : [];
+  const access = accounts && { before: accounts, after: accountsAfter(accounts, stepsOf(roles)) };
+  const changes = [...(await ownChanges(etcd, wanted, options)), ...moves];
+  return {
+    changes,
+    summary: summaryOf(versions.before, parsed, parsed === undefined ? changes : moves),
+    effects,
+    findings: await findingsOf(etcd, { name, versions, effects, others, roles, access }, options),
+    additions: roles.flatMap(({ additions }) => additions),
+    removals: roles.flatMap(({ removals }) => removals),
+  };
+}
+
+/** Returns the revision, unless only roles change. If it fails part of the way, planning again gives the rest. */
+export async function applyDefinition(
+  etcd: Etcd,
+  { changes, additions, removals }: DefinitionPlan,
+): Promise<number | undefined> {
+  for (const step of additions) await runAccessStep(etcd, step);
+  const revision =
+    changes.length === 0 ? undefined : await commit(etcd, { writes: changes.map(writeOf) });
+  for (const step of removals) await runAccessStep(etcd, step);
+  return revision;
+}

@@ -1,0 +1,131 @@
+// The rules by which a change of a definition is reviewed.
+import { escapeForTerminal } from "../../base/index.ts";
+import type { Etcd } from "../../client/index.ts";
+import { type Environment, prefixesOf, sourcesOf } from "../../settings/index.ts";
+import { type Accounts, machineUsersOf, type RoleDifference } from "../access/index.ts";
+import {
+  type Application,
+  type DefinitionEffect,
+  type DefinitionVersions,
+  type ReadAtOptions,
+  readersOf,
+} from "../applications/index.ts";
+import { keyList } from "../history/index.ts";
+
+export interface DefinitionFinding {
+  /** The change is refused unless the user overrides the check. */
+  readonly blocks: boolean;
+  /** Safe to print. It contains no value. */
+  readonly text: string;
+}
+
+interface Facts {
+  readonly name: string;
+  readonly versions: DefinitionVersions;
+  readonly effects: readonly DefinitionEffect[];
+  readonly others: readonly Application[];
+  readonly roles: readonly RoleDifference[];
+  /** Undefined if the user may not read the roles. */
+  readonly access: { readonly before: Accounts; readonly after: Accounts } | undefined;
+}
+
+const blocking = (text: string): DefinitionFinding => ({ blocks: true, text });
+const note = (text: string): DefinitionFinding => ({ blocks: false, text });
+
+const moveNotes = [
+  note("the history and the backups still have the old keys, so rotate these secrets afterwards"),
+  note(
+    "a machine that was started with plain prefixes loses the secrets, unless it reads their new prefix",
+  ),
+];
+
+const listOf = (names: readonly string[]): string => escapeForTerminal(names.join(", "));
+const keysOf = (environment: Environment): string[] => sourcesOf(environment).map(({ key }) => key);
+
+function* accessFindings(
+  { name: application, access }: Facts,
+  before: Environment,
+  after: Environment,
+): Generator<DefinitionFinding> {
+  const added = keysOf(after).filter((prefix) => !keysOf(before).includes(prefix));
+  const name = escapeForTerminal(after.name);
+  if (access === undefined) {
+    if (added.length > 0)
+      yield blocking(`only root can check that the machines of ${name} may read ${listOf(added)}`);
+    return;
+  }
+  if (!access.before.isEnabled) return;
+  const remaining = machineUsersOf(access.after, application, after);
+  const users = machineUsersOf(access.before, application, before);
+  const cutOff = users.filter((user) => !remaining.includes(user));
+  if (cutOff.length > 0)
+    yield blocking(
+      `the machines of ${name} that log in as ${listOf(cutOff)} could not read all of its prefixes`,
+    );
+}
+
+function* environmentFindings(
+  facts: Facts,
+  effect: DefinitionEffect,
+): Generator<DefinitionFinding> {
+  const { before, after, altered } = effect;
+  const name = escapeForTerminal(effect.name);
+  if (after === undefined) return;
+  if (after.unread.length > 0)
+    yield note(`${listOf(after.unread.map(({ prefix }) => prefix))} could not be checked`);
+  const [empty] = after.emptyPrefixes.filter((prefix) => !before?.emptyPrefixes.includes(prefix));
+  const refusal =
+    after.refusal ?? (empty === undefined ? undefined : `no key begins with ${listOf([empty])}`);
+  const wasDeliverable =
+    before !== undefined &&
+    before.refusal === undefined &&
+    before.emptyPrefixes.length === 0 &&
+    before.settings.size > 0;
+  if (refusal !== undefined && (wasDeliverable || after.settings.size > 0 || empty !== undefined))
+    yield { blocks: wasDeliverable, text: `machines would refuse ${name}, because ${refusal}` };
+  if (before === undefined) return;
+  if (facts.versions.changes.length > 0 && altered.length > 0)
+    yield blocking(`the move would alter ${listOf(altered.map((each) => each.name))} in ${name}`);
+  yield* accessFindings(facts, before.environment, after.environment);
+}
+
+function* overlapFindings({ versions, others }: Facts): Generator<DefinitionFinding> {
+  const earlier = versions.before === undefined ? [] : prefixesOf(versions.before);
+  const added = (versions.after === undefined ? [] : prefixesOf(versions.after)).filter(
+    (prefix) => !earlier.includes(prefix),
+  );
+  const secrets = versions.after?.environments.map((each) => each.secrets) ?? [];
+  for (const prefix of added) {
+    for (const { name, definition } of others) {
+      const used = prefixesOf(definition).filter(
+        (each) => each.startsWith(prefix) || prefix.startsWith(each),
+      );
+      if (used.length === 0) continue;
+      const hasSecrets =
+        secrets.includes(prefix) ||
+        definition.environments.some((each) => used.includes(each.secrets ?? ""));
+      const text = `${listOf([prefix])} overlaps ${listOf(used)} of the application ${listOf([name])}`;
+      yield hasSecrets ? blocking(`${text}, so they would share secrets`) : note(text);
+    }
+  }
+  const foreign = versions.changes.filter(({ key }) => readersOf(others, key).length > 0);
+  if (foreign.length > 0) yield blocking(`another application reads ${keyList(foreign)} too`);
+}
+
+export async function findingsOf(
+  _etcd: Etcd,
+  facts: Facts,
+  _options: ReadAtOptions,
+): Promise<DefinitionFinding[]> {
+  const refusals = facts.roles.flatMap(({ role, refusal }) =>
+    refusal === undefined
+      ? []
+      : note(`the role ${listOf([role])} stays as it is, because ${refusal}`),
+  );
+  return [
+    ...facts.effects.flatMap((effect) => [...environmentFindings(facts, effect)]),
+    ...overlapFindings(facts),
+    ...refusals,
+    ...(facts.versions.changes.length > 0 ? moveNotes : []),
+  ];
+}

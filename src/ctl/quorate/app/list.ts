@@ -1,0 +1,31 @@
+// app list.
+import { escapeForTerminal } from "../../../base/index.ts";
+import { readApplications } from "../../../configuration/applications/index.ts";
+import { readPermissions } from "../../../configuration/history/index.ts";
+import { userNameOf } from "../../../connection/index.ts";
+import type { Call } from "../../../io/command-line/index.ts";
+import { sourcesOf } from "../../../settings/index.ts";
+import { isJson, jsonLine } from "../../printing/index.ts";
+import { withEtcd } from "../cluster.ts";
+
+export const list = (call: Call): Promise<number | void> =>
+  withEtcd(call, async (etcd, settings) => {
+    const permissions = await readPermissions(etcd, await userNameOf(settings));
+    const { applications, invalid, isComplete } = await readApplications(etcd, { permissions });
+    for (const { name, definition } of applications) {
+      if (isJson(call)) {
+        call.out(jsonLine({ name, ...definition }));
+        continue;
+      }
+      for (const environment of definition.environments) {
+        const prefixes = sourcesOf(environment).map(({ key }) => key);
+        call.out(`${escapeForTerminal([name, environment.name, prefixes.join(" ")].join("  "))}\n`);
+      }
+    }
+    for (const { name, problem } of invalid) {
+      if (isJson(call)) call.out(jsonLine({ name, problem }));
+      else call.err(`the definition of ${escapeForTerminal(name)} is invalid: ${problem}\n`);
+    }
+    if (!isComplete && invalid.length === 0)
+      call.err("there may be further applications, which you may not read\n");
+  });

@@ -1,0 +1,195 @@
+// quorate app, on Go's etcd and on Quorate.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { type Etcd, isPermissionDenied } from "../../src/client/index.ts";
+import { kinds } from "../client/servers.ts";
+import { type Cluster, startCluster } from "./shop.ts";
+
+const definitionKey = "_quorate/applications/shop/definition";
+
+const mayRead = (etcd: Etcd, key: string): Promise<boolean> =>
+  etcd.get(key).then(
+    () => true,
+    (error: unknown) => (isPermissionDenied(error) ? false : Promise.reject(error as Error)),
+  );
+
+async function putAll(etcd: Etcd, keys: Record<string, string>): Promise<void> {
+  for (const [key, value] of Object.entries(keys)) await etcd.put(key, value);
+}
+
+async function refusalOf(cluster: Cluster, user: string, ...words: string[]): Promise<string> {
+  const { status, out, err } = await cluster.run(user, ...words);
+  assert.notEqual(status, 0, out + err);
+  return err;
+}
+
+const grant = (environment: string, role: string, user: string): string[] => [
+  "app",
+  "grant",
+  "shop",
+  `--env=${environment}`,
+  `--as=${role}`,
+  user,
+];
+
+for (const kind of kinds) {
+  test(`an application is created once, reordered, and deleted without its settings (${kind})`, async (t) => {
+    const cluster = await startCluster(t, kind, ["web"]);
+    const { root, admin } = cluster;
+    await admin("app", "create", "shop", "--env=staging,prod");
+    assert.equal(await admin("app", "create", "shop", "--env=staging,prod"), "");
+    assert.match(await refusalOf(cluster, "root", "app", "create", "shop", "--env=qa"), /exists/);
+    await admin(...grant("prod", "machine", "web"), "--yes");
+    await root.put("shop/prod/pool", "10");
+
+    const edit = ["app", "edit", "shop", "--env=dev,staging,prod"];
+    assert.match(await refusalOf(cluster, "root", ...edit), /pass --yes/);
+    await admin(...edit, "--yes");
+    assert.equal(
+      await admin("app", "list"),
+      ["dev", "staging", "prod"]
+        .map((name) => `shop  ${name}  shop/shared/ shop/${name}/ secrets/shop/${name}/\n`)
+        .join(""),
+    );
+
+    assert.match(
+      await admin("app", "delete", "shop", "--yes"),
+      /shop\/prod\/machine \(held by web\)/,
+    );
+    assert.equal(await admin("app", "list"), "");
+    assert.equal((await root.get("shop/prod/pool"))?.text, "10");
+    assert.deepEqual(await root.auth.rolesOf("web"), []);
+  });
+
+  test(`a role changes only when root confirms the difference (${kind})`, async (t) => {
+    const cluster = await startCluster(t, kind, ["ann", "bob"]);
+    const { root, admin } = cluster;
+    const ann = cluster.clientOf("ann");
+    await admin("app", "create", "shop", "--env=prod");
+    await admin("app", "create", "bank", "--env=prod");
+    const granting = grant("prod", "developer", "ann");
+    assert.match(
+      await admin(...granting, "--dry-run"),
+      /\+ shop\/prod\/developer: read shop\/prod\//,
+    );
+    assert.match(await refusalOf(cluster, "root", ...granting), /pass --yes/);
+    assert.match(await refusalOf(cluster, "ann", ...granting, "--yes"), /only root/);
+    assert.equal(await mayRead(ann, "shop/prod/a"), false);
+    await admin(...granting, "--yes");
+    assert.equal(await mayRead(ann, "shop/prod/a"), true);
+    assert.equal(await admin(...granting, "--yes"), "");
+
+    const redirect = (prefix: string) =>
+      root.put(
+        definitionKey,
+        JSON.stringify({ version: 1, environments: [{ name: "prod", prefixes: [prefix] }] }),
+      );
+    await redirect("secrets/bank/");
+    assert.match(
+      await refusalOf(cluster, "root", ...grant("prod", "developer", "bob"), "--yes"),
+      /overlaps the secrets of bank\/prod/,
+    );
+    await redirect("bank/prod/");
+    assert.equal(await mayRead(ann, "bank/prod/a"), false);
+    assert.match(
+      (await cluster.run("root", "app", "access", "shop")).err,
+      /differ.*shop\/prod\/developer/,
+    );
+    const steps = await admin("app", "update-roles", "shop", "--dry-run");
+    assert.match(
+      steps,
+      /\+ shop\/prod\/developer: read bank\/prod\/ \(the settings of bank\/prod, shop\/prod\)/,
+    );
+    assert.match(steps, /- shop\/prod\/developer: read shop\/prod\//);
+
+    await root.put(definitionKey, "{");
+    assert.match(await refusalOf(cluster, "root", "app", "update-roles", "--yes"), /is invalid/);
+    assert.deepEqual(await root.auth.rolesOf("ann"), ["shop/prod/developer"]);
+  });
+
+  test(`access is shown and taken away, also next to roles that were made by hand (${kind})`, async (t) => {
+    const cluster = await startCluster(t, kind, ["ann"]);
+    const { root, admin } = cluster;
+    await admin("app", "create", "shop", "--env=prod");
+    await admin(...grant("prod", "releaser", "ann"), "--yes");
+    await root.auth.addRole("old");
+    await root.auth.allow("old", "read", "secrets/shop/prod/db/password");
+    await root.auth.grantRole("ann", "old");
+    const revoked = await cluster.run(
+      "root",
+      ...grant("prod", "releaser", "ann").with(1, "revoke"),
+      "--yes",
+    );
+    assert.equal(revoked.out, "- user ann loses shop/prod/releaser\n");
+    assert.equal(revoked.err, "note: ann may still read secrets/shop/prod/, through old\n");
+    assert.match(
+      await admin("app", "access", "shop"),
+      /secrets\/shop\/prod\/\n {4}read: {2}ann \(old; only some keys\), root \(root\)\n {4}write: root \(root\)\n/,
+    );
+  });
+
+  test(`secrets move in one revision, and machines get the same settings (${kind})`, async (t) => {
+    const cluster = await startCluster(t, kind, ["ann", "web", "old"]);
+    const { root, admin } = cluster;
+    await putAll(root, {
+      "common/licence": "shared-licence",
+      "staging/db/password": "stagepw",
+      "staging/saltRounds": "10",
+      "prod/db/password": "123456",
+      "prod/db/password~string/": "",
+      "prod/saltRounds": "12",
+      "_quorate/applications/shop/schema": '{"properties":{"licence":{"writeOnly":true}}}',
+    });
+    const definition = (name: string) => ({ name, prefixes: ["common/", `${name}/`] });
+    await root.put(
+      definitionKey,
+      JSON.stringify({ version: 1, environments: ["staging", "prod"].map(definition) }),
+    );
+    await admin(...grant("prod", "machine", "web"), "--yes");
+    const granted = await cluster.run("root", ...grant("prod", "developer", "ann"), "--yes");
+    assert.match(granted.err, /a developer can read .*prod\/db\/password.*move-secrets/);
+    const before = await admin("render", "common/", "prod/", "--format=json");
+
+    const move = ["app", "move-secrets", "shop", "--yes"];
+    assert.match(
+      await refusalOf(cluster, "root", ...move),
+      /look like secrets: db\/password, saltRounds/,
+    );
+    move.push("--secret=db/password", "--not-secret=*");
+    await root.auth.addRole("old");
+    for (const prefix of ["common/", "prod/"]) await root.auth.allow("old", "read", { prefix });
+    await root.auth.allow("old", "readwrite", { prefix: "_quorate/delivery/" });
+    await root.auth.grantRole("old", "old");
+    assert.match(await refusalOf(cluster, "root", ...move), /log in as old could not read/);
+    await root.auth.allow("old", "read", { prefix: "secrets/shop/prod/" });
+
+    const { revision } = await root.put("other", "");
+    const moved = await cluster.run("root", ...move);
+    assert.equal(moved.status, 0, moved.err);
+    assert.doesNotMatch(moved.out + moved.err, /stagepw|123456|shared-licence/);
+    assert.match(moved.err, new RegExp(`rotate these secrets[^]*undo ${revision + 1}`));
+    const sources = ["common/", "prod/", "secrets/shop/prod/", "--optional=common/"];
+    assert.equal((await cluster.run("web", "render", ...sources, "--format=json")).out, before);
+    assert.deepEqual(
+      (await root.list({ prefix: "prod/" }).all()).map(({ key }) => key),
+      ["prod/saltRounds"],
+    );
+    assert.equal(await root.count({ prefix: "common/" }), 0);
+    assert.equal(await mayRead(cluster.clientOf("ann"), "secrets/shop/prod/db/password"), false);
+    assert.equal(await admin(...move), "");
+  });
+}
+
+test("an edit shows what each environment would get, and is refused if machines would refuse it", async (t) => {
+  const cluster = await startCluster(t, "quorate", []);
+  const { root, admin } = cluster;
+  await putAll(root, { "prod/db/password": "hunter2", "prod/db_password": "other", "prod/a": "1" });
+  await admin("app", "create", "shop", "--env=prod", "--prefixes={env}/");
+  const edit = ["app", "edit", "shop", "--yes"];
+  const refused = await cluster.run("root", ...edit, "--format=env");
+  assert.match(refused.err, /refused: machines would refuse prod, because .* collides/);
+  assert.match(refused.out, /prod: A {2}1 {2}\(now not set\)/);
+  assert.doesNotMatch(refused.out + refused.err, /hunter2/);
+  assert.match(await refusalOf(cluster, "root", ...edit, "--env=qa,prod"), /with --prefixes/);
+  await admin(...edit, "--format=env", "--override-check");
+});
