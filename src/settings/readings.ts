@@ -1,6 +1,7 @@
-// etcd has no types, so a stored text can have two readings: as text, and as JSON. The rules of `render`
-// choose the first, and a program's schema may ask for the other.
-import { isTypedValue, jsonTokens, significantDigits } from "./value-types.ts";
+// A key without a mark does not say what its writer meant, so a program's schema may ask for a second
+// reading of it.
+import { type TypedText, typeOf } from "./typed-values.ts";
+import { jsonTokens, significantDigits } from "./value-types.ts";
 
 /** A large number with an exponent, such as 1e30, is exact if it prints with the same digits. */
 function isInexact(token: string): boolean {
@@ -12,9 +13,12 @@ function isInexact(token: string): boolean {
 /** True if valid JSON contains an integer beyond 2^53, which JavaScript would round. */
 export const hasInexactInteger = (json: string): boolean => jsonTokens(json).some(isInexact);
 
-/** Returns the value that the text can have besides the one that `render` gives it, if there is one. */
-export function otherReadingOf(text: string): { readonly value: unknown } | undefined {
-  if (isTypedValue(text)) return { value: text };
+/** Returns the text of a number or boolean, and the JSON in an unmarked text. Other values have no second reading. */
+export function otherReadingOf(typed: TypedText): { readonly value: unknown } | undefined {
+  const { text } = typed;
+  const type = typeOf(typed);
+  if (type === "number" || type === "boolean") return { value: text };
+  if (type !== "string" || typed.type === "string") return undefined;
   try {
     const value: unknown = JSON.parse(text);
     return hasInexactInteger(text) ? undefined : { value };

@@ -2,18 +2,28 @@
 import {
   checkedTreeOf,
   hasInexactInteger,
-  isTypedValue,
   jsonText,
+  jsonValueOf,
   type Layer,
   refuse,
   type Setting,
   settingsOf,
   type Tree,
-  valueText,
+  typedTextOf,
 } from "../../settings/index.ts";
 
+/** A mark never makes a reader refuse, so a marked value that JavaScript would round stays text. */
+function withoutRounding(setting: Setting): Setting {
+  if (!hasInexactInteger(jsonValueOf(typedTextOf(setting)))) return setting;
+  if (setting.type !== undefined) return { ...setting, type: "string" };
+  return refuse(
+    setting,
+    "has an integer beyond 2^53, which JavaScript would round. Put it in quotes",
+  );
+}
+
 export class SettingsDocument {
-  /** Exactly the output of `render --format json`. */
+  /** The output of `render --format json`, except that a number which JavaScript would round is text. */
   readonly json: string;
   readonly separator: string;
   readonly #settings: readonly Setting[];
@@ -22,16 +32,9 @@ export class SettingsDocument {
   /** @throws OperationError for what `render` refuses, and for a list with an integer beyond 2^53. */
   constructor(layers: readonly Layer[], separator: string) {
     this.separator = separator;
-    this.#settings = settingsOf(layers, { separator, nameOf: (property) => property }).settings;
+    const { settings } = settingsOf(layers, { separator, nameOf: (property) => property });
+    this.#settings = settings.map(withoutRounding);
     this.json = jsonText(this.#settings, { isAllStrings: false });
-    for (const setting of this.#settings) {
-      const text = valueText(setting);
-      if (isTypedValue(text) && hasInexactInteger(text))
-        refuse(
-          setting,
-          "has an integer beyond 2^53, which JavaScript would round. Put it in quotes",
-        );
-    }
   }
 
   /** The settings that are in the object. An empty map that a later layer has filled is not. */

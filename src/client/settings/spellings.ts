@@ -1,6 +1,6 @@
 // Finds settings that a schema has passed over because of their spelling, such as `DB_POOL` for `db/pool`.
 import { escapeForTerminal } from "../../base/index.ts";
-import { quotedKey, type Setting, valueText } from "../../settings/index.ts";
+import { quotedKey, jsonValueOf, type Setting, typedTextOf } from "../../settings/index.ts";
 import { isObject } from "../options.ts";
 import type { SettingsDocument } from "./document.ts";
 
@@ -38,10 +38,12 @@ function isPlain(value: unknown): value is object {
 }
 
 /** A schema may rename a setting on purpose, and the result then has its value. */
-function hasValue({ value }: Field, text: string): boolean {
-  if (typeof value === "string") return value === text;
+function hasValue({ value }: Field, setting: Setting): boolean {
+  const typed = typedTextOf(setting);
+  if (typeof value === "string") return value === typed.text;
   try {
-    return JSON.stringify(value) === JSON.stringify(JSON.parse(text));
+    const json = typed.type === undefined ? typed.text : jsonValueOf(typed);
+    return JSON.stringify(value) === JSON.stringify(JSON.parse(json));
   } catch {
     return false;
   }
@@ -59,7 +61,7 @@ function itemWarnings(
   if (field === undefined) return [];
   // A schema may collect the items on purpose.
   const items: unknown[] = Array.isArray(field.value) ? field.value : [];
-  if (items.some((value) => hasValue({ ...field, value }, valueText(setting)))) return [];
+  if (items.some((value) => hasValue({ ...field, value }, setting))) return [];
   const name = escapeForTerminal(field.path.join(separator));
   return [
     `the key ${quotedKey(setting)} does not set "${name}" of the schema. Store the whole list in one key, as JSON`,
@@ -78,7 +80,7 @@ export function spellingWarnings(document: SettingsDocument, result: unknown): s
     const candidates = kept.has(idOf(setting.path)) ? defaultField : anyField;
     const field = candidates.get(lettersOf(setting.path));
     if (field === undefined) return itemWarnings(setting, candidates, document.separator);
-    if (hasValue(field, valueText(setting))) return [];
+    if (hasValue(field, setting)) return [];
     const name = escapeForTerminal(field.path.join(document.separator));
     const spelling = escapeForTerminal(setting.path.join(document.separator));
     return `the key ${quotedKey(setting)} does not set "${name}" of the schema, because it is spelt "${spelling}"`;

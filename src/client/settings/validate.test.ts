@@ -4,6 +4,7 @@ import { inspect } from "node:util";
 import { type } from "arktype";
 import * as v from "valibot";
 import { z } from "zod";
+import { foldMarks } from "../../settings/index.ts";
 import type { StandardSchema } from "../keyspace/standard-schema.ts";
 import type { CallError } from "../wire/index.ts";
 import { SettingsDocument } from "./document.ts";
@@ -21,7 +22,7 @@ function documentOf(...layers: Keys[]): SettingsDocument {
       value: Buffer.from(value),
     })),
   );
-  return new SettingsDocument(stored, "/");
+  return new SettingsDocument(stored.map(foldMarks), "/");
 }
 
 const read = (schema: StandardSchema, keys: Keys): Promise<unknown> =>
@@ -62,18 +63,18 @@ for (const [library, schema] of Object.entries(schemas)) {
     const keys = {
       "optional/ratio": "1.0",
       "optional/isOn": "true",
-      "nullable/code": "true",
+      "nullable/code": "007",
       ports: "[1, 2]",
     };
     assert.deepEqual(await read(schema, { ...password, ...keys }), {
       db,
       optional: { ratio: 1, isOn: true },
-      nullable: { code: "true" },
+      nullable: { code: "007" },
       ports: [1, 2],
     });
     const whole = { db: '{"password":"123456"}', nullable: "null" };
     assert.deepEqual(await read(schema, whole), { db, nullable: null });
-    for (const text of ["1.10", "null", "[1]", "{}", '"quoted"', ""])
+    for (const text of ["1.10", "null", "[1, 2]", '"quoted"', ""])
       assert.deepEqual(await read(schema, { "db/password": text }), {
         db: { ...db, password: text },
       });
@@ -215,4 +216,37 @@ test("a list with an integer beyond 2^53 is refused, unless it is quoted or over
   assert.throws(() => documentOf(large), /^OperationError: the key "0\/ids" has an integer beyond/);
   const exact = '[9007199254740991,"9007199254740993",1e+30]';
   assert.deepEqual(documentOf(large, { ids: exact }).toObject(), { ids: JSON.parse(exact) });
+});
+
+test("a refused value never arrives as another one", async () => {
+  const split = z.string().transform((text) => text.split(","));
+  const required = z.coerce.boolean().refine((isOn) => isOn);
+  const cases: readonly (readonly [StandardSchema, string])[] = [
+    [z.object({ x: z.union([z.array(z.url()), split]) }), '["https://a.example","b.example"]'],
+    [z.object({ x: z.union([z.object({ a: z.number() }), z.string()]) }), "{}"],
+    [z.object({ x: required }), "false"],
+    [z.object({ x: required }), "0"],
+    [z.object({ x: z.union([z.literal(true), z.string()]) }), "false"],
+    [z.object({ x: z.coerce.number() }), "null"],
+    [z.object({ x: z.union([z.number().positive(), z.string()]) }), "0"],
+    [v.object({ x: v.union([v.pipe(v.number(), v.minValue(1)), v.string()]) }), "0"],
+    [type({ x: "number > 0 | string" }), "0"],
+  ];
+  for (const [schema, x] of cases)
+    assert.equal((await refusal(schema, { x })).message, 'the schema refuses the key "0/x"');
+});
+
+test("a schema that reads a boolean from its text still gets it", async () => {
+  const schema = z.object({ a: z.stringbool(), b: z.string().transform((is) => is === "true") });
+  assert.deepEqual(await read(schema, { a: "false", b: "true" }), { a: false, b: true });
+  assert.deepEqual(await read(schema, { a: "0", b: "false" }), { a: false, b: false });
+});
+
+test("a schema gets a marked value with its type, and no number is rounded", async () => {
+  const keys = { a: "", "a~null/": "", b: "80", "b~string/": "", c: "1.10", "c~number/": "" };
+  const schema = z.object({ a: z.string().nullable(), b: z.unknown(), c: z.string() });
+  assert.deepEqual(await read(schema, keys), { a: null, b: "80", c: "1.10" });
+  await refusal(z.object({ b: z.number() }), keys);
+  const large = { id: "9007199254740993", "id~number/": "" };
+  assert.deepEqual(documentOf(large).toObject(), { id: "9007199254740993" });
 });

@@ -1,8 +1,16 @@
-// Validates settings with a program's schema, which also decides how each stored text is read.
+// Validates settings with a program's schema, which may ask for the second reading of a setting.
 import { escapeForTerminal } from "../../base/index.ts";
 import { Code } from "../../core/errors/index.ts";
-import { otherReadingOf, quotedKey, type Setting, valueText } from "../../settings/index.ts";
+import {
+  jsonValueOf,
+  otherReadingOf,
+  quotedKey,
+  type Setting,
+  typedTextOf,
+  typeOf,
+} from "../../settings/index.ts";
 import type { SchemaIssue, SchemaResult, StandardSchema } from "../keyspace/standard-schema.ts";
+import { isObject } from "../options.ts";
 import { CallError } from "../wire/index.ts";
 import type { SettingsDocument } from "./document.ts";
 
@@ -36,15 +44,50 @@ export async function validate<Value>(
   for (;;) {
     // The readings are made again each time, because a validator may change its input.
     const readings = [...retried.keys()].map(
-      (setting) => [setting, otherReadingOf(valueText(setting))!.value] as const,
+      (setting) => [setting, otherReadingOf(typedTextOf(setting))!.value] as const,
     );
     const result = await check(schema, document.toObject(readings));
-    if (result.issues === undefined) return result.value;
-    const issues = Array.from(result.issues, issueOf);
-    const next = retriesOf(document, issues, retried);
-    if (next.size === 0) throw refusalOf(document, firstIssuesOf(document, issues, retried));
+    if (result.issues === undefined) {
+      const distorted = [...retried].filter(([setting]) => isDistorted(setting, result.value));
+      if (distorted.length === 0) return result.value;
+      throw refusalOf(
+        document,
+        distorted.flatMap(([, first]) => first),
+      );
+    }
+    const next = retriesOf(document, Array.from(result.issues), retried);
+    if (next.size === 0)
+      throw refusalOf(
+        document,
+        firstIssuesOf(document, Array.from(result.issues, issueOf), retried),
+      );
     for (const [setting, first] of next) retried.set(setting, first);
   }
+}
+
+/**
+ * Returns true if the schema has made another value of a setting's second reading. A coercion makes true
+ * of "false" and of "0", and zero of null. A boolean is retried only for schemas such as Zod's
+ * `stringbool`, which take its text and give it back.
+ */
+function isDistorted(setting: Setting, result: unknown): boolean {
+  const typed = typedTextOf(setting);
+  const first: unknown = JSON.parse(jsonValueOf(typed));
+  let value = result;
+  for (const name of setting.path) value = isObject(value) ? value[name] : undefined;
+  if (typeof first === "boolean") return value !== first;
+  if (otherReadingOf(typed)!.value === null) return value !== null && value !== undefined;
+  return first === 0 && value === true;
+}
+
+/** The codes with which Zod and ArkType refuse a number, and not its type. Valibot has a `kind`. */
+const rangeCodes = ["too_small", "too_big", "not_multiple_of", "min", "max", "divisor"];
+
+/** A number that is out of range must not pass as text, where the schema takes both. */
+function isOutOfRange(setting: Setting, issue: SchemaIssue): boolean {
+  const { code, kind } = issue as SchemaIssue & { readonly code?: string; readonly kind?: string };
+  const isRange = rangeCodes.includes(code ?? "") || kind === "validation";
+  return isRange && typeOf(typedTextOf(setting)) === "number";
 }
 
 async function check<Value>(
@@ -64,15 +107,17 @@ async function check<Value>(
 /** Returns the settings at or above the issues that have a reading which was not tried yet. */
 function retriesOf(
   document: SettingsDocument,
-  issues: readonly Issue[],
+  issues: readonly SchemaIssue[],
   retried: ReadonlyMap<Setting, unknown>,
 ): Map<Setting, Issue[]> {
   const retries = new Map<Setting, Issue[]>();
-  for (const issue of issues) {
+  for (const reported of issues) {
+    const issue = issueOf(reported);
     const setting = document.find(issue.path);
     if (typeof setting === "string" || retried.has(setting)) continue;
+    if (isOutOfRange(setting, reported)) continue;
     if (retries.has(setting)) retries.get(setting)!.push(issue);
-    else if (otherReadingOf(valueText(setting)) !== undefined) retries.set(setting, [issue]);
+    else if (otherReadingOf(typedTextOf(setting)) !== undefined) retries.set(setting, [issue]);
   }
   return retries;
 }
