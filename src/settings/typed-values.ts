@@ -40,8 +40,8 @@ function numberJson(text: string): string | undefined {
 }
 
 function booleanJson(text: string): string | undefined {
-  if (/^(?:true|yes|on)$/i.test(text)) return "true";
-  return /^(?:false|no|off)$/i.test(text) ? "false" : undefined;
+  if (/^(?:true|yes|y|on)$/i.test(text)) return "true";
+  return /^(?:false|no|n|off)$/i.test(text) ? "false" : undefined;
 }
 
 function isMap(text: string): boolean {

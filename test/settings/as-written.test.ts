@@ -123,18 +123,15 @@ test("the default warns of a stored key that a file still sets, but does not adv
 
 test("the warnings of all files come after the other notes and the summary", async () => {
   const { err } = await importing("order/", {
-    "a.yml": "debug: off\nproxy:",
+    "a.yml": "debug: false\na*: 1",
     "b.yml": "hosts: [a]",
   });
-  assert.match(
-    err,
-    /instead of null[^]*a list is stored.*\n3 keys put\nwarning: .*booleans.*"debug"\n$/,
-  );
+  assert.match(err, /a list is stored.*\n3 keys put\nwarning: .*order of names.*"a\*"\n$/);
   assert.equal(err.match(/^warning:/gm)?.length, 1);
 });
 
-test("null is refused, and the text null is not offered in its place", async () => {
-  const { status, err } = await importing("null/", { "a.yml": "password: null" });
-  assert.equal(status, 1);
-  assert.match(err, /"password" is null.* Write "" for an empty value, or remove the setting$/m);
+test("a key and its type mark count as one", async () => {
+  const { status, err } = await importing("null/", { "a.yml": "password: null\npin: '1234'" });
+  assert.equal(status, 0);
+  assert.match(err, /\n2 keys put\n$/);
 });

@@ -79,6 +79,7 @@ function springNotes(setting: Setting): string[] {
 }
 
 function typeNotes(setting: Setting): string[] {
+  if (setting.type !== undefined) return [];
   const text = valueText(setting);
   const why = whyText(text);
   if (why === undefined) return [];

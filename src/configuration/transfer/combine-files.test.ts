@@ -91,7 +91,7 @@ test("keys that render would refuse are stored, with a warning", () => {
   assert.deepEqual(keys, { "p/db.host": "a", "p/db/host": "b" });
   assert.match(notes, /^a.yml:3: "p\/db\/host" and "p\/db.host" are the same setting/);
   assert.match(
-    combined({ "a.yml": "db:", "b.yml": "db: {host: b}" }).notes,
+    combined({ "a.yml": "db: 1", "b.yml": "db: {host: b}" }).notes,
     /^a.yml:1: "p\/db" has a value, and also has "p\/db\/host" below it/,
   );
 });

@@ -4,6 +4,7 @@ import type { WantedKey } from "../history/index.ts";
 import {
   combineLayers,
   type Entry,
+  isPlaceholder,
   pathOf,
   propertyOf,
   quotedKey,
@@ -186,10 +187,14 @@ function collisionNotes(settings: readonly FileEntry[]): Note[] {
         ),
       );
   }
+  const positions = new Map(settings.map((setting, at) => [setting, at]));
   treeOf(settings, (value, below) => {
-    const text =
-      `${quotedKey(value)} has a value, and also has ${quotedKey(below)} below it, ` +
-      "so quorate render will refuse to write JSON or YAML while both are stored";
+    const yields = isPlaceholder({ value: value.wanted.value!, type: value.wanted.type });
+    if (yields && positions.get(value)! < positions.get(below)!) return;
+    const effect = yields
+      ? "which an empty map or null does not remove"
+      : "so quorate render will refuse to write JSON or YAML while both are stored";
+    const text = `${quotedKey(value)} has a value, and also has ${quotedKey(below)} below it, ${effect}`;
     notes.push(noteAt(value, "name", text));
   });
   if (notes.length <= collisionsMax) return notes;

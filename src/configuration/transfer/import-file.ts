@@ -1,5 +1,6 @@
 import { escapeForTerminal } from "../../base/index.ts";
 import { OperationError } from "../../connection/index.ts";
+import type { TypedText } from "../../settings/index.ts";
 import type { WantedKey } from "../history/index.ts";
 import { decodeFile, type EncodingOptions } from "./encodings.ts";
 import type { Note, NoteKind } from "./notes.ts";
@@ -42,8 +43,7 @@ export class ImportFile {
   }
 
   omit(line: number, name: string, reason: OmissionReason): void {
-    const key = Buffer.concat([this.#prefix, Buffer.from(name)]);
-    this.omitted.push({ key, origin: this.#originOf(line), reason });
+    this.omitted.push({ key: this.keyOf(name), origin: this.#originOf(line), reason });
   }
 
   add(line: number, key: string | Uint8Array, value: string | Uint8Array, lease?: bigint): void {
@@ -60,6 +60,17 @@ export class ImportFile {
       lease,
       origin: this.#originOf(line),
     });
+  }
+
+  /** Adds a setting of a format that has types. */
+  addTyped(line: number, key: string, { text, type }: TypedText): void {
+    this.add(line, key, text);
+    this.keys.push({ ...this.keys.pop()!, type });
+  }
+
+  /** Returns the stored key for a name in the file. */
+  keyOf(name: string): Uint8Array {
+    return Buffer.concat([this.#prefix, Buffer.from(name)]);
   }
 
   #originOf(line: number): string {

@@ -62,7 +62,11 @@ test("values are stored as they are written", () => {
     c: '[1,"x",{"d":true}]',
   });
   assert.deepEqual(
-    read("a:\n  b: 010\n  c: [1, '2', no]", { separator: ".", prefix: Buffer.from("/") }),
+    read("a:\n  b: 010\n  c: [1, '2', no]", {
+      separator: ".",
+      prefix: Buffer.from("/"),
+      asWritten: true,
+    }),
     {
       "/a.b": "010",
       "/a.c": '[1,"2","no"]',
@@ -100,7 +104,7 @@ test("a wrong or ambiguous file is refused with its line and the expected form",
     ['[{"key":"a","flags":0,"value":"not base64!"}]', /the value is not base64/],
     ['{"key":"a","value":"1"\n{"key":"b","value":"1"}', /^f:1: this line is not valid JSON/],
     ['{\n"a": "1",\n"b": tru\n}', /^f:3: .*expected a value, found other text/],
-    ['{\n"a": null}', /^f:2: "a" is null/],
+    ["b: 1\na: .inf", /^f:2: "a" has a value that JSON cannot hold/],
     ["a/b: 1\na:\n  b: 2", /^f:3: the key "a\/b" also appears on line 1/],
     ['{"data":[{"key":"a","value":"1"}]}', /"data" contains records/],
     ["- key: a\n\tvalue: 1", /^f:2: .*a tab/],
@@ -127,7 +131,6 @@ test("where readers disagree, a note names the line", () => {
     ["b=x#y", "x#y", /^f:1: the # in "b" is stored/],
     ["key,value,version,mod_revision\nb,D:\\new,,", "D:\new", /^f:2: .* in 1 of the cells/],
     ['key,value\r\nb,"1\r\n2\n3"\r\n', "1\r\n2\n3", /^f:2: CRLF/],
-    ["b: [0.5, .5]", '[0.5,".5"]', /^f:1: .* becomes text/m],
     ["'\u00a0a': 1\nb: [1]", "[1]", /^f:2: a list/],
     ["b:\n- x: 1\n  x: 2", '[{"x":1,"x":2}]', /^f:3: a map in a list has "x" twice/m],
     ['{"b":[{"y":{"x":1,\n"x":2}}]}', '[{"y":{"x":1,"x":2}}]', /^f:2: .* "x" twice/m],
@@ -191,7 +194,7 @@ test("YAML's nulls, booleans and tags keep their meaning", () => {
   assert.deepEqual(read(`a: [!!float 1, !!float "2.5", !!bool 'True', !!null '']`), {
     a: "[1,2.5,true,null]",
   });
-  assert.throws(() => read("a: 1\nb: !!null null"), { message: /^f:2: "b" is null/ });
+  assert.deepEqual(read("a: null\nb: !!null null\nc: [.5]"), { a: "", b: "", c: "[0.5]" });
   assert.throws(() => read("a: 1\nb: !secret x"), { message: /^f:2: .*Unresolved tag/ });
   assert.throws(() => read("a: 1\nb: !!binary /w=="), { message: /^f:2: .*!!binary/ });
 });

@@ -6,7 +6,7 @@ import { assignment, readEnv } from "./env.ts";
 import { ImportFile } from "./import-file.ts";
 import { readRecords, recordFormatOf } from "./records.ts";
 import { jsonTrees, yamlTrees } from "./syntax-tree.ts";
-import { readNested } from "./nested.ts";
+import { readNested, type TypeOptions } from "./nested.ts";
 import { asWrittenAdvice, type ChoiceOptions, chooseSettings } from "./profiles.ts";
 import { readProperties } from "./properties.ts";
 import { adviceForOtherFormat } from "./other-formats.ts";
@@ -29,7 +29,7 @@ export const importFormats = [
 ] as const;
 export type ImportFormat = (typeof importFormats)[number];
 
-export interface ImportOptions {
+export interface ImportOptions extends TypeOptions {
   /** The file's name, for messages. An ending such as `.env` or `.csv` also says what it holds. */
   readonly name: string;
   /** Default: what the name and the content show. */
@@ -42,7 +42,7 @@ export interface ImportOptions {
   readonly separator?: string | undefined;
   /** The Spring profiles whose documents apply. */
   readonly profiles?: readonly string[] | undefined;
-  /** Files are not combined. Without `profiles`, documents are not either, and a condition is an ordinary key. */
+  /** Files are not combined. Without `profiles`, documents are not either, and a condition is an ordinary key. Keys get no type. */
   readonly asWritten?: boolean | undefined;
   /** The limit for the keys and values that a nested file expands to. Default: that of a plan. */
   readonly bytesMax?: number | undefined;
@@ -186,10 +186,12 @@ function read(
     separator = "/",
     profiles = [],
     asWritten = false,
+    allowedTypes,
+    yamlVersion,
     bytesMax = defaultLimit.bytes,
   }: ImportOptions,
 ): ImportFormat {
-  const choice = { separator, profiles, asWritten };
+  const choice = { separator, profiles, asWritten, allowedTypes, yamlVersion };
   // From the first character that is not in a comment.
   const start = file.text
     .slice(/^(?:\s+|(?:#|\/\/).*|\/\*[^]*?\*\/)*/.exec(file.text)![0].length)

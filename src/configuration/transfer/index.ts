@@ -1,7 +1,7 @@
 // configuration/transfer: exports keys and values to files, and imports them. An export can be
 // imported again byte for byte. An import also reads the files of other tools. Where it would have
 // to guess, it fails and names the line and the expected form.
-export { combineFiles } from "./combine-files.ts";
+export { type CombinedFiles, combineFiles } from "./combine-files.ts";
 export { exporter, type ExportFormat, exportFormats } from "./export.ts";
 export {
   type Imported,
@@ -14,3 +14,4 @@ export { isWarning, type Note, noteText, warningsLast } from "./notes.ts";
 export type { OmittedKey } from "./omitted-keys.ts";
 export { checkFileSize } from "./size-limits.ts";
 export { overwriteNotes, storedKeyNotes } from "./stored-keys.ts";
+export { yamlVersions } from "./scalars.ts";

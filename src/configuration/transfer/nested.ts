@@ -1,11 +1,20 @@
 // JSON and YAML whose names are the keys. The names of nested maps are joined by a separator.
+import { type AllowedTypes, readAs, valueTypes } from "../../settings/index.ts";
 import { type ImportFile, quoted } from "./import-file.ts";
 import { isRecord } from "./records.ts";
-import { literalInList, type Tree } from "./syntax-tree.ts";
+import { decideScalar, type Reading, type Scalar, type YamlVersion } from "./scalars.ts";
+import type { Tree } from "./syntax-tree.ts";
 import { type ChoiceOptions, chooseSettings, type Setting } from "./profiles.ts";
 import { noteRenderLosses, noteSeparator } from "./render-warnings.ts";
 
-interface NestedOptions extends ChoiceOptions {
+export interface TypeOptions {
+  /** What the schemas allow. It decides where YAML 1.1 and 1.2 disagree. Default: every type. */
+  readonly allowedTypes?: AllowedTypes | undefined;
+  /** Decides where neither a schema nor a `%YAML` line does. Without it, such a value is refused. */
+  readonly yamlVersion?: YamlVersion | undefined;
+}
+
+interface NestedOptions extends ChoiceOptions, TypeOptions {
   readonly isGuessed: boolean;
 }
 
@@ -19,7 +28,25 @@ export function readNested(file: ImportFile, trees: readonly Tree[], options: Ne
   }
   checkUnique(file, settings, "");
   noteRenderLosses(file, settings);
-  for (const { line, key, value } of settings) file.add(line, key, value);
+  for (const setting of settings) {
+    const { text, type } = readingOf(file, setting, options);
+    file.addTyped(setting.line, setting.key, options.asWritten ? { text } : { text, type });
+  }
+}
+
+/** Only the settings that are imported need a type, so a document for another profile cannot be refused. */
+function readingOf(file: ImportFile, { key, tree }: Setting, options: NestedOptions): Reading {
+  const { allowedTypes = () => valueTypes, yamlVersion, asWritten } = options;
+  const decide = (scalar: Scalar, inner: Path): Reading => {
+    const allowed = () => (asWritten ? undefined : allowedTypes(file.keyOf(key), inner));
+    const decision = decideScalar(scalar, { allowed, yamlVersion });
+    return "problem" in decision
+      ? file.refuse(scalar.line, `${quoted(key)} ${decision.problem}`)
+      : decision;
+  };
+  if (tree!.kind === "scalar") return decide(tree!, []);
+  const text = jsonOf(file, tree!, [], decide);
+  return { text, type: tree!.kind === "list" ? "array" : "object" };
 }
 
 function checkUnique(file: ImportFile, settings: readonly Setting[], hint: string): void {
@@ -52,12 +79,8 @@ function settingsOf(
     }
     if (tree.kind === "list")
       file.note(tree.line, "reading", "a list is stored as one value, in JSON");
-    if (tree.kind === "scalar" && tree.style !== "string" && /^(?:null|~)$/i.test(tree.text))
-      file.refuse(
-        tree.line,
-        `${quoted(key)} is null, which etcd cannot store. Write "" for an empty value, or remove the setting`,
-      );
-    const value = tree.kind === "scalar" ? tree.text : jsonOf(file, tree);
+    const asText = ({ text }: Scalar): Reading => ({ text, type: "string" });
+    const value = tree.kind === "scalar" ? tree.text : jsonOf(file, tree, [], asText);
     settings.push({ line: tree.line, key, property, value, tree });
   };
   if (document.kind !== "map")
@@ -87,8 +110,16 @@ function noteEmptyName(file: ImportFile, line: number): void {
   );
 }
 
-function jsonOf(file: ImportFile, tree: Tree): string {
-  if (tree.kind === "list") return `[${tree.items.map((item) => jsonOf(file, item)).join(",")}]`;
+type Path = readonly (string | number)[];
+
+function jsonOf(
+  file: ImportFile,
+  tree: Tree,
+  path: Path,
+  read: (scalar: Scalar, path: Path) => Reading,
+): string {
+  if (tree.kind === "list")
+    return `[${tree.items.map((item, at) => jsonOf(file, item, [...path, at], read)).join(",")}]`;
   if (tree.kind === "map") {
     const names = new Set<string>();
     const members = tree.entries.map(([name, inner]) => {
@@ -99,14 +130,10 @@ function jsonOf(file: ImportFile, tree: Tree): string {
           `a map in a list has ${quoted(name)} twice. Both are stored`,
         );
       names.add(name);
-      return `${JSON.stringify(name)}:${jsonOf(file, inner)}`;
+      return `${JSON.stringify(name)}:${jsonOf(file, inner, [...path, name], read)}`;
     });
     return `{${members.join(",")}}`;
   }
-  if (tree.style === "string") return JSON.stringify(tree.text);
-  const literal = literalInList(tree.text);
-  if (literal !== undefined) return literal;
-  if (!Number.isNaN(Number(tree.text)))
-    file.note(tree.line, "type", "in a list, a number such as .5 or 010 becomes text");
-  return JSON.stringify(tree.text);
+  const { text, type } = read(tree, path);
+  return readAs(text, type)!;
 }

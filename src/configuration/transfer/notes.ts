@@ -7,8 +7,6 @@ const levels = {
   reading: "info",
   /** Keys of a file that are not written. */
   omitted: "info",
-  /** A name without a value, which most programs treat like the empty string that is stored. */
-  empty: "info",
   /** Another reader would understand the file differently. */
   syntax: "warning",
   /** The file has, or lacks, something that the keys would need to mean the same. */

@@ -13,16 +13,10 @@ import {
   parseAllDocuments,
 } from "yaml";
 import { escapeForTerminal } from "../../base/index.ts";
+import type { ValueType } from "../../settings/index.ts";
 import { entryReadAsText, isEntryReadAsText, textOf } from "../../values/index.ts";
 import { type ImportFile, lineFeedsIn, quoted } from "./import-file.ts";
-
-export interface Scalar {
-  readonly kind: "scalar";
-  readonly line: number;
-  readonly text: string;
-  /** `literal` is JSON's number, boolean or null. `plain` is YAML without quotes. */
-  readonly style: "string" | "literal" | "plain";
-}
+import { type Scalar, yamlVersions } from "./scalars.ts";
 
 export interface Mapping {
   readonly kind: "map";
@@ -110,9 +104,16 @@ export function jsonTrees(file: ImportFile): Tree[] {
   return trees;
 }
 
+const taggedTypes = new Map<string | undefined, ValueType>([
+  ["tag:yaml.org,2002:float", "number"],
+  ["tag:yaml.org,2002:int", "number"],
+  ["tag:yaml.org,2002:bool", "boolean"],
+  ["tag:yaml.org,2002:null", "null"],
+]);
+
 /** The failsafe schema lacks these tags. Their values are kept as they are written. */
-const literalTags = ["float", "int", "bool", "null"].map((name) => ({
-  tag: `tag:yaml.org,2002:${name}`,
+const literalTags = [...taggedTypes.keys()].map((tag) => ({
+  tag: tag!,
   resolve: (text: string) => text,
 }));
 
@@ -143,6 +144,8 @@ export function yamlTrees(file: ImportFile): Tree[] {
   return parseAllDocuments(file.text, { ...yamlOptions, lineCounter }).flatMap((document) => {
     const [mistake] = [...document.errors, ...document.warnings];
     if (mistake !== undefined) refuseYaml(file, lineAt(mistake.pos[0]), mistake.message);
+    const { explicit, version } = document.directives.yaml;
+    const yamlVersion = yamlVersions.find((each) => explicit === true && each === version);
     const anchoredNodes = resolveAliases(document);
     const treeOf = (node: unknown, parentLine: number, depth: number, isAliased: boolean): Tree => {
       const offset = (node as { range?: number[] } | null)?.range?.[0];
@@ -185,12 +188,11 @@ export function yamlTrees(file: ImportFile): Tree[] {
       }
       if (node.type === "PLAIN" && isEntryReadAsText(file.text, offset ?? 0))
         file.note(line, "syntax", entryReadAsText);
-      const isPlain =
-        literalTags.some(({ tag }) => tag === node.tag) ||
-        (node.type === "PLAIN" && node.tag !== "tag:yaml.org,2002:str");
+      const type = taggedTypes.get(node.tag);
+      const isPlain = type !== undefined || (node.type === "PLAIN" && node.tag === undefined);
       // The parser turns a !!timestamp into a Date, but keeps what was written.
       const text = node.source ?? String(node.value);
-      return { kind: "scalar", line, text, style: isPlain ? "plain" : "string" };
+      return { kind: "scalar", line, text, style: isPlain ? "plain" : "string", type, yamlVersion };
     };
     const tree = treeOf(document.contents, 1, 0, false);
     return tree.kind === "scalar" && tree.text === "" ? [] : [tree];
@@ -235,12 +237,4 @@ function mappingOf(
     for (const entry of other.entries) if (!names.has(entry[0])) entries.push(entry);
   }
   return { kind: "map", line, entries };
-}
-
-/** The JSON for an unquoted item of a list, or undefined if the item becomes a string. */
-export function literalInList(text: string): string | undefined {
-  // YAML has more ways than JSON to write null and the booleans.
-  if (/^(?:|~|Null|NULL)$/.test(text)) return "null";
-  if (/^(?:True|TRUE|False|FALSE)$/.test(text)) return text.toLowerCase();
-  return jsonLiteral.test(text) ? text : undefined;
 }

@@ -70,7 +70,10 @@ function treeOf(file: ImportFile, node: OpenTable | AST.TOMLContentNode, depth: 
   // Few programs could read a stored 1_000 or 0o755 as a number.
   const written = file.text.slice(...node.range).replaceAll(/^\+|_/g, "");
   const text = node.kind === "integer" ? String(node.bigint) : written;
-  return { kind: "scalar", line, text, style: "plain" };
+  if (node.kind === "boolean") return { kind: "scalar", line, text, style: "literal" };
+  if (node.kind !== "integer" && node.kind !== "float")
+    return { kind: "scalar", line, text, style: "string" };
+  return { kind: "scalar", line, text, style: "literal", type: "number" };
 }
 
 /** Says whether the reader of .env files got every value of this valid TOML right, as it is written. */

@@ -231,9 +231,12 @@ A directory is imported with one value for each file.`,
     string("prefix", "a prefix to add to every key"),
     string("separator", "the separator that joins nested names into a key", { default: "/" }),
     flags.strings("profile", "the Spring profiles to import; use default if none is active"),
+    string("yaml-version", "the version of YAML that decides about no, off or 0755: 1.1 or 1.2", {
+      completions: ["1.1", "1.2"],
+    }),
     bool(
       "as-written",
-      "store each file's keys under their own names, without combining the files or applying Spring's rules",
+      "store each file's keys under their own names, without types, and without combining the files or applying Spring's rules",
     ),
     bool("if-absent", "do not overwrite existing keys"),
     bool("force", "has no effect: an import overwrites existing keys by default"),

@@ -2,6 +2,7 @@
 import { stat } from "node:fs/promises";
 import { counted, errorText, escapeForTerminal, latin1FromBytes } from "../../../base/index.ts";
 import {
+  foldMarkChanges,
   isLeaseReason,
   keyCount,
   keyList,
@@ -22,7 +23,9 @@ import {
   overwriteNotes,
   parseImport,
   storedKeyNotes,
+  yamlVersions,
 } from "../../../configuration/transfer/index.ts";
+import type { AllowedTypes } from "../../../settings/index.ts";
 import { escapeBytes } from "../../../values/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { suggestedCommand } from "../../printing/index.ts";
@@ -40,14 +43,21 @@ import { userNameOf } from "../../../connection/index.ts";
 export const importKeys = (call: Call): Promise<number | void> =>
   withValues(call, async (call, etcd, settings) => {
     const options = sharedOptionsOf(call);
+    const { allowedTypesBelow, typedKeysOf } = await import("./schema-types.ts");
+    const allowedTypes = options.asWritten
+      ? () => undefined
+      : await allowedTypesBelow(etcd, settings, options.prefix);
     const files: Imported[] = [];
-    for (const path of call.arguments) files.push(await readImport(call, path));
+    for (const path of call.arguments) files.push(await readImport(call, path, allowedTypes));
     const combined = combineFiles(files, options);
     printInformation(call, combined.notes);
     const ifAbsent = call.flags.bool("if-absent");
     if (ifAbsent && call.flags.bool("force"))
       throw new ExitError(128, "--if-absent and --force cannot be used together");
-    const plan = await planWrites(etcd, combined.keys, { ...planOptionsOf(call), ifAbsent });
+    const plan = await planWrites(etcd, typedKeysOf(call, combined, allowedTypes), {
+      ...planOptionsOf(call),
+      ifAbsent,
+    });
     const storedNotes = await storedKeyNotes(etcd, combined, { ...options, ifAbsent });
     // Only two commands need the validator, so it is loaded late.
     const { checkSchemas } = await import("./schema-check.ts");
@@ -60,7 +70,9 @@ export const importKeys = (call: Call): Promise<number | void> =>
       (existing + appeared > 0 ? `, ${counted(existing + appeared, "existing key")} kept` : "") +
       (leased.length > 0 ? `, ${counted(leased.length, "leased key")} skipped` : "") +
       (plan.unchanged > 0 ? `, ${plan.unchanged} already up to date` : "");
-    const overwritten = plan.changes.filter(({ current }) => current !== undefined);
+    const overwritten = foldMarkChanges(plan.changes).filter(
+      ({ current }) => current !== undefined,
+    );
     if (call.flags.bool("dry-run") && overwritten.length > 0)
       call.err(`this would overwrite ${keyCount(overwritten.length)}: ${keyList(overwritten)}\n`);
     checkWritable(call, plan, await readPermissions(etcd, await userNameOf(settings)));
@@ -73,7 +85,7 @@ export const importKeys = (call: Call): Promise<number | void> =>
       summary: (report: Report) =>
         [
           ...overwriteNotes(plan, report),
-          summaryOf(report.done.length, "put", report.conflicts.length),
+          summaryOf(foldMarkChanges(report.done).length, "put", report.conflicts.length),
         ].join("\n"),
     });
     if (call.flags.bool("full"))
@@ -83,7 +95,8 @@ export const importKeys = (call: Call): Promise<number | void> =>
         "hint: add --leased to import keys whose lease does " +
           "not exist in this cluster. They will never expire\n",
       );
-    if (call.flags.bool("dry-run")) call.err(`${summaryOf(plan.changes.length, "would be put")}\n`);
+    if (call.flags.bool("dry-run"))
+      call.err(`${summaryOf(foldMarkChanges(plan.changes).length, "would be put")}\n`);
     for (const { notes } of [...files, combined]) printWarnings(call, notes);
     // Until the new keys are all written, the old ones are still needed.
     if (status === 0) printWarnings(call, storedNotes);
@@ -128,13 +141,15 @@ function sharedOptionsOf({ flags }: Call): {
 }
 
 /** The path `-` is standard input. */
-async function readImport(call: Call, path: string): Promise<Imported> {
+async function readImport(call: Call, path: string, allowedTypes: AllowedTypes): Promise<Imported> {
   const name = path === "-" ? "standard input" : path;
   const options = {
     ...sharedOptionsOf(call),
     name,
     encoding: call.flags.string("encoding") || undefined,
     format: choiceOf(call, "format", importFormats),
+    yamlVersion: choiceOf(call, "yaml-version", yamlVersions),
+    allowedTypes,
   };
   // If this fails, reading the file reports why.
   const stats = path === "-" ? undefined : await stat(path).catch(() => undefined);
