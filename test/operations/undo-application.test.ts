@@ -330,11 +330,19 @@ for (const [name, putsOf] of Object.entries(finishes))
     assert.deepEqual(await app.keys(/^\d$/), ["2", "3"]);
   });
 
-test("keys that were deleted one by one come back together, and --since reaches past a bulk deletion", async () => {
+test("keys that were deleted one by one need --since, which also reaches past a bulk deletion", async () => {
   const keys = ["loop/a", "loop/b", "loop/c"];
   for (const key of keys) await etcd.put(key, "");
   for (const key of keys) await etcd.delete(key);
-  await outputOf(etcd, "undelete", "loop/", "--prefix");
+  const refusal = await refusalOf(etcd, "undelete", "loop/", "--prefix");
+  assert.equal(await etcd.count({ prefix: "loop/" }), 0);
+  await outputOf(
+    etcd,
+    "undelete",
+    "loop/",
+    "--prefix",
+    /--since \d+/.exec(refusal)![0].replace(" ", "="),
+  );
   assert.equal(await etcd.count({ prefix: "loop/" }), 3);
   const { revision } = await etcd.delete("loop/a");
   await etcd.delete({ prefix: "loop/" });

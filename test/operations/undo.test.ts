@@ -138,7 +138,7 @@ test("a move into or out of a lease is taken back whole, or not at all", async (
   assert.match(await refusalOf(etcd, "revert", "y/", "--prefix", "--to", revision), /y\/todo/);
   await etcd.delete("y/done");
   assert.match(
-    (await quorate(etcd, "undelete", "y/", "--prefix", "--partial", "--dry-run")).err,
+    (await quorate(etcd, "undelete", "y/", "--prefix", "--partial", "--dry-run", "--since=1")).err,
     new RegExp(`deleted in 2 revisions.* --since ${revision + 3}\n`),
   );
 });

@@ -1,5 +1,6 @@
 import { equalBytes, latin1FromBytes } from "../../base/index.ts";
 import type { DeleteEvent, Etcd, Target } from "../../client/index.ts";
+import { isMark } from "../../settings/index.ts";
 import { isEncryptedByKubernetes } from "../../values/index.ts";
 import { furtherKeysOf, nameOf, searchLater, withoutRepeats } from "./later-transactions.ts";
 import { isClaimKey } from "../../client/primitives/index.ts";
@@ -21,10 +22,8 @@ export interface UndeleteOptions extends PlanOptions {
 }
 
 export interface UndeletePlan extends Plan {
-  /**
-   * Set to the bulk deletion's revision if the plan also undoes later deletions, without `since`.
-   */
-  readonly ambiguousSince: number | undefined;
+  /** The plan undoes several deletions, although no `since` chose them. Some may have been intended. */
+  readonly isAmbiguous: boolean;
   /** Every deletion whose keys are still absent and could come back, whether or not the plan has it. */
   readonly deletions: readonly OpenDeletion[];
 }
@@ -91,7 +90,7 @@ export async function planUndelete(
     ),
     ...(await laterKeysOf(etcd, { target, ...history, undone, permissions, signal }, builder)),
   ];
-  const isAmbiguous = since === undefined && undone.size > 1 && undone.has(lastBulk);
+  const isAmbiguous = since === undefined && undone.size > 1;
   if (undone.size > 1 && !isAmbiguous) {
     const sorted = [...undone].toSorted((a, b) => a - b);
     builder.warnings.push(
@@ -109,7 +108,7 @@ export async function planUndelete(
   const plan = builder.finish(at, await otherKeysOf(etcd, search), splitKeys);
   return {
     ...plan,
-    ambiguousSince: isAmbiguous ? lastBulk : undefined,
+    isAmbiguous,
     deletions: openDeletionsOf(plan, history, { deletedAt, includeLeased: options.includeLeased }),
   };
 }
@@ -273,7 +272,8 @@ async function readDeletions(
     const deleted = events.filter(({ type }) => type === "delete");
     if (deleted.length > 1) keysOf.set(revision, new Set(deleted.map(nameOf)));
     const permanent = events.filter(
-      ({ keyBytes, previous }) => (previous?.lease ?? 0n) === 0n && !isRecordKey(keyBytes),
+      ({ keyBytes: key, previous }) =>
+        (previous?.lease ?? 0n) === 0n && !isRecordKey(key) && !isMark({ key }),
     );
     if (!hasPut) plain.push({ revision, isBulk: counts && permanent.length > 1 });
     else if (deleted.length > 0) moves.add(revision);

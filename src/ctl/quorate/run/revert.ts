@@ -142,7 +142,7 @@ export const undelete = (call: Call): Promise<number | void> =>
     const permissions = await permissionsFor(etcd, settings, targetOf(call));
     const options = { ...planOptionsOf(call), since, until, permissions };
     const plan = await planUndelete(etcd, targetOf(call), options);
-    const isRefused = plan.ambiguousSince !== undefined || plan.splitKeys.length > 0;
+    const isRefused = plan.isAmbiguous || plan.splitKeys.length > 0;
     const remaining = plan.deletions.filter(({ isPlanned }) => isRefused || !isPlanned);
     const list = call.flags.bool("prefix") ? await deletionList(call, etcd, remaining, until) : "";
     try {
@@ -154,11 +154,11 @@ export const undelete = (call: Call): Promise<number | void> =>
   });
 
 async function runUndelete(call: ValueCall, etcd: Etcd, plan: UndeletePlan): Promise<number> {
-  if (plan.ambiguousSince !== undefined)
+  if (plan.isAmbiguous)
     refusePlan(
       call,
       plan,
-      `nothing was changed, because revision ${plan.ambiguousSince} deleted several keys at once, and others were deleted later`,
+      "nothing was changed, because there are several deletions, and some may have been intended",
       "choose one of the commands above",
     );
   const status = await runPlan(call, etcd, plan);
