@@ -185,7 +185,7 @@ test("an export warns of keys with leases, and an import of it leaves them out",
   await etcd.put("shop/color", "green");
   assert.equal(typeof (await offerOf("csv")), "string");
   const instance = await etcd.registry("shop/api").register("one", "here");
-  assert.match((await offerOf<{ warning: string }>("csv")).warning, /would never expire/);
+  assert.match((await offerOf<{ warning: string }>("csv")).warning, /they are left out/);
   const { link } = await offerOf<{ link: string }>("yaml");
   const base64 = Buffer.from(await (await fetch(url + link)).arrayBuffer()).toString("base64");
   await instance.close();

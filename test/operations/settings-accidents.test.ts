@@ -56,6 +56,18 @@ const accidents = {
     status: 1,
     states: ["db/a=1 db/b=1 mq/a=1 mq/b=1", "mq/a=1 mq/b=1 x=1", "db/a=1 db/b=1 mq/a=1 mq/b=1 x=1"],
   },
+  "two keys were deleted one by one": {
+    async happen(prefix: string) {
+      await etcd.delete(`${prefix}db/a`);
+      await etcd.delete(`${prefix}x`);
+    },
+    status: 1,
+    states: [
+      "db/b=1 mq/a=1 mq/b=1 x=1",
+      "db/a=1 db/b=1 mq/a=1 mq/b=1",
+      "db/a=1 db/b=1 mq/a=1 mq/b=1 x=1",
+    ],
+  },
   "the application wrote defaults after a wipe": {
     async happen(prefix: string) {
       await etcd.delete({ prefix });
@@ -77,7 +89,7 @@ for (const [name, accident] of Object.entries(accidents))
       await accident.happen(prefix);
       const { status, err } = await quorate(etcd, "undelete", prefix, "--prefix");
       assert.equal(status, accident.status, err);
-      assert.match(err, /^ {2}revision \d+ {2}(?:before )?20\S+Z {2}\d keys: /m);
+      assert.match(err, /^ {2}revision \d+ {2}(?:before )?20\S+Z {2}\d keys?: /m);
       const commands = commandsIn(err);
       assert.equal(commands.length, accident.states.length, err);
       assert.ok(commands[choice]!.includes(server.endpoint));
@@ -140,28 +152,25 @@ for (const format of ["ndjson", "yaml"])
     assert.equal(await stateOf(prefix), "api/one=here color=green");
   });
 
-test("CSV keeps its columns, and both its export and its import warn of a lock", async () => {
+test("CSV leaves out a lock unless it is asked for, and then its import warns", async () => {
   await using lease = await etcd.lease({ ttlSeconds: 600, id: 0x694d_7b3c_0000_0001n });
   await using lock = await etcd.lock("csv/lock", { lease });
   // `quorate` of the tests refuses the byte order mark, as a character that a terminal may act on.
-  let [out, err] = ["", ""];
-  await runQuorate(
-    [
-      "export",
-      "csv/",
-      "--format=csv",
-      `--endpoints=${server.endpoint}`,
-      `--command-timeout=${waitMsMax}ms`,
-    ],
-    {
-      out: (data) => void (out += Buffer.from(data).toString()),
-      err: (text) => void (err += text),
+  const exported = async (...flags: string[]): Promise<{ out: string; err: string }> => {
+    const said = { out: "", err: "" };
+    const connection = [`--endpoints=${server.endpoint}`, `--command-timeout=${waitMsMax}ms`];
+    await runQuorate(["export", "csv/", "--format=csv", ...connection, ...flags], {
+      out: (data) => void (said.out += Buffer.from(data).toString()),
+      err: (text) => void (said.err += text),
       environment: {},
-    },
-  );
-  assert.match(out, /^\ufeff"key","value","version","mod_revision"\r\n/);
-  assert.match(err, /1 key with a lease.*never expire/);
-  const file = fileOf("keys.csv", out);
+    });
+    return said;
+  };
+  assert.deepEqual(await exported(), {
+    out: '\ufeff"key","value","version","mod_revision"\r\n',
+    err: "skipped 1 key with a lease, such as locks\n",
+  });
+  const file = fileOf("keys.csv", (await exported("--skip-leased=false")).out);
   const preview = await quorate(etcd, "import", file, "--dry-run", "--prefix", "copy/");
   assert.ok(
     preview.err.includes(`the file does not specify a lease: copy/${lock.key}`),

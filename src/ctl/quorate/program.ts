@@ -187,7 +187,7 @@ const exportKeys: CommandSpec = {
       completions: ["ndjson", "yaml", "csv"],
     }),
     readable,
-    bool("skip-leased", "leave out keys that have a lease, such as locks"),
+    bool("skip-leased", "leave out keys that have a lease, such as locks (the default for CSV)"),
     bool("prefix", "has no effect: the argument is always a prefix"),
     bool("json", "has no effect: JSON lines are the default"),
   ],

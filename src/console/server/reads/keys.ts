@@ -119,7 +119,10 @@ export const exportKeys = checked(
         yield header;
         for (const range of ranges)
           for await (const { pairs } of etcd.list(range, { revision }).pages())
-            yield pairs.map(textOf).join("");
+            yield pairs
+              .filter(({ lease }) => marksLeases || lease === 0n)
+              .map(textOf)
+              .join("");
       },
     });
     if (warns !== true) return link;
@@ -136,7 +139,7 @@ export const exportKeys = checked(
         "Some of these keys have a lease, as locks and registrations do.",
         marksLeases
           ? "The file marks them, and an import skips them."
-          : "CSV cannot mark them, so after an import they would never expire. JSON lines and YAML can.",
+          : "CSV cannot mark them, so they are left out. JSON lines and YAML include them.",
       );
     return warnings.length === 0 ? link : { link, warning: warnings.join(" "), isPartial };
   },

@@ -204,7 +204,9 @@ function suggestSlash(call: Call, prefix: Uint8Array, { keys: [first] }: Importe
 export const exportKeys = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd, settings) => {
     const format = exporter(choiceOf(call, "format", exportFormats) ?? "ndjson");
-    const skipsLeased = call.flags.bool("skip-leased");
+    const skipsLeased = call.flags.isChanged("skip-leased")
+      ? call.flags.bool("skip-leased")
+      : !format.marksLeases;
     let [header, leased] = [format.header, 0];
     for await (const pairs of exportPages(call, etcd, settings)) {
       const permanent = pairs.filter(({ lease }) => lease === 0n);
@@ -213,11 +215,9 @@ export const exportKeys = (call: Call): Promise<number | void> =>
       header = "";
     }
     if (leased === 0) return;
-    if (skipsLeased) return call.err(`skipped ${keyCount(leased)} with a lease\n`);
-    const effect = format.marksLeases
-      ? "will be skipped by an import"
-      : "would never expire after an import";
-    call.err(
-      `${keyCount(leased)} with a lease, such as locks, ${effect} (add --skip-leased to leave them out)\n`,
-    );
+    if (skipsLeased) call.err(`skipped ${keyCount(leased)} with a lease, such as locks\n`);
+    else if (format.marksLeases)
+      call.err(
+        `${keyCount(leased)} with a lease, such as locks, will be skipped by an import (add --skip-leased to leave them out)\n`,
+      );
   });
