@@ -1,6 +1,7 @@
 // Tables with the columns `key` and `value` (RFC 4180), as spreadsheets save them.
+import { CsvError, parse } from "csv-parse/sync";
 import { unescaped } from "../../values/index.ts";
-import { type ImportFile, quoted } from "./import-file.ts";
+import { type ImportFile, lineFeedsIn, quoted } from "./import-file.ts";
 
 const knownColumns = ["key", "value", "version", "mod_revision"];
 /** A title may stand above the header. */
@@ -35,15 +36,18 @@ export function readCsv(file: ImportFile, isEscaped: boolean | undefined): "csv"
     file.refuse(1, "expected a header with the columns key and value, such as key,value");
   const [first, ...rows] = rowsOf(file, header);
   const columns = first!.cells.map(columnName);
-  for (const [at, name] of columns.entries()) {
-    if (name === "") continue;
-    if (!knownColumns.includes(name))
-      file.refuse(
-        header.line,
-        `unknown column ${quoted(first!.cells[at]!)}. Expected key and value`,
-      );
-    if (columns.indexOf(name) !== at) file.refuse(header.line, `the column ${name} appears twice`);
-  }
+  for (const name of knownColumns)
+    if (columns.indexOf(name) !== columns.lastIndexOf(name))
+      file.refuse(header.line, `the column ${name} appears twice`);
+  const further = first!.cells.filter(
+    (_, at) => columns[at] && !knownColumns.includes(columns[at]),
+  );
+  if (further.length > 0)
+    file.note(
+      header.line,
+      "reading",
+      `these columns are skipped: ${further.map(quoted).join(", ")}`,
+    );
   const isOurs = isEscaped ?? (columns.includes("mod_revision") || undefined);
   const escapedLines: number[] = [];
   for (const { line, cells } of rows) {
@@ -97,40 +101,56 @@ export function readCsv(file: ImportFile, isEscaped: boolean | undefined): "csv"
   return isOurs === true ? "csv" : "plain-csv";
 }
 
-function rowsOf(file: ImportFile, header: { line: number; separator: string }) {
-  const { text } = file;
-  const above = text.split("\n", header.line - 1);
+interface Row {
+  readonly line: number;
+  readonly cells: readonly string[];
+}
+
+const quoteAdvice =
+  'a cell has unbalanced quotes, or text outside them. Write "" for a quote inside a cell';
+
+function rowsOf(file: ImportFile, header: { line: number; separator: string }): Row[] {
+  const lines = file.text.split("\n", header.line);
+  const above = lines.slice(0, -1);
   if (above.some((line) => /[^\s,;|]/.test(line) && !/^sep=.$/.test(line)))
     file.note(1, "reading", "the lines above the header are skipped");
-  // In a file whose header has a space after the separator, such spaces belong to no cell.
-  const padding = text.split("\n", header.line).at(-1)!.includes(`${header.separator} `)
-    ? " *"
-    : "";
-  const stop = `[${header.separator}\\n]`;
-  const cell = new RegExp(
-    `(?: *"([^"]*(?:""[^"]*)*)" *|(?! *")${padding}([^${header.separator}\\n]*))(${stop}|$)`,
-    "y",
-  );
-  cell.lastIndex = above.reduce((sum, { length }) => sum + length + 1, 0);
-  const rows: { line: number; cells: string[] }[] = [];
-  for (let { line } = header; cell.lastIndex < text.length;) {
-    const row = { line, cells: [] as string[] };
-    for (let end = header.separator; end === header.separator;) {
-      const match =
-        cell.exec(text) ??
-        file.refuse(line, 'a cell has unbalanced quotes. Write "" for a quote inside a cell');
-      const [all, inQuotes, bare] = match;
-      end = match[3]!;
-      const written = inQuotes === undefined ? bare! : `"${inQuotes}"`;
-      if (all !== written + end) file.note(line, "reading", "spaces around cells are dropped");
-      // A line break inside quotes is a part of the value, so it stays as the file has it.
-      const value = inQuotes?.replaceAll("\n", () => file.lineEndings[line++ - 1]!);
-      if (value?.includes("\r\n") === true)
-        file.note(row.line, "reading", "CRLF inside a cell is stored as CRLF");
-      row.cells.push(value?.replaceAll('""', '"') ?? bare!);
-      if (end === "\n") line++;
-    }
-    rows.push(row);
+  const isPadded = lines.at(-1)!.includes(`${header.separator} `);
+  if (isPadded)
+    file.note(header.line, "reading", "spaces before cells are dropped, as in the header");
+  const rows: Row[] = [];
+  let { line } = header;
+  try {
+    parse(file.text.slice(above.reduce((sum, { length }) => sum + length + 1, 0)), {
+      delimiter: header.separator,
+      record_delimiter: "\n",
+      ltrim: isPadded,
+      relax_column_count: true,
+      // People write a quote in a cell that has none around it, as in 5" or {"a":1}.
+      relax_quotes: true,
+      raw: true,
+      on_record: (parsed: unknown) => {
+        const { record, raw } = parsed as { record: string[]; raw: string };
+        rows.push(rowOf(file, line, record, raw));
+        line += 1 + lineFeedsIn(record.join(""));
+        return null;
+      },
+    });
+  } catch (error) {
+    if (!(error instanceof CsvError)) throw error;
+    file.refuse(line, quoteAdvice);
   }
   return rows;
+}
+
+function rowOf(file: ImportFile, line: number, record: readonly string[], raw: string): Row {
+  // The library returns a cell whose quotes do not enclose it together with these quotes.
+  const isMisquoted = (cell: string): boolean =>
+    /^ *"/.test(cell) && !raw.includes(`"${cell.replaceAll('"', '""')}"`);
+  if (record.some(isMisquoted)) file.refuse(line, quoteAdvice);
+  // A line break inside quotes is a part of the value, so it stays as the file has it.
+  let ending = line - 1;
+  const cells = record.map((cell) => cell.replaceAll("\n", () => file.lineEndings[ending++]!));
+  if (cells.some((cell) => cell.includes("\r\n")))
+    file.note(line, "reading", "CRLF inside a cell is stored as CRLF");
+  return { line, cells };
 }

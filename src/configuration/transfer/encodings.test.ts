@@ -5,24 +5,6 @@ import { imported } from "./imported.fixture.ts";
 const name = "app.properties";
 const lineOf = (hex: string): Buffer => Buffer.concat([Buffer.from("a="), Buffer.from(hex, "hex")]);
 
-test("Western text in ISO 8859-1 is read without a flag", () => {
-  const texts = [
-    "Größe",
-    "Müller",
-    "configuração",
-    "café",
-    "määrä",
-    "¿Éxito?",
-    "«\xa0oui\xa0»",
-    "20 °C",
-    "à",
-    "þýðing",
-    "AÇÃO",
-  ];
-  for (const text of [...texts, texts.join(" ")])
-    assert.deepEqual(imported(Buffer.from(`a=${text}`, "latin1"), { name }).keys, { a: text });
-});
-
 const foreign = [
   ["gbk", "d6d0cec4", "中文"],
   ["gbk", "cac7", "是"],
@@ -33,6 +15,7 @@ const foreign = [
   ["euc-kr", "c7d1b1db", "한글"],
   ["windows-1251", "cde5f2", "Нет"],
   ["windows-1251", "cff0e8e2e5f2", "Привет"],
+  ["latin1", "4772f6df65", "Größe"],
   ["windows-1252", "352080", "5 €"],
 ] as const;
 
@@ -44,9 +27,10 @@ test("other encodings are refused without their name, and read with it", () => {
   }
 });
 
-test("a file that does not fit its named encoding is refused or noted", () => {
+test("a file that does not fit its named encoding is refused", () => {
   assert.throws(() => imported(lineOf("d620"), { name, encoding: "gbk" }), /not gbk text/);
   assert.throws(() => imported(lineOf("e9"), { name, encoding: "utf-8" }), /not utf-8 text/);
-  assert.match(imported("a=中文", { name, encoding: "gbk" }).notes, /looks like UTF-8/);
+  const third = Buffer.from("a=1\rb=2\r\nc=\xe9", "latin1");
+  assert.throws(() => imported(third, { name }), /properties:3: .*--encoding latin1/);
   assert.deepEqual(imported("\ufeffa=中文", { name, encoding: "gbk" }).keys, { a: "中文" });
 });

@@ -2,7 +2,7 @@ import { escapeForTerminal } from "../../base/index.ts";
 import { OperationError } from "../../connection/index.ts";
 import type { TypedText } from "../../settings/index.ts";
 import type { WantedKey } from "../history/index.ts";
-import { decodeFile, type EncodingOptions } from "./encodings.ts";
+import { decodeFile } from "./encodings.ts";
 import type { Note, NoteKind } from "./notes.ts";
 import type { OmissionReason, OmittedKey } from "./omitted-keys.ts";
 
@@ -21,7 +21,7 @@ export class ImportFile {
   readonly #prefix: Uint8Array;
   readonly #noted = new Set<string>();
 
-  constructor(bytes: Uint8Array, name: string, prefix: Uint8Array, encoding: EncodingOptions) {
+  constructor(bytes: Uint8Array, name: string, prefix: Uint8Array, encoding: string | undefined) {
     this.#name = escapeForTerminal(name);
     this.#prefix = prefix;
     // Files that were joined have a byte order mark in the middle.
@@ -77,13 +77,12 @@ export class ImportFile {
     return `${this.#name}:${line}`;
   }
 
-  #decode(bytes: Uint8Array, options: EncodingOptions): string {
-    const { text, note, fault } = decodeFile(bytes, options);
-    if (note !== undefined) this.note(1, "syntax", note);
-    if (fault === undefined) return text;
+  #decode(bytes: Uint8Array, encoding: string | undefined): string {
+    const decoded = decodeFile(bytes, encoding);
+    if ("text" in decoded) return decoded.text;
     return this.refuse(
-      text.slice(0, fault.at).split("\n").length,
-      `${fault.what}. Save the file as UTF-8 text, or specify its encoding, ` +
+      decoded.line,
+      `${decoded.problem}. Save the file as UTF-8 text, or specify its encoding, ` +
         "for example with --encoding gbk or --encoding latin1",
     );
   }

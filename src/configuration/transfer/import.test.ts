@@ -43,6 +43,7 @@ const samples = {
   CSV: "key,value\ndb/host,db.example.com\ndb/user,\n",
   "CSV with a title and semicolons":
     'Settings;;\n;;\n"Value";Key;\n"db.example.com";db/host;\n;;\n;db/user;\n',
+  "CSV with remarks": 'key,Remarks,value,\ndb/host,"ask, first",db.example.com\ndb/user,,\n',
   "CSV with spaces": "key, value\ndb/host, db.example.com\ndb/user, \n",
   "CSV with tabs": "sep=\t\nkey\tvalue\ndb/host\tdb.example.com\ndb/user\t\n",
 };
@@ -117,7 +118,7 @@ test("a wrong or ambiguous file is refused with its line and the expected form",
     ["app/color\ngreen\n", /^f:1: .* is not a key with a value/],
     ["A=1\nB 2\n", /^f:2: expected NAME=value/],
     ['A=1\nB="2\nC=3\n', /^f:2: the quotes of "B"/],
-    ["key,value,ttl\na,1,5", /^f:1: unknown column "ttl"/],
+    ['key,value\na,1\nb,"say "hi" now"', /^f:3: a cell has unbalanced quotes/],
     ["key,value\na,1,2", /^f:2: this row has 3 cells/],
     ['key,value\na,"1\nb,2', /^f:2: a cell has unbalanced quotes/],
     ["key,value\na,C:\\temp", /^f:2: .* may contain an escape/],
@@ -128,6 +129,7 @@ test("a wrong or ambiguous file is refused with its line and the expected form",
 test("where readers disagree, a note names the line", () => {
   const cases: [string, string, RegExp][] = [
     ['A=1\nb="C:\\temp"', "C:\temp", /^f:2: .* in "b" are decoded/],
+    ['key,value,Remarks\nb,5",why', '5"', /^f:1: these columns are skipped: "Remarks"/],
     ["b=x#y", "x#y", /^f:1: the # in "b" is stored/],
     ["key,value,version,mod_revision\nb,D:\\new,,", "D:\new", /^f:2: .* in 1 of the cells/],
     ['key,value\r\nb,"1\r\n2\n3"\r\n', "1\r\n2\n3", /^f:2: CRLF/],

@@ -1,4 +1,4 @@
-import { emptyBytes, equalBytes, latin1FromBytes } from "../../base/index.ts";
+import { emptyBytes, latin1FromBytes } from "../../base/index.ts";
 import { OperationError } from "../../connection/index.ts";
 import { defaultLimit, keyCount, keyList, type WantedKey } from "../history/index.ts";
 import { findHeader, readCsv } from "./csv.ts";
@@ -11,7 +11,7 @@ import { asWrittenAdvice, type ChoiceOptions, chooseSettings } from "./profiles.
 import { readProperties } from "./properties.ts";
 import { adviceForOtherFormat } from "./other-formats.ts";
 import { checkExpandedSize, checkFileSize } from "./size-limits.ts";
-import { hasFlatValues, isNestedTooDeeply, tomlTree } from "./toml.ts";
+import { tomlTree } from "./toml.ts";
 import type { Note } from "./notes.ts";
 import type { OmittedKey } from "./omitted-keys.ts";
 import { noteRenderLosses, noteSeparator } from "./render-warnings.ts";
@@ -73,72 +73,26 @@ export interface Imported {
 export function parseImport(bytes: Uint8Array, options: ImportOptions): Imported {
   checkFileSize(bytes.length);
   if (options.format !== undefined) return parseFile(bytes, options);
-  const guessed = tryParse(bytes, options);
-  const result = /\.toml$/i.test(options.name) ? preferToml(bytes, options, guessed) : guessed;
-  if (!(result instanceof OperationError)) return result;
-  const advice = adviceForOtherFormat(bytes, options.name);
-  throw advice === undefined
-    ? result
-    : new OperationError(
-        `${advice}. The file cannot be read in its current form: ${result.message}`,
-      );
-}
-
-function tryParse(bytes: Uint8Array, options: ImportOptions): Imported | OperationError {
   try {
-    return parseFile(bytes, options);
+    return parseFile(
+      bytes,
+      /\.toml$/i.test(options.name) ? { ...options, format: "toml" } : options,
+    );
   } catch (error) {
-    if (error instanceof OperationError) return error;
-    throw error;
+    if (!(error instanceof OperationError)) throw error;
+    const advice = adviceForOtherFormat(bytes, options.name);
+    if (advice === undefined) throw error;
+    throw new OperationError(
+      `${advice}. The file cannot be read in its current form: ${error.message}`,
+    );
   }
-}
-
-/**
- * Up to version 0.5, a .toml file without tables was read as a .env file. Where that gave the right values,
- * it must still give the same keys, such as `db.host`. Otherwise a repeated import would leave them stale.
- */
-function preferToml(
-  bytes: Uint8Array,
-  options: ImportOptions,
-  guessed: Imported | OperationError,
-): Imported | OperationError {
-  const toml = tryParse(bytes, { ...options, format: "toml" });
-  if (guessed instanceof OperationError) return toml;
-  const guessedWith = (note: Note): Imported => ({ ...guessed, notes: [note, ...guessed.notes] });
-  const values = guessed.keys.map(({ value }) => Buffer.from(value!).toString());
-  if (toml instanceof OperationError) {
-    if (values.some(isNestedTooDeeply)) return toml;
-    return guessedWith({
-      kind: "syntax",
-      text: `${toml.message}. It is read as ${guessed.format}`,
-    });
-  }
-  const differing = guessed.keys.find(({ key, value }, index) => {
-    const other = toml.keys[index];
-    return other === undefined || !equalBytes(key, other.key) || !equalBytes(value!, other.value!);
-  });
-  if (differing === undefined) return toml;
-  const { text } = new ImportFile(bytes, options.name, emptyBytes, {
-    ...options,
-    mayBeLatin1: false,
-  });
-  if (!hasFlatValues(text, values)) return toml;
-  const flat = guessedWith({
-    kind: "reading",
-    origin: differing.origin,
-    text:
-      "this TOML has no tables, so its names, lists and numbers are stored as written. " +
-      "To split names at dots and store lists as JSON, choose the format toml. " +
-      "Adding a table has the same effect, and the keys with the old names then remain until you delete them",
-  });
-  return { ...flat, notes: [...flat.notes, ...toml.notes.filter(({ kind }) => kind === "type")] };
 }
 
 function parseFile(bytes: Uint8Array, options: ImportOptions): Imported {
   const { name, encoding, prefix = emptyBytes, profiles = [] } = options;
   const isProperties =
     options.format === undefined ? /\.properties$/i.test(name) : options.format === "properties";
-  const file = new ImportFile(bytes, name, prefix, { encoding, mayBeLatin1: isProperties });
+  const file = new ImportFile(bytes, name, prefix, encoding);
   const isJson = options.format === undefined && /^[\s[]*\{\s*"/.test(file.text);
   const format = read(
     file,
@@ -163,8 +117,8 @@ function parseFile(bytes: Uint8Array, options: ImportOptions): Imported {
 }
 
 /**
- * Warns of keys that look like locks. CSV and the exports of earlier versions do not mark leases,
- * so only the name, `NAME/LEASE`, reveals a lock.
+ * Warns of keys that look like locks. A file need not mark leases, and then
+ * only the name, `NAME/LEASE`, reveals a lock.
  */
 function lockNotes({ keys }: ImportFile): Note[] {
   const locks = keys.filter(

@@ -24,8 +24,6 @@ test("properties are read by Java's rules", () => {
     assert.deepEqual(imported(text, { name }).keys, keys);
     assert.deepEqual(imported(text, { name: "-", format: "properties" }).keys, keys);
   }
-  for (const encoding of ["utf8", "latin1"] as const)
-    assert.deepEqual(imported(Buffer.from("a=café", encoding), { name }).keys, { a: "café" });
   assert.throws(() => imported("a=1\nb=C:\\users", { name }), /properties:2: \\u needs four/);
 });
 

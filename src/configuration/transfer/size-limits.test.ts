@@ -36,8 +36,7 @@ test("TOML that is nested too deeply is refused, and not read as a .env file", (
   }
 });
 
-test("flat TOML is still read if a string is too long for the TOML parser", () => {
-  const list = `["${"[".repeat(200)}"]`;
-  const { keys } = imported(`a = "${long}"\nb = ${list}`, { name: "a.toml" });
-  assert.deepEqual(keys, { a: long, b: list });
+test("a string that is too long for the TOML parser is refused", () => {
+  const text = `a = "${"x".repeat(1_000_000)}"`;
+  assert.throws(() => parseImport(Buffer.from(text), { name: "a.toml" }), /TOML is too large/);
 });

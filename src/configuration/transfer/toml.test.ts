@@ -38,20 +38,14 @@ name = "null"
   assert.deepEqual(toml(`\uFEFF${text.replaceAll("\n", "\r\n")}`).keys, expected);
 });
 
-test("a flat file keeps the keys and values that earlier versions imported correctly", () => {
-  const text = "db.host = 'h'\nports = [1, 2]\n";
-  assert.deepEqual(toml(text).keys, { "db.host": "h", ports: "[1, 2]" });
-  assert.match(toml(text).notes, /choose the format toml/);
-  assert.deepEqual(imported(text, { name: "-", format: "toml" }).keys, {
+test("a file without tables is TOML too", () => {
+  assert.deepEqual(toml("db.host = 'h'\nports = [1, 2]\nsize = 1_000").keys, {
     "db/host": "h",
     ports: "[1,2]",
+    size: "1000",
   });
-  assert.deepEqual(toml("a = word").keys, { a: "word" });
-  assert.match(toml("a = word").notes, /not valid TOML/);
-  assert.deepEqual(toml('a = "x\\ty"'), { keys: { a: "x\ty" }, notes: "" });
-});
-
-test("a flat file that earlier versions misread is read as TOML", () => {
+  assert.throws(() => toml("a = word"), /a.toml:1: this is not valid TOML/);
+  assert.deepEqual(imported("a = word", { name: "a.toml", format: "env" }).keys, { a: "word" });
   assert.deepEqual(toml('a = "\\u00e9"').keys, { a: "é" });
   assert.deepEqual(toml("a = 1#why").keys, { a: "1" });
   assert.deepEqual(toml("a = { b = 1 }").keys, { "a/b": "1" });
@@ -87,8 +81,4 @@ test("a nested name that contains the separator is reported", () => {
   });
   assert.match(imported("a:\n  b/c: 1", { name: "a.yaml" }).notes, /a different --separator/);
   assert.equal(imported('a/b:\n  "[/c]": 1', { name: "a.yaml" }).notes, "");
-});
-
-test("a flat file warns that a table would change its keys", () => {
-  assert.match(toml("db.port = 1").notes, /Adding a table.*old names/);
 });

@@ -75,29 +75,3 @@ function treeOf(file: ImportFile, node: OpenTable | AST.TOMLContentNode, depth: 
     return { kind: "scalar", line, text, style: "string" };
   return { kind: "scalar", line, text, style: "literal", type: "number" };
 }
-
-/** Says whether the reader of .env files got every value of this valid TOML right, as it is written. */
-export function hasFlatValues(text: string, values: readonly string[]): boolean {
-  const [{ body }] = parseTOML(text, { tomlVersion: "1.1" }).body;
-  return body.every((node, index) => {
-    if (node.type !== "TOMLKeyValue" || node.value.type === "TOMLInlineTable") return false;
-    const { value } = node;
-    const isString = value.type === "TOMLValue" && value.kind === "string";
-    return values[index] === (isString ? value.value : text.slice(...value.range));
-  });
-}
-
-/**
- * Says whether a value, as it is written, exceeds the limit for nesting. The parser's error cannot tell,
- * because a long string overflows its stack too, and such a file can be read as a .env file.
- */
-export function isNestedTooDeeply(value: string): boolean {
-  if (!/^[[{]/.test(value)) return false;
-  let depth = 0;
-  for (const [token] of value.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"?|'[^']*'?|[[\]{}]/g)) {
-    if (token === "[" || token === "{") depth++;
-    if (token === "]" || token === "}") depth--;
-    if (depth > depthMax) return true;
-  }
-  return false;
-}
