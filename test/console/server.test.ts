@@ -202,6 +202,13 @@ test("quorate serve offers the console, and etcd only with its flag", async () =
     ],
     loggedUrl,
   );
+  const statusAt = async (url: string): Promise<number> => {
+    const headers = { origin: "https://example.org" };
+    return (await fetch(`${url}/v3/kv/put`, { method: "POST", headers, body: '{"key":"YQ=="}' }))
+      .status;
+  };
+  assert.equal(await statusAt(client!), 403, "quorate serve refuses other origins");
+  assert.equal(await statusAt(`http://${asked.endpoint}`), 200, "etcd keeps etcd's default");
   for (const each of [
     served.url,
     await until("the console", async () => loggedUrl.exec(asked.log)?.[1]),

@@ -52,12 +52,14 @@ interface RunOptions {
   readonly terminal?: TerminalOutput | undefined;
   /** Serves the console even where no flag asks for it. */
   readonly offersConsole?: boolean;
+  /** Refuses requests from web pages, unless --cors is given. etcd allows every origin. */
+  readonly refusesOrigins?: boolean;
 }
 
 /** Runs `etcd` with these arguments until a signal stops it. */
 export async function runServer(
   argv: readonly string[],
-  { terminal, offersConsole = false }: RunOptions = {},
+  { terminal, offersConsole = false, refusesOrigins = false }: RunOptions = {},
 ): Promise<void> {
   setProcessTitle(argv);
   const stderr = nodeLog({ level: "info", format: "json", outputs: ["stderr"] });
@@ -92,6 +94,7 @@ export async function runServer(
   try {
     config = withDefaultHost(withFallbackDirectory(given, fallback, nodeDisk, log), log);
     config = withPasswordVariable(config);
+    if (refusesOrigins && !config.given.has("cors")) config = { ...config, cors: "none" };
     warn(config, log);
     logDirectory(config.dataDirectory, nodeDisk, log);
     const shutdown = endOnSignal(log);

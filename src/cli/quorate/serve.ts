@@ -14,6 +14,7 @@ export async function serve(argv: readonly string[]): Promise<void> {
   await runServer(argv, {
     terminal: process.stderr.isTTY ? terminalOutput() : undefined,
     offersConsole: true,
+    refusesOrigins: true,
   });
   tuneMemory();
 }

@@ -52,7 +52,8 @@ export interface Config extends FlagFields, ConsoleConfig, SecurityConfig, LogCo
   readonly isObserver?: boolean;
   /** The backup flags by their short names; undefined when none is set. */
   readonly backup: Readonly<Record<string, string>> | undefined;
-  readonly cors: readonly string[];
+  /** "none" is the default of `quorate serve`. No flag sets it. */
+  readonly cors: readonly string[] | "none";
   /** Values that are kept only to be logged. */
   readonly onlyLogged: {
     readonly gates: string;

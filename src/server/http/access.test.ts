@@ -55,3 +55,15 @@ test("only allowed origins get CORS headers, and a preflight is answered at once
 test("a client without a certificate has no common name, so the gateway admits it", () => {
   assert.ok(ask({ knowsByCertificate: () => true }, { host: "a" }).isAdmitted);
 });
+
+test("with no origin allowed, a page's request is refused, and a program's is not", () => {
+  const options = { corsOrigins: "none", ownHosts: ["db.example.com"] } as const;
+  const statusOf = (host: string, origin?: string): number =>
+    ask(options, origin === undefined ? { host } : { host, origin }, "POST").status;
+  for (const origin of ["https://example.org", "http://localhost:3000", "null"])
+    assert.equal(statusOf("localhost:2379", origin), 403, origin);
+  assert.equal(statusOf("rebound.example.org:2379", "http://rebound.example.org:2379"), 403);
+  assert.notEqual(statusOf("alias.example.org:2379"), 403);
+  for (const host of ["localhost:2379", "10.0.0.1:2379", "[::1]:2379", "db.example.com:2379"])
+    assert.notEqual(statusOf(host, `http://${host}`), 403, host);
+});

@@ -9,8 +9,10 @@ import {
 import { replyError } from "./reply.ts";
 
 export interface AccessOptions {
-  /** --cors: `*`, or the origins that are allowed. */
-  readonly corsOrigins: readonly string[];
+  /** --cors: `*`, or the origins that may read responses. With "none", no web page may even send a request. */
+  readonly corsOrigins: readonly string[] | "none";
+  /** The host names of the member's advertised URLs. */
+  readonly ownHosts?: readonly string[];
   /** --host-whitelist: `*`, or the host names that are ours. */
   readonly hostWhitelist: readonly string[];
   readonly log: Log;
@@ -34,14 +36,16 @@ interface Refusal {
  * them.
  */
 export class AccessController {
-  readonly #origins: ReadonlySet<string>;
+  readonly #origins: ReadonlySet<string> | "none";
+  readonly #ownHosts: ReadonlySet<string>;
   readonly #hosts: ReadonlySet<string>;
   readonly #log: Log;
   readonly #knowsByCertificate: () => boolean;
 
   constructor(options: AccessOptions) {
     const { corsOrigins, hostWhitelist, log, knowsByCertificate = () => false } = options;
-    this.#origins = new Set(corsOrigins);
+    this.#origins = corsOrigins === "none" ? "none" : new Set(corsOrigins);
+    this.#ownHosts = new Set(["localhost", ...(options.ownHosts ?? [])]);
     this.#hosts = new Set(hostWhitelist);
     this.#log = log;
     this.#knowsByCertificate = knowsByCertificate;
@@ -87,6 +91,10 @@ export class AccessController {
       const host = hostName(request.headers.host ?? "");
       return { status: 421, reason: "Misdirected Request", text: rebindingText(host), host };
     }
+    // A browser sends a simple POST without a preflight, so withholding the CORS headers is not enough.
+    if (this.#origins === "none" && this.#isFromPage(request)) {
+      return { status: 403, reason: "Forbidden", text: pageText };
+    }
     // The gateway ignores a certificate's common name. Such a caller must not be taken for anonymous.
     const isChecked = request.url?.startsWith("/v3/") === true && this.#knowsByCertificate();
     if (isChecked && (clientCommonName(request) ?? "") !== "") {
@@ -106,7 +114,18 @@ export class AccessController {
   #allowsOrigin({ headers }: Request): boolean {
     const { origin, host } = headers;
     if (origin === undefined || this.#allows("*") || this.#allows(origin)) return true;
-    return origin.replace(/^[^/]*\/\//, "") === host;
+    return authorityOf(origin) === host;
+  }
+
+  /**
+   * Some WebSocket libraries name the member itself as their origin. So does a page whose DNS name was
+   * rebound to the member, but that name is not one of the member's own.
+   */
+  #isFromPage({ socket, headers: { origin, host } }: Request): boolean {
+    if (origin === undefined) return false;
+    if (authorityOf(origin) !== host) return true;
+    const name = hostName(host);
+    return !("encrypted" in socket || isAddress(name) || this.#ownHosts.has(name));
   }
 
   #knowsHost({ socket, headers }: Request): boolean {
@@ -121,6 +140,7 @@ export class AccessController {
   }
 
   #allows(origin: string): boolean {
+    if (this.#origins === "none") return false;
     return this.#origins.size === 0 || this.#origins.has("*") || this.#origins.has(origin);
   }
 }
@@ -128,6 +148,13 @@ export class AccessController {
 /** etcd's text, for `curl` users to find. */
 const namedText =
   "CommonName of client sending a request against gateway will be ignored and not used as expected";
+
+const pageText = "request origin not allowed; to allow it, list it in --cors";
+
+/** Whether a host that a browser has sent is an IP address. It takes a name of only digits for one too. */
+const isAddress = (host: string): boolean => /^[\d.]+$|:/.test(host);
+
+const authorityOf = (origin: string): string => origin.replace(/^[^/]*\/\//, "");
 
 /** Without port; what cannot be split is taken as it is. */
 const hostName = (host: string): string => /^\[?([^\]]*?)\]?:\d+$/.exec(host)?.[1] ?? host;

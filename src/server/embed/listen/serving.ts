@@ -144,6 +144,7 @@ function makeHttp(
   return clientHttpOf({
     access: new AccessController({
       corsOrigins: config.cors,
+      ownHosts: config.advertiseClientUrls.map(({ host }) => host),
       hostWhitelist: config.hostWhitelist,
       log,
       knowsByCertificate: () => config.clientCertAuth && member.auth.isEnabled,
