@@ -28,10 +28,14 @@ const pauseTimeouts = 10;
  */
 const pauseFactorMax = 64;
 
-const revisionsOf = ({ revision, compactRevision }: HashAnswer): string =>
-  `at revision ${revision}, compacted at ${compactRevision}`;
+const haveSameRevisions = (a: HashAnswer, b: HashAnswer): boolean =>
+  a.revision === b.revision && a.compactRevision === b.compactRevision;
 
-const textOf = (answer: HashAnswer): string => `hash ${answer.hash} ${revisionsOf(answer)}`;
+const agree = (a: HashAnswer, b: HashAnswer): boolean =>
+  a.hash === b.hash && haveSameRevisions(a, b);
+
+const textOf = ({ hash, revision, compactRevision }: HashAnswer): string =>
+  `hash ${hash} at revision ${revision}, compacted at ${compactRevision}`;
 
 /**
  * Decides from the hashes whether this member is damaged. Any voter may become the source of a
@@ -41,14 +45,16 @@ const textOf = (answer: HashAnswer): string => `hash ${answer.hash} ${revisionsO
  * requests than its peers. It has "diverged", and a majority does not show who is right.
  */
 export function verdictOf(roster: Roster, own: HashAnswer, peers: readonly PeerHash[]): Verdict {
-  const texts = new Map(
-    peers.flatMap(({ id, answer }) => (answer instanceof Error ? [] : [[id, textOf(answer)]])),
+  if (peers.every(({ answer }) => !(answer instanceof Error) && agree(answer, own)))
+    return "all agree";
+  const voters = new Set(otherVoters(roster).map(({ id }) => id));
+  const votes = peers.flatMap(({ id, answer }) =>
+    voters.has(id) && !(answer instanceof Error) ? [answer] : [],
   );
-  if (peers.every(({ id }) => texts.get(id) === textOf(own))) return "all agree";
-  const votes = otherVoters(roster).flatMap(({ id }) => texts.get(id) ?? []);
-  const isUnanimous = votes.length >= quorumOf(roster) && new Set(votes).size === 1;
-  if (!isUnanimous || votes[0] === textOf(own)) return "unclear";
-  return votes[0]!.endsWith(revisionsOf(own)) ? "outvoted" : "diverged";
+  const [first] = votes;
+  if (first === undefined || votes.length < quorumOf(roster)) return "unclear";
+  if (agree(first, own) || !votes.every((vote) => agree(vote, first))) return "unclear";
+  return haveSameRevisions(first, own) ? "outvoted" : "diverged";
 }
 
 export interface AlarmCheckDeps {
@@ -91,7 +97,9 @@ export class AlarmCheck {
     const { alarms, clock, options } = this.#deps.member;
     if (this.#isComparing) return;
     if (!alarms.isRaised(AlarmType.CORRUPT)) {
-      [this.#verdict, this.#nextMs, this.#pauseFactor] = ["unclear", 0, 1];
+      this.#verdict = "unclear";
+      this.#nextMs = 0;
+      this.#pauseFactor = 1;
       return;
     }
     if (clock.nowMs() < this.#nextMs) return;
