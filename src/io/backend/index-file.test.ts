@@ -65,9 +65,8 @@ test("an abandoned checkpoint leaves the previous one in place", () => {
   assert.equal(file.load(), undefined);
 });
 
-test("an intact file that the database does not name is removed", () => {
+test("an intact file that the database does not name is ignored", () => {
   const disk = written(1);
   written(2);
   assert.equal(new IndexFile(disk, path, owner).load(), undefined);
-  assert.equal(disk.stat(path), undefined);
 });

@@ -30,13 +30,6 @@ export class IndexFile {
 
   /** Returns undefined if the file is missing, damaged or of another history. */
   load(): IndexCheckpoint | undefined {
-    const checkpoint = this.#read();
-    // After a rollback, version 0.3.0 would trust a file that is left here.
-    if (checkpoint === undefined) this.remove();
-    return checkpoint;
-  }
-
-  #read(): IndexCheckpoint | undefined {
     if (this.#disk.stat(this.#path) === undefined) return undefined;
     try {
       const file = this.#disk.open(this.#path, { readOnly: true });

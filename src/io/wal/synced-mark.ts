@@ -153,7 +153,7 @@ export class SyncedMark {
 const withSum = (text: string): string =>
   `${text} ${crc32c(0, Buffer.from(`${text} `, "latin1"), 0, text.length + 1).toString(16)}`;
 
-/** Version 0.3.0 reads and writes only the first three words. */
+/** The stored format has a checksum after the position, and another at the end. */
 const lineOf = ({ segment, offset, inode, wallMs, databaseTxid }: Mark): string =>
   withSum(`${withSum(`${segment} ${offset}`)} ${inode} ${wallMs} ${databaseTxid}`);
 

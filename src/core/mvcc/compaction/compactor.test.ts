@@ -165,9 +165,9 @@ test("after every deletion of a compaction, etcd counts the right versions and H
   fc.assert(fc.property(fc.array(round, { maxLength: 4 }), play), { numRuns: scaled(60) });
 });
 
-test("a compaction that release 0.7.0 left half done is finished with the right versions", () => {
+test("a stored compaction that was left half done is finished with the right versions", () => {
   const writes = ["ab", "A", "a", "AB", "a", "b", "a", "B", "a"];
-  // That release deleted the superseded puts first, and then the tombstones.
+  // Stored files exist in which the superseded puts were deleted first, and then the tombstones.
   const puts = [
     [2, 0],
     [2, 1],

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { wordSum } from "./page-sum.ts";
 
-test("the checksum equals the one that 0.5.0 stored, for any length and offset", () => {
+test("the checksum equals the one in stored files, for any length and offset", () => {
   const words = Uint32Array.from({ length: 20_000 }, (_, at) => Math.imul(at + 1, 0x9e3779b1));
   const recorded = [
     [0, 0, 0, 3385989307],

@@ -115,7 +115,7 @@ class MovePlanner {
     if (page.count === 0) return true;
     const isHigh = page.id >= cutoff && page.overflow === 0;
     if (!page.isLeaf) {
-      // Older releases wrote branches with one child, which bbolt cannot rebalance.
+      // Stored files may have branches with one child, which bbolt cannot rebalance.
       if (isHigh || page.count === 1) this.#touch.moveBranches(this.#bucket, page.key(0));
       return true;
     }

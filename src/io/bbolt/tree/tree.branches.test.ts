@@ -64,7 +64,7 @@ for (const keyBytes of [60, 200, 400]) {
   });
 }
 
-test("a defragmentation's plan removes the single children that an older release wrote", (t) => {
+test("a defragmentation's plan removes the single children of a stored file", (t) => {
   const disk = new ManualDisk();
   const database = Database.open({ disk, path, pageBytes });
   const keyOf = (number: number): Buffer => Buffer.from(`${number}`.padStart(17, "0"));

@@ -2,7 +2,7 @@
 //
 // Each record is valid by itself, so the file needs no sync. The spans end at the first record that
 // is damaged or does not continue the previous one. The anchors follow the spans, in records whose
-// first field is 0. Version 0.3.0 stops reading there.
+// first field is 0.
 import { crc32c } from "../../../base/index.ts";
 import { type Disk, type DiskFile, existsOn, type Synced } from "../../../io/host/index.ts";
 import { type Anchor, anchorsMax } from "./anchors.ts";
@@ -58,13 +58,7 @@ export class TimesFile {
     const start = position * recordBytes;
     const bytes = this.#encode([
       ...spans.map((one) => [one.firstRevision, one.lastRevision, one.earliestMs, one.latestMs]),
-      // Write anchors only after a span, because version 0.3.0 would read a leading anchor as a
-      // span.
-      ...(position + spans.length > 0 ? anchors : []).map(({ revision, sum }) => [
-        0,
-        revision,
-        sum,
-      ]),
+      ...anchors.map(({ revision, sum }) => [0, revision, sum]),
     ]);
     const end = start + bytes.length;
     try {
