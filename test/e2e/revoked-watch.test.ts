@@ -103,6 +103,8 @@ test("npm's etcd3 is told of the forbidden watch, and its other watch misses not
   assert.match(String((await failed)[0]), /permission denied/);
   await untilTrue("the other watch continues", () => values.length > 0);
   assert.deepEqual(values, ["later"]);
+  // A closed client would keep trying to resume it.
+  await open.cancel();
 });
 
 test("our client reports the forbidden watch, and resumes it once it is permitted again", async (t) => {
