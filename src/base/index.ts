@@ -86,3 +86,4 @@ export { readUint32BE, readUint64BE, writeUint32BE, writeUint64BE } from "./big-
 export { Budget, type Job, runToEnd, stepWhen, type Suspension } from "./job.ts";
 export { firstIndex } from "./binary-search.ts";
 export type { Observed } from "./observed.ts";
+export { dataShareGoal, halfwayRevision } from "./history-halving.ts";

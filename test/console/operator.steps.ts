@@ -29,7 +29,7 @@ async function space({ page, etcd, go, inspect }: StepContext): Promise<void> {
   await link(page.getByRole("row").nth(1), "large").waitFor();
   await inspect();
   await press(button(page, "Recover space"));
-  await sees(dialog(page), "forget history before");
+  await sees(dialog(page), "forget the oldest history, only while");
   await press(button(dialog(page), "Recover"));
   await confirm(page, "Close");
   assert.deepEqual(await etcd.maintenance.alarms(), []);

@@ -19,6 +19,9 @@ import { databaseOf, inspectDatabase } from "./directory.ts";
 import { lightWhenIdle, PutLoad } from "./put-load.ts";
 import { ServerProcess } from "./server-process.ts";
 import { steadyLeader, TestCluster } from "./test-cluster.ts";
+import { connect } from "../../src/client/index.ts";
+import { outputOf, refusalOf } from "../operations/quorate.ts";
+import { waitMsMax } from "../wait-limit.ts";
 import { untilTrue } from "../until.ts";
 
 const sizeMegabytes = 200;
@@ -99,9 +102,9 @@ test("a full disk refuses writes with NOSPACE, answers reads, and recovers when 
   }
 });
 
-/** Stores a megabyte through the JSON API. Returns false unless the write was acknowledged. */
-function putLarge({ endpoint }: ServerProcess, key: string): Promise<boolean> {
-  const body = JSON.stringify({ key: btoa(key), value: btoa("v".repeat(megabyte)) });
+/** Stores a value through the JSON API. Returns false unless the write was acknowledged. */
+function putBytes({ endpoint }: ServerProcess, key: string, bytes = megabyte): Promise<boolean> {
+  const body = JSON.stringify({ key: btoa(key), value: btoa("v".repeat(bytes)) });
   const signal = AbortSignal.timeout(3000);
   return fetch(`http://${endpoint}/v3/kv/put`, { method: "POST", body, signal }).then(
     ({ ok }) => ok,
@@ -116,7 +119,7 @@ function putLarge({ endpoint }: ServerProcess, key: string): Promise<boolean> {
 async function fillDuringWrites(server: ServerProcess, disk: string): Promise<string[]> {
   const keys: string[] = [];
   const write = async (key: string): Promise<void> => {
-    if (await putLarge(server, key)) keys.push(key);
+    if (await putBytes(server, key)) keys.push(key);
   };
   for (let at = 0; at < 25; at++) await write(`before/${at}`);
   await untilTrue("the log finds the disk full", async () => {
@@ -164,6 +167,37 @@ for (const [signal, freeMegabytes] of [
     }
   });
 }
+
+test("space recover gives up history for a full disk only if that can help", async (t) => {
+  const disk = await smallDisk(t);
+  if (disk === undefined) return;
+  try {
+    await using server = await ServerProcess.start({ kind: "quorate", parent: disk });
+    await using etcd = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
+    /** Leaves too little space for writes, but enough for the member's own records. */
+    const crowd = async (): Promise<string> => {
+      const ballast = fill(disk);
+      truncateSync(ballast, statSync(ballast).size - 10 * megabyte);
+      await untilTrue("a write is refused", async () => !(await putBytes(server, "small", 1)));
+      return ballast;
+    };
+    for (const value of ["1", "2", "3"]) await etcd.put("a", value);
+    const ballast = await crowd();
+    assert.match(await refusalOf(etcd, "space", "recover"), /Free disk space/);
+    rmSync(ballast);
+    await outputOf(etcd, "space", "recover");
+    assert.equal(await etcd.maintenance.oldestRevision(), 1);
+
+    for (let at = 0; at < 40; at++) assert.ok(await putBytes(server, "large"));
+    await crowd();
+    assert.match(await outputOf(etcd, "space", "recover"), /forgot history/);
+    const { revision } = await etcd.put("a", "4");
+    assert.ok((await etcd.maintenance.oldestRevision()) < revision - 10);
+  } finally {
+    await run("umount", ["-l", disk]);
+    rmSync(disk, { recursive: true, force: true });
+  }
+});
 
 test("a leader whose disk is full steps down, and the other members keep writing", async (t) => {
   const disk = await smallDisk(t);

@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { connect as connectHttp2 } from "node:http2";
 import { suite, test } from "node:test";
 import { connect, type Etcd } from "../../src/client/index.ts";
+import { totalSize } from "../../src/configuration/sizes/index.ts";
 import { planRecovery } from "../../src/operations/space/index.ts";
 import { kinds } from "../client/servers.ts";
 import { diskFor } from "../e2e/loop-disk.ts";
@@ -14,9 +15,11 @@ import { until } from "../until.ts";
 import { fill, outputOf, quorate, refusalOf, smallQuota } from "./quorate.ts";
 import { sampled } from "../scale.ts";
 
-/** Compaction, two followers, the hand-over, the old leader, the alarms. */
+/** Two followers, the hand-over, the old leader, the compaction, the alarms. */
 const allSteps = [0, 1, 2, 3, 4, 5];
-const killedSteps = sampled([2], allSteps);
+/** Under the small quota, free pages take so much of a full file of Go's etcd that its data fits. */
+const largerQuota = [`--quota-backend-bytes=${32 << 20}`, ...smallQuota.slice(1)];
+const killedSteps = sampled([4], allSteps);
 
 /** As an operator would, runs the command again if an election on a busy machine stopped it. */
 const recover = (etcd: Etcd): Promise<string> =>
@@ -30,7 +33,7 @@ async function assertRecovered(cluster: TestCluster, etcd: Etcd): Promise<void> 
   await etcd.put("after", "1", { idempotent: true });
   assert.equal((await etcd.get("big"))?.bytes.length, 200_000);
   for (const { endpoint } of cluster.members) {
-    assert.ok((await etcd.maintenance.status({ endpoint })).databaseBytes < 2 << 20);
+    assert.ok((await etcd.maintenance.status({ endpoint })).databaseBytes < 0.8 * (4 << 20));
   }
   await cluster.sameHash();
 }
@@ -43,7 +46,7 @@ async function strikeDuring(
 ): Promise<ServerProcess> {
   await using etcd = connect({ endpoints: cluster.endpoints, timeoutMs: waitMsMax });
   const step = await until("the earlier steps", async () => {
-    const steps = await planRecovery(etcd, { keep: 0, timeoutMs: waitMsMax });
+    const steps = await planRecovery(etcd, { totalSize, timeoutMs: waitMsMax });
     assert.equal(steps.length, allSteps.length);
     try {
       for (const earlier of steps.slice(0, at)) await earlier.run();
@@ -57,7 +60,7 @@ async function strikeDuring(
     cluster.members.find(({ name }) => step.what.includes(name)) ?? (await cluster.leader());
   const running = step.run().catch(() => {});
   // About as long as the step's health gate takes.
-  await planRecovery(etcd, { keep: 0, timeoutMs: waitMsMax }).catch(() => {});
+  await planRecovery(etcd, { totalSize, timeoutMs: waitMsMax }).catch(() => {});
   await strike(victim);
   etcd.close();
   await running;
@@ -73,7 +76,7 @@ void suite("space recover", { concurrency: 2 }, () => {
         await fill(etcd);
         assert.match(
           await outputOf(etcd, "space", "recover", "--dry-run"),
-          /^forget .*\n(?:defragment m.\n){2}hand .* from (m.) .*\ndefragment \1\ndisarm .*\n$/,
+          /^(?:defragment m.\n){2}hand .* from (m.) .*\ndefragment \1\nforget .*\ndisarm .*\n$/,
         );
         assert.match((await quorate(etcd, "doctor")).out, /^critical: m. is out of space/m);
         const victim = await strikeDuring(cluster, at, (member) => member.kill());
@@ -93,7 +96,9 @@ void suite("space recover", { concurrency: 2 }, () => {
       }
     });
   }
+});
 
+void suite("the history that space recover keeps", { concurrency: 2 }, () => {
   for (const kind of kinds) {
     test(`the alarm stays while live keys fill the quota (${kind})`, async () => {
       await using server = await ServerProcess.start({ kind, flags: smallQuota.slice(1) });
@@ -104,11 +109,45 @@ void suite("space recover", { concurrency: 2 }, () => {
       await fill(etcd);
       assert.match(await outputOf(etcd, "space"), /live\/keys\/ │ +6 │[^]*6 keys take 6.0 MB/);
       assert.match(await refusalOf(etcd, "space", "recover"), /still full: default/);
+      assert.equal(await etcd.maintenance.oldestRevision(), 1);
       await etcd.delete({ prefix: "live/" });
       const { steps } = JSON.parse(await outputOf(etcd, "space", "recover", "-w", "json")) as {
         steps: { what: string; status: string }[];
       };
       assert.deepEqual(steps.at(-1), { what: "disarm NOSPACE of default", status: "done" });
+      await etcd.put("a", "1");
+    });
+
+    test(`it discards only as much history as it must (${kind})`, async () => {
+      await using server = await ServerProcess.start({ kind, flags: largerQuota });
+      await using etcd = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
+      const oldest = (): Promise<number> => etcd.maintenance.oldestRevision();
+      for (const value of ["1", "2", "3"]) await etcd.put("a", value);
+      assert.doesNotMatch(await outputOf(etcd, "space", "recover"), /forget/);
+      assert.equal(await oldest(), 1);
+
+      await fill(etcd);
+      const { revision } = await etcd.maintenance.status();
+      const half = Math.ceil((1 + revision) / 2);
+      const printed = await outputOf(etcd, "space", "recover");
+      assert.ok(printed.includes(`forgot history before revision ${half}\n`), printed);
+      assert.equal(await oldest(), half);
+      await etcd.put("a", "4");
+      await outputOf(etcd, "space", "recover");
+      assert.equal(await oldest(), half);
+
+      await outputOf(etcd, "space", "recover", "--keep", "0");
+      assert.equal(await oldest(), revision + 1);
+    });
+
+    test(`some history stays if live keys take over 70 % of the quota (${kind})`, async () => {
+      await using server = await ServerProcess.start({ kind, flags: largerQuota });
+      await using etcd = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
+      for (let at = 0; at < 24; at++) await etcd.put(`live/${at}`, new Uint8Array(1_000_000));
+      await fill(etcd);
+      const { revision } = await etcd.maintenance.status();
+      await outputOf(etcd, "space", "recover");
+      assert.ok((await etcd.maintenance.oldestRevision()) < revision - 3);
       await etcd.put("a", "1");
     });
   }

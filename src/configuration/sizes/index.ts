@@ -1,3 +1,3 @@
 // configuration/sizes: measures how much of the database the keys and their versions occupy, by
 // prefix.
-export { type StoredSize, storedSizes } from "./stored-sizes.ts";
+export { type StoredSize, storedSizes, totalSize } from "./stored-sizes.ts";

@@ -42,6 +42,15 @@ export async function storedSizes(etcd: Etcd, grouping: Grouping): Promise<Store
   }
 }
 
+/** Returns the size of all stored versions, and of those that a compaction would keep. */
+export async function totalSize(etcd: Etcd): Promise<Pick<StoredSize, "bytes" | "liveBytes">> {
+  const sizes = await storedSizes(etcd, { prefix: "", separator: "/", depth: 0 });
+  return {
+    bytes: sizes.reduce((total, { bytes }) => total + bytes, 0),
+    liveBytes: sizes.reduce((total, { liveBytes }) => total + liveBytes, 0),
+  };
+}
+
 async function measure(etcd: Etcd, grouping: Grouping): Promise<StoredSize[]> {
   const sizes = new Map<string, StoredSize>();
   const addVersion = (key: Uint8Array, valueBytes: number) => {

@@ -256,10 +256,10 @@ const space: CommandSpec = {
   commands: [
     {
       use: "recover [options]",
-      short: "Compact, defragment one member after the other, and disarm NOSPACE",
+      short: "Defragment one member after the other, compact if needed, and disarm NOSPACE",
       flags: [
-        int64("keep", "how many revisions of history to keep"),
-        string("keep-since", "keep history from this revision or time on"),
+        int64("keep", "discard all but this many revisions of history, even without need"),
+        string("keep-since", "discard the history before this revision or time, even without need"),
         dryRun,
         json,
       ],

@@ -1,21 +1,29 @@
-// Orders the steps that recover space: compact, defragment the followers, transfer the leadership
-// and defragment the old leader, and disarm the alarms.
+// Orders the steps that recover space: defragment the followers, transfer the leadership and defragment
+// the old leader, give up history if that was not enough, and disarm the alarms. History that the user
+// does not want to keep is compacted first instead.
+import { dataShareGoal } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
 import { OperationError } from "../../connection/index.ts";
 import { nameOf } from "../members/index.ts";
-import { successorOf, Recovery } from "./recovery.ts";
+import { dataShareOf, HistoryTrim, type TotalSize } from "./history-trim.ts";
+import { leaderLast, successorOf, Recovery } from "./recovery.ts";
 
+/** Without `keep` and `keepSince`, only as much history is discarded as the cluster needs. */
 interface RecoveryOptions {
-  /** How many revisions of history to keep. */
-  readonly keep: number;
-  /** A revision to keep, with all later ones. */
+  readonly totalSize: TotalSize;
+  /** Discards all but this many revisions of history. */
+  readonly keep?: number | undefined;
+  /** Discards the history before this revision. */
   readonly keepSince?: number | undefined;
+  /** The revision of a preview. Later history is kept, and does not count towards `keep`. */
+  readonly at?: number | undefined;
   /** How long a member may take to respond. */
   readonly timeoutMs?: number | undefined;
 }
 
 interface RecoveryStep {
   readonly what: string;
+  readonly mayDiscardHistory?: true;
   /** Resolves with a line about its effect, if it has one. */
   run(): Promise<string | void>;
 }
@@ -26,7 +34,7 @@ interface RecoveryStep {
  */
 export async function planRecovery(
   etcd: Etcd,
-  { keep, keepSince = Infinity, timeoutMs = 3000 }: RecoveryOptions,
+  { totalSize, keep, keepSince, at = Infinity, timeoutMs = 3000 }: RecoveryOptions,
 ): Promise<RecoveryStep[]> {
   const recovery = new Recovery(etcd, timeoutMs);
   const members = await recovery.healthyMembers();
@@ -38,17 +46,26 @@ export async function planRecovery(
   }
   const steps: RecoveryStep[] = [];
   const add = (what: string, run: RecoveryStep["run"]): void => void steps.push({ what, run });
-  const newest = Math.max(...members.map(({ status }) => status.revision));
-  const revision = Math.min(newest - keep, keepSince);
-  if (revision > 1)
-    add(`forget history before revision ${revision}`, () => recovery.compact(revision));
+  const addForgetting: typeof add = (what, run) =>
+    void steps.push({ what, run, mayDiscardHistory: true });
+  const newest = Math.min(at, Math.max(...members.map(({ status }) => status.revision)));
+  const isChosen = keep !== undefined || keepSince !== undefined;
+  const revision = Math.min(newest - (keep ?? 0), keepSince ?? Infinity);
+  if (isChosen && revision > 1)
+    addForgetting(`forget history before revision ${revision}`, () => recovery.compact(revision));
   const successor = successorOf(members);
-  for (const { member, isLeader } of members.toSorted((a, b) => +a.isLeader - +b.isLeader)) {
+  for (const { member, isLeader } of leaderLast(members)) {
     if (isLeader && successor !== undefined) {
       const what = `hand the leadership from ${nameOf(member)} to ${nameOf(successor.member)}`;
       add(what, async () => void (await recovery.asFollower(member.id)));
     }
     add(`defragment ${nameOf(member)}`, () => recovery.defragment(member.id));
+  }
+  if (!isChosen && (alarms.length > 0 || dataShareOf(members) > dataShareGoal)) {
+    const need = `the data exceeds ${Math.round(100 * dataShareGoal)} % of the quota or the disk is full`;
+    addForgetting(`forget the oldest history, only while ${need}`, () =>
+      new HistoryTrim(etcd, recovery, totalSize, newest).run(),
+    );
   }
   const names = alarms.map(({ memberId }) => {
     const seen = members.find(({ member }) => member.id === memberId);

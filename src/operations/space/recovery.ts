@@ -1,20 +1,25 @@
 // What each step of a recovery does.
 import { humanSize } from "../../base/index.ts";
-import { type Etcd, isCompacted, type MemberStatus } from "../../client/index.ts";
+import { type Etcd, EtcdError, isCompacted, type MemberStatus } from "../../client/index.ts";
+import { errors } from "../../core/errors/index.ts";
 import { OperationError } from "../../connection/index.ts";
 import { nextPoll, pollMs, namesOf, type SeenMember, seenMembers } from "../members/index.ts";
 
-type HealthyMember = SeenMember & { readonly status: MemberStatus };
+export type HealthyMember = SeenMember & { readonly status: MemberStatus };
 
 /** A compaction counts as finished when no member's data has shrunk for this many polls. */
 const quietPolls = 5;
 /** The limit of one compaction or defragmentation. */
 const workMs = 30 * 60_000;
+const probeTtlSeconds = 60;
 /** A member must be below this share of its quota, or it would raise its alarm again at once. */
-const fullShare = 0.95;
+export const fullShare = 0.95;
 
 export const successorOf = (members: readonly SeenMember[]): SeenMember | undefined =>
   members.find(({ member, isLeader }) => !isLeader && !member.isLearner);
+
+export const leaderLast = <Seen extends SeenMember>(members: readonly Seen[]): Seen[] =>
+  members.toSorted((a, b) => +a.isLeader - +b.isLeader);
 
 function adviceFor(full: readonly HealthyMember[]): string {
   const dataFits = full.every(
@@ -22,7 +27,7 @@ function adviceFor(full: readonly HealthyMember[]): string {
   );
   if (dataFits)
     return "The data fits into the quota, but the file has not shrunk enough. Run this command again";
-  return "Delete keys (see quorate space), keep less history, or raise --quota-backend-bytes";
+  return "Delete keys (see quorate space), pass --keep 0 to discard all history, or raise --quota-backend-bytes";
 }
 
 export class Recovery {
@@ -61,13 +66,16 @@ export class Recovery {
     }
   }
 
-  async compact(revision: number): Promise<void> {
+  /** Compacts at each of the revisions in turn. */
+  async compact(...revisions: number[]): Promise<void> {
     await this.healthyMembers();
-    try {
-      await this.#etcd.compact(revision, { physical: true, timeoutMs: workMs });
-    } catch (error) {
-      // An earlier run got this far.
-      if (!isCompacted(error)) throw error;
+    for (const revision of revisions) {
+      try {
+        await this.#etcd.compact(revision, { physical: true, timeoutMs: workMs });
+      } catch (error) {
+        // An earlier run got this far.
+        if (!isCompacted(error)) throw error;
+      }
     }
     await this.#awaitCompactions();
   }
@@ -113,12 +121,36 @@ export class Recovery {
     return `${humanSize(before.databaseBytes)} → ${humanSize(after.databaseBytes)}`;
   }
 
-  async disarm(): Promise<void> {
-    const { maintenance } = this.#etcd;
-    const full = (await this.healthyMembers()).filter(
+  async defragmentAll(): Promise<void> {
+    for (const { member } of leaderLast(await this.healthyMembers()))
+      await this.defragment(member.id);
+  }
+
+  /** The members whose files are so close to the quota that they would raise the alarm again. */
+  async fullMembers(): Promise<HealthyMember[]> {
+    return (await this.healthyMembers()).filter(
       ({ status: { databaseBytes, databaseBytesMax } }) =>
         databaseBytesMax > 0 && databaseBytes >= databaseBytesMax * fullShare,
     );
+  }
+
+  /** Tries the smallest write that needs room and changes no key. A refusal raises NOSPACE. */
+  async acceptsWrites(): Promise<boolean> {
+    // A member measures its free disk space only a few times a second.
+    for (let poll = 0; poll < quietPolls; poll++) await nextPoll();
+    try {
+      const lease = await this.#etcd.lease({ ttlSeconds: probeTtlSeconds, keepAlive: false });
+      await lease.revoke();
+      return true;
+    } catch (error) {
+      if (error instanceof EtcdError && error.code === errors.noSpace().code) return false;
+      throw error;
+    }
+  }
+
+  async disarm(): Promise<void> {
+    const { maintenance } = this.#etcd;
+    const full = await this.fullMembers();
     if (full.length > 0)
       throw new OperationError(
         `these members are still full: ${namesOf(full)}. ${adviceFor(full)}`,

@@ -13,6 +13,14 @@ type Member = Answer<"cluster">["members"][number];
 /** Members of up to this size are compared without being asked. */
 const comparedBytesMax = 256 << 20;
 
+const keepField = {
+  name: "keep",
+  label: "Revisions of history to keep",
+  input: "number",
+  placeholder: "as many as fit",
+  isOptional: true,
+} as const;
+
 export function Cluster({ cluster }: { cluster: Loaded<Answer<"cluster">> }) {
   const { members = [], alarms = [], findings = [] } = cluster.data ?? {};
   return (
@@ -51,9 +59,9 @@ export function Cluster({ cluster }: { cluster: Loaded<Answer<"cluster">> }) {
           <Action
             action="recover"
             needsPreview
-            args={{ keep: "0" }}
+            args={{ keep: "" }}
             title="Recover space"
-            fields={[{ name: "keep", label: "Revisions of history to keep", input: "number" }]}
+            fields={[keepField]}
             class={alarms.length > 0 ? "primary" : ""}
             isDangerous
           />

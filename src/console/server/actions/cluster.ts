@@ -1,6 +1,7 @@
 // Changes to members and their space, and the snapshot.
 import * as v from "valibot";
 import { id64FromHex } from "../../../base/index.ts";
+import { totalSize } from "../../../configuration/sizes/index.ts";
 import { planRecovery } from "../../../operations/space/index.ts";
 import { type SeenMember, seenMembers } from "../../../operations/members/index.ts";
 import { arg, checked, type Parsed } from "../arguments.ts";
@@ -96,23 +97,22 @@ const disarm = checked(alarmShape, ({ etcd }, { id, alarm }): Plan => ({
   run: () => etcd.maintenance.disarm({ memberId: id64FromHex(id), alarm }),
 }));
 
-const recoverShape = v.object({ keep: arg.text, at: arg.optionalNumber });
+const recoverShape = v.object({ keep: v.optional(arg.text, ""), at: arg.optionalNumber });
 
 const recover = checked(recoverShape, async (context, args): Promise<Plan> => {
-  const { keep } = args;
-  if (!/^\d+$/.test(keep)) throw new Error("Enter how many revisions to keep: 0 or more.");
+  if (!/^\d*$/.test(args.keep)) throw new Error("Enter how many revisions to keep: 0 or more.");
+  const keep = args.keep === "" ? undefined : Number(args.keep);
   const at = args.at ?? (await context.etcd.maintenance.status()).revision;
-  const steps = await planRecovery(context.etcd, {
-    keep: Number(keep),
-    // The history that was written after the preview is kept too.
-    keepSince: at - Number(keep),
-    timeoutMs: context.access.commandTimeoutMs,
-  });
+  const timeoutMs = context.access.commandTimeoutMs;
+  const steps = await planRecovery(context.etcd, { totalSize, keep, at, timeoutMs });
+  const forgets = steps.some(({ mayDiscardHistory }) => mayDiscardHistory);
   return {
     at,
-    warnings: ["Changes in the compacted history can no longer be viewed or undone."],
+    warnings: forgets
+      ? ["Changes in the compacted history can no longer be viewed or undone."]
+      : [],
     steps: steps.map(({ what }) => what),
-    recipe: { quorate: ["space", "recover", `--keep=${keep}`] },
+    recipe: { quorate: ["space", "recover", ...(keep === undefined ? [] : [`--keep=${keep}`])] },
     async *run() {
       for (const step of steps)
         yield { stepResult: [step.what, await step.run()].filter(Boolean).join(": ") };

@@ -176,7 +176,7 @@ export async function clientFor(call: Call, settings: Settings): Promise<Client>
 const hints: ReadonlyMap<string, string> = new Map([
   [
     errors.noSpace().message,
-    "a member's database has reached its quota; `quorate space recover` compacts its history, " +
+    "a member's database has reached its quota; `quorate space recover` compacts as much history as needed, " +
       "defragments it, and allows writes again",
   ],
   [

@@ -5,7 +5,7 @@ import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { isJson, jsonLine, tableText, withConnection } from "../../printing/index.ts";
 import { withEtcd } from "../cluster.ts";
 import { nameOf, seenMembers } from "../../../operations/members/index.ts";
-import { type StoredSize, storedSizes } from "../../../configuration/sizes/index.ts";
+import { type StoredSize, storedSizes, totalSize } from "../../../configuration/sizes/index.ts";
 import { revisionOf } from "../moments.ts";
 
 const prefixesShown = 5;
@@ -53,7 +53,12 @@ export const space = (call: Call): Promise<number | void> =>
     call.out(
       `Free pages take up to ${humanSize(Math.max(0, ...free))}: defragmentation releases this disk space.\n`,
     );
-    call.err(withConnection(call, "to compact and then defragment, run `quorate space recover`\n"));
+    call.err(
+      withConnection(
+        call,
+        "to release the free pages, and history only if needed, run `quorate space recover`\n",
+      ),
+    );
   });
 
 export const top = (call: Call): Promise<number | void> =>
@@ -89,11 +94,11 @@ interface StepReport {
 
 export const recover = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd, { commandTimeoutMs: timeoutMs }) => {
-    const keep = call.flags.integer("keep");
-    if (keep < 0) throw new ExitError(128, "--keep must be at least 0");
+    const keep = call.flags.isChanged("keep") ? call.flags.integer("keep") : undefined;
+    if (keep !== undefined && keep < 0) throw new ExitError(128, "--keep must be at least 0");
     const keepSince = await revisionOf(call, etcd, "keep-since");
     const isText = !isJson(call);
-    const steps = await planRecovery(etcd, { keep, keepSince, timeoutMs });
+    const steps = await planRecovery(etcd, { totalSize, keep, keepSince, timeoutMs });
     const reports = steps.map(({ what }): StepReport => ({ what, status: "planned" }));
     let error: string | undefined;
     for (const [at, step] of steps.entries()) {

@@ -1,7 +1,7 @@
 // Implements --quorate-recover-space, which defragments a member automatically. While NOSPACE is
 // raised, it first compacts as much history as necessary, and space-watch.ts then disarms the
-// alarm. It halves the history repeatedly until there is room, because any fixed amount would be
-// too much for some databases and too little for others.
+// alarm.
+import { dataShareGoal, halfwayRevision } from "../../../base/index.ts";
 import {
   AlarmType,
   encodeCompactionRequest,
@@ -13,8 +13,6 @@ import { AutoDefrag } from "./auto-defrag.ts";
 
 /** The checks are frequent, because a busy cluster fills a small quota quickly. */
 const intervalMs = 100;
-/** History is compacted until the data takes at most this share of the quota. */
-const goalShare = 0.7;
 
 /** The newest `keepRevisions` revisions are never compacted. */
 export function recoverSpace(member: MemberState, keepRevisions: number): Cancel {
@@ -76,10 +74,11 @@ class SpaceRecovery {
   #endNoSpace(): void {
     const { backend, store, options, log } = this.#member;
     const quota = options.quotaBackendBytes;
-    const isFull = quota > 0 && backend.durable.measuredInUseBytes! > quota * goalShare;
+    const isFull = quota > 0 && backend.durable.measuredInUseBytes! > quota * dataShareGoal;
     const oldest = Math.max(1, store.compactedRevision);
     const limit = store.currentRevision - this.#keepRevisions;
-    if (isFull && limit > oldest) return this.#compact(Math.ceil((oldest + limit) / 2));
+    const halfway = halfwayRevision(oldest, limit);
+    if (isFull && halfway !== undefined) return this.#compact(halfway);
     if (this.#defrag.canFreeSpace) return this.#defrag.start();
     if (!isFull || this.#hasWarned) return;
     this.#hasWarned = true;
