@@ -102,13 +102,8 @@ export const securityFlags = {
   ),
   /** The cipher suites allowed for TLS 1.2, by Go's names. Those of TLS 1.3 cannot be chosen. */
   cipherSuites: part("cipher-suites", "strings", "", "TLS 1.2 suites, by Go's names."),
-  /** The origins whose web pages may read responses and open WebSockets. `*` allows all. */
-  cors: part(
-    "cors",
-    "strings",
-    "*",
-    "Origins allowed to call from a browser. For `quorate serve`, the default is none.",
-  ),
+  /** The origins whose web pages may read responses and open WebSockets. `*` allows all. Without this flag, `quorate serve` refuses all pages. */
+  cors: part("cors", "strings", "*", "Origins allowed to call from a browser."),
   /**
    * The host names accepted in HTTP requests without TLS. This guards against DNS rebinding. `*`
    * allows all.
