@@ -89,6 +89,9 @@ export const jsonValueOf = (typed: TypedText): string => readAs(typed.text, type
  */
 export function typeForSchema(typed: TypedText, allowed: readonly ValueType[]): ValueType {
   const own = typeOf(typed);
+  // Whoever enters null for a nullable text does not mean the word.
+  const isNullable = allowed.includes("null") && allowed.length < valueTypes.length;
+  if (isNullable && typed.type === undefined && typed.text === "null") return "null";
   // The text of a list or map is not the spelling of whoever declared it as one.
   if (allowed.includes(own) || typed.type === "array" || typed.type === "object") return own;
   return possibleTypesOf(typed.text).find((type) => allowed.includes(type)) ?? own;

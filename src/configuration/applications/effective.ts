@@ -1,6 +1,6 @@
 // The settings that a machine of one environment would get. The rules for names and overrides, and the
 // reasons for a refusal, are those of the renderer.
-import { OperationError } from "../../base/index.ts";
+import { latin1FromBytes, OperationError } from "../../base/index.ts";
 import {
   combineLayers,
   type Definition,
@@ -44,6 +44,8 @@ export interface EffectiveSettings {
   readonly environment: Environment;
   /** By name. A setting is left out if an unread prefix could override it. */
   readonly settings: ReadonlyMap<string, EffectiveSetting>;
+  /** The type of each marked key, by the key's Latin-1 text. It also has the overridden ones. */
+  readonly markedTypes: ReadonlyMap<string, ValueType>;
   readonly unread: readonly { readonly prefix: string; readonly why: WhyUnread }[];
   /** The prefix for secrets could not be read. The other values are true, because a name is never both. */
   readonly hasUnreadSecrets: boolean;
@@ -115,6 +117,9 @@ export function effectiveOf(
   return {
     environment,
     settings,
+    markedTypes: new Map(
+      layers.flat().flatMap(({ key, type }) => (type ? [[latin1FromBytes(key), type]] : [])),
+    ),
     hasUnreadSecrets: typeof contents[prefixes.length] === "string",
     unread: settingContents.flatMap((why, at) =>
       typeof why === "string" ? [{ prefix: prefixes[at]!, why }] : [],

@@ -1,8 +1,13 @@
 // Checks and formats the JSON or YAML that is being edited.
 import { isDeepStrictEqual } from "node:util";
-import { type Document, isCollection, isScalar, parseAllDocuments, visit } from "yaml";
+import { type Document, isCollection, parseAllDocuments, visit } from "yaml";
 import { errorText } from "../../base/index.ts";
-import { entryReadAsText, indentJson, isEntryReadAsText } from "../../values/index.ts";
+import {
+  entryReadAsText,
+  indentJson,
+  isEntryReadAsText,
+  repeatedKeysOf,
+} from "../../values/index.ts";
 
 export const syntaxes = ["Text", "JSON", "YAML"] as const;
 export type Syntax = (typeof syntaxes)[number];
@@ -48,25 +53,6 @@ function yamlProblem(documents: readonly Document[]): SyntaxProblem | undefined 
   if (first !== undefined) return { message: first.message, offset: first.pos[0] };
   const [offset] = documents.flatMap(repeatedKeysOf);
   return offset === undefined ? undefined : { message: "Map keys must be unique", offset };
-}
-
-/**
- * Returns the offsets of repeated keys. The parser's own check is not used, because it takes
- * quadratic time.
- */
-function repeatedKeysOf(document: Document): number[] {
-  const offsets: number[] = [];
-  visit(document, {
-    Map: (_key, { items }) => {
-      const seen = new Set<unknown>();
-      for (const { key } of items) {
-        if (!isScalar(key)) continue;
-        if (seen.has(key.value)) offsets.push(key.range?.[0] ?? 0);
-        seen.add(key.value);
-      }
-    },
-  });
-  return offsets;
 }
 
 /** This is valid YAML, but hardly ever what its author meant. */

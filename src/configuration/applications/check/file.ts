@@ -1,26 +1,34 @@
 // Checks a key that holds a whole JSON or YAML file.
-import { parseAllDocuments } from "yaml";
+import { LineCounter, parseAllDocuments } from "yaml";
+import { repeatedKeysOf } from "../../../values/index.ts";
 import { formatOfFile } from "../../render/index.ts";
 import { type Definition, jsonOf, withoutByteOrderMark } from "../../../settings/index.ts";
 import type { Schema } from "../schema/parse.ts";
 import { isDeclared, memberOf, rootRulesOf } from "../schema/rules.ts";
-import { fits, misfitOf } from "./fit.ts";
-import { failed, notChecked, passed, type Verdict } from "./verdict.ts";
+import { judgeValue } from "./fit.ts";
+import { failed, notChecked, type Verdict } from "./verdict.ts";
 
 type Content = { readonly content: unknown } | Verdict;
 
 function jsonContentOf(text: string): Content {
   const content = jsonOf(withoutByteOrderMark(text));
-  return content === undefined ? failed("is not valid JSON") : { content };
+  if (content !== undefined) return { content };
+  // A template may have a placeholder in the place of a number.
+  const filled = jsonOf(withoutByteOrderMark(text).replaceAll(/\$\{[^${}"]*\}/g, "0"));
+  if (filled === undefined) return failed("is not valid JSON");
+  return notChecked("it has ${…} outside a text");
 }
 
 /** The parser's messages are dropped, because they quote the file. */
 function yamlContentOf(text: string): Content {
-  const documents = parseAllDocuments(text, { merge: true, logLevel: "silent" });
+  const lineCounter = new LineCounter();
+  const options = { merge: true, logLevel: "silent", uniqueKeys: false, lineCounter } as const;
+  const documents = parseAllDocuments(text, options);
   const [error] = documents.flatMap(({ errors }) => errors);
   if (error?.code === "RESOURCE_EXHAUSTION") return notChecked("the file is nested too deeply");
-  if (error !== undefined)
-    return failed(`is not valid YAML in line ${error.linePos?.[0].line ?? 1}`);
+  const offset = error?.pos[0] ?? documents.flatMap(repeatedKeysOf)[0];
+  if (offset !== undefined)
+    return failed(`is not valid YAML in line ${lineCounter.linePos(offset).line}`);
   if (documents.length > 1) return notChecked("the file has several documents");
   try {
     return { content: (documents[0]?.toJS() as unknown) ?? {} };
@@ -48,6 +56,5 @@ export function checkFile(
   const root = rootRulesOf(schema);
   const rules = isDeclared(root, keyName) ? memberOf(root, keyName) : root;
   if (typeof rules === "string") return notChecked("the schema has no rule for this file");
-  if (fits(parsed.content, rules)) return passed;
-  return failed(misfitOf(parsed.content, rules, { isSecret: false, isFile: true }));
+  return judgeValue(parsed.content, rules, { isSecret: false, isFile: true });
 }

@@ -13,6 +13,8 @@ import {
   type Rules,
   type Step,
 } from "../schema/rules.ts";
+import { allowedTypesOf, typeOfValue } from "../schema/types.ts";
+import { failed, notChecked, passed, type Verdict } from "./verdict.ts";
 
 const problemsMax = 5;
 
@@ -78,6 +80,18 @@ function* childrenOf(
   }
 }
 
+/** Returns true if the value, or a text inside it, contains `${…}`, which the program replaces. */
+function hasPlaceholder(value: unknown): boolean {
+  if (typeof value === "object" && value !== null) return Object.values(value).some(hasPlaceholder);
+  const start = typeof value === "string" ? value.indexOf("${") : -1;
+  return start >= 0 && (value as string).includes("}", start);
+}
+
+/** Returns true if a placeholder may be the reason why the value does not fit. */
+const isExcused = (value: unknown, rules: Rules): boolean =>
+  hasPlaceholder(value) &&
+  (typeof value === "string" || allowedTypesOf(rules).includes(typeOfValue(value)));
+
 /** Yields what is wrong with the items or members of a value that does not fit. */
 function* innerProblems(
   value: unknown,
@@ -97,6 +111,7 @@ function* innerProblems(
       yield `${child.label} is not allowed${hint}`;
     } else if (step !== "undecided" && !fits(child.value, step)) {
       const inner = firstProblems(innerProblems(child.value, step, child.label, disclosure));
+      if (inner.length === 0 && isExcused(child.value, step)) continue;
       const isSecret = disclosure.isSecret || keywordIn(step, "writeOnly") === true;
       yield* inner.length > 0 ? inner : [`${child.label} ${demandOf(step, { isSecret })}`];
     }
@@ -113,12 +128,16 @@ function firstProblems(problems: Iterable<string>): string[] {
 }
 
 /**
- * Words what is wrong with a value that does not fit.
+ * Judges a value as a program gets it. A placeholder excuses only the text that contains it.
  *
  * @throws UnusableRulesError
  */
-export function misfitOf(value: unknown, rules: Rules, disclosure: Disclosure): string {
+export function judgeValue(value: unknown, rules: Rules, disclosure: Disclosure): Verdict {
+  const isWhole = typeof value === "string";
+  const unchecked = notChecked(isWhole ? "its value contains ${…}" : "a value in it contains ${…}");
+  if (isWhole && hasPlaceholder(value)) return unchecked;
+  if (fits(value, rules)) return hasPlaceholder(value) ? unchecked : passed;
   const problems = firstProblems(innerProblems(value, rules, "", disclosure));
-  if (problems.length === 0) return demandOf(rules, disclosure);
-  return `does not fit the schema: ${problems.join("; ")}`;
+  if (problems.length > 0) return failed(`does not fit the schema: ${problems.join("; ")}`);
+  return isExcused(value, rules) ? unchecked : failed(demandOf(rules, disclosure));
 }

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { definitionOf } from "../applications.fixture.ts";
-import type { Definition } from "../../../settings/index.ts";
+import { type Definition, valueTypes } from "../../../settings/index.ts";
 import { fromPydantic, fromZod, fromZodDraft7, schemaOf } from "../schema/schemas.fixture.ts";
 import { checkSetting } from "./setting.ts";
 
-/** A key without its prefix, a value, and "passed", the reason of a failure, or "?" and another reason. */
+/** A key without its prefix and with `~TYPE` for a mark, a value, and "passed", the reason of a failure, or "?" and another reason. */
 type Case = readonly [string, string, string];
 
 function assertVerdicts(document: object, cases: Case[], fields: Partial<Definition> = {}): void {
@@ -13,7 +13,9 @@ function assertVerdicts(document: object, cases: Case[], fields: Partial<Definit
   const definition = definitionOf(fields);
   const actual = cases.map(([keyName, text]): Case => {
     const isFile = definition.files.includes(keyName);
-    const setting = { keyName, path: keyName.split("/"), value: Buffer.from(text), isFile };
+    const [name = "", mark] = keyName.split("~");
+    const type = valueTypes.find((each) => each === mark);
+    const setting = { keyName, path: name.split("/"), value: Buffer.from(text), type, isFile };
     const verdict = checkSetting(schema, definition, { ...setting, excuse: undefined });
     if (verdict.outcome === "passed") return [keyName, text, "passed"];
     return [keyName, text, `${verdict.outcome === "failed" ? "" : "? "}${verdict.reason}`];
@@ -23,18 +25,24 @@ function assertVerdicts(document: object, cases: Case[], fields: Partial<Definit
 
 const noRule = "? the schema has no rule for it";
 
-test("a value passes if its text or its JSON reading fits Zod's export", () => {
+test("a value passes if it fits Zod's export with the type that it arrives with", () => {
   for (const document of [fromZod, fromZodDraft7])
     assertVerdicts(document, [
       ["db/pool", "20", "passed"],
       ["db/pool", "ten", "must be an integer from 1 to 100"],
       ["db/pool", "101", "must be an integer from 1 to 100"],
       ["db/pool", "${POOL}", "? its value contains ${…}"],
-      ["db/login", "12345678", "passed"],
+      ["db/login", "12345678", "is a number, but must be a text of at least 8 characters"],
+      ["db/login~string", "12345678", "passed"],
+      ["db/pool~string", "20", "is text, but must be an integer from 1 to 100"],
+      ["version", '["v3.4"]', "is a list, but must be a text"],
+      ["debug~boolean", "True", "passed"],
+      ["callback~null", "", "passed"],
+      ["callback", "null", "is text, but must be a text in the format uri, or null"],
       ["db/login", "hunter2", "must be a text of at least 8 characters"],
       ["db", "{}", "passed"],
       ["version", "1.10", "passed"],
-      ["debug", "True", "must be true or false"],
+      ["debug", "True", "is text, but must be true or false"],
       ["level", "warn", 'must be one of "debug", "info"'],
       ["callback", "https://example.com/a", "passed"],
       ["callback", "no url", "must be a text in the format uri, or null"],
@@ -89,6 +97,8 @@ test("for variables and properties, the schema's names are mapped as render maps
     ["db/pool-size", "0", "must be an integer from 1 to 100"],
     ["LIMITS_BIG_CORP", "x", "must be an integer"],
     ["DB_OTHER", "1", noRule],
+    ["DB_POOL_SIZE~string", "5", "passed"],
+    ["REPLICA_URL", "123", "passed"],
     ["DB__POOL_SIZE", "5", "passed"],
     ["DB__POOL_SIZE", "ten", "must be an integer from 1 to 100"],
     ["DB_POOL__SIZE", "5", noRule],
@@ -147,5 +157,71 @@ test("a rule that cannot be applied leaves only its own setting unchecked", () =
     ["choice/a", "x", noRule],
     ["patterns/x1", "1", noRule],
     ["tree/child/child/size", "x", "must be an integer"],
+  ]);
+});
+
+test("a placeholder excuses only the value that contains it", () => {
+  const db = "db: {host: a, login: abcdefgh}\n";
+  const unchecked = "? a value in it contains ${…}";
+  const cases: Case[] = [
+    ["a.yaml", `# \${HOME}\n${db}`, "passed"],
+    [
+      "a.yaml",
+      `# \${HOME}\n${db}debug: many`,
+      "does not fit the schema: debug must be true or false",
+    ],
+    ["a.yaml", `${db}debug: \${DEBUG}`, unchecked],
+    [
+      "a.yaml",
+      `${db}debug: \${DEBUG}\nversion: 2`,
+      "does not fit the schema: version must be a text",
+    ],
+    ["a.yaml", "db:\n  host: a\n    login: b\nurl: ${URL}", "is not valid YAML in line 2"],
+    ["a.json", '{"debug": ${DEBUG}}', "? it has ${…} outside a text"],
+    ["a.json", '{"debug": "${DEBUG}"', "is not valid JSON"],
+    ["servers", '[{"port":"${PORT}"}]', unchecked],
+    ["servers", '[{"port":"${PORT}"},{}]', "does not fit the schema: [1].port is missing"],
+    ["debug", '["${DEBUG}"]', "must be true or false"],
+  ];
+  assertVerdicts(fromZod, cases, { files: ["a.yaml", "a.json"] });
+});
+
+test("a file with one large map is checked in linear time", () => {
+  const file = Array.from({ length: 40_000 }, (_, at) => `name${at}: ${at}\n`).join("");
+  const document = { additionalProperties: { type: "integer" } };
+  assertVerdicts(document, [["a.yaml", file, "passed"]], { files: ["a.yaml"] });
+});
+
+test("formats, constants, references and patterns mean what they mean to other validators", () => {
+  const inner = {
+    $id: "https://example.com/inner",
+    properties: { size: { $ref: "#/definitions/size" }, other: { $ref: "#/definitions/other" } },
+    definitions: { size: { type: "string" } },
+  };
+  const properties = {
+    url: { type: "string", format: "url" },
+    mode: { oneOf: [{ const: "a" }, { const: "b" }] },
+    size: { $ref: "#/definitions/size" },
+    inner,
+    name: { pattern: String.raw`^[\w-.]+\:?$` },
+    python: { pattern: String.raw`\Aa\Z` },
+    filter: { type: "string", format: "regex" },
+  };
+  const definitions = { size: { type: "integer" }, other: { type: "integer" } };
+  const dialects = "? JavaScript and Python read the schema's pattern differently";
+  assertVerdicts({ $schema: "http://json-schema.org/draft-04/schema#", properties, definitions }, [
+    ["url", "http://billing:8080/hook", "passed"],
+    ["url", "https://payments-gateway-internal-production-eu-west-1:8443/", "passed"],
+    ["mode", "a", "passed"],
+    ["mode", "c", 'must be one of "a", "b"'],
+    ["size", "large", "must be an integer"],
+    ["inner/size", "large", "passed"],
+    ["inner/other", "large", "must be an integer"],
+    ["name", "a-b.c:", "passed"],
+    ["name", "bad value!", "does not fit the schema"],
+    ["name", "München", dialects],
+    ["python", "a", "? the schema has a pattern that JavaScript cannot read"],
+    ["filter", "^a+$", "passed"],
+    ["filter", "(?P<name>a)", dialects],
   ]);
 });

@@ -1,7 +1,18 @@
 // Checks one setting against its application's schema.
 import { unreachable } from "../../../base/index.ts";
+import {
+  type Definition,
+  jsonValueOf,
+  possibleTypesOf,
+  readAs,
+  type TypedBytes,
+  type TypedText,
+  typeForSchema,
+  typeNames,
+  typeOf,
+  type ValueType,
+} from "../../../settings/index.ts";
 import { textOf } from "../../../values/index.ts";
-import { type Definition, jsonOf } from "../../../settings/index.ts";
 import { shown } from "../schema/expectation.ts";
 import { isSecretPlace } from "../schema/help.ts";
 import { isFlat, locate, type Location, type Place } from "../schema/locate.ts";
@@ -9,15 +20,15 @@ import { nearestPath } from "../schema/nearest-name.ts";
 import type { Schema } from "../schema/parse.ts";
 import type { Subschema } from "../schema/references.ts";
 import { demandsSomething, hasType, rulesOf } from "../schema/rules.ts";
+import { allowedTypesOf } from "../schema/types.ts";
 import { checkFile } from "./file.ts";
-import { demandOf, fits, misfitOf, UnusableRulesError } from "./fit.ts";
+import { demandOf, fits, judgeValue, UnusableRulesError } from "./fit.ts";
 import { failed, notChecked, passed, type Verdict } from "./verdict.ts";
 
-export interface CheckedSetting {
+export interface CheckedSetting extends TypedBytes {
   readonly keyName: string;
   /** The path after the prefixes are combined. */
   readonly path: readonly string[];
-  readonly value: Uint8Array;
   readonly isFile: boolean;
   /** Why a name that the schema forbids may still be right, if there is a reason. */
   readonly excuse: string | undefined;
@@ -27,11 +38,6 @@ export interface CheckedSetting {
 
 const unknownName = "is not a known setting";
 const noRule = notChecked("the schema has no rule for it");
-
-function hasPlaceholder(text: string): boolean {
-  const start = text.indexOf("${");
-  return start >= 0 && text.includes("}", start);
-}
 
 /** A map may restrict the names of its entries. A variable's name has lost its case, so it cannot be checked. */
 function whyInvalidEntry({ path, parent }: Place): string | undefined {
@@ -43,16 +49,38 @@ function whyInvalidEntry({ path, parent }: Place): string | undefined {
   return `has the name "${shown(name)}", which ${demandOf(rules, { isSecret: false })}`;
 }
 
-function checkValue(place: Place, text: string): Verdict {
+function judgeAs(type: ValueType, text: string, place: Place): Verdict {
+  const value: unknown = JSON.parse(readAs(text, type)!);
+  return judgeValue(value, place.rules, { isSecret: isSecretPlace(place), isFile: false });
+}
+
+/** A variable or property is text, which its program converts to the schema's type. */
+function checkText(place: Place, text: string): Verdict {
+  const allowed = allowedTypesOf(place.rules);
+  const types = possibleTypesOf(text).filter((type) => allowed.includes(type));
+  const verdicts = types.map((type) => judgeAs(type, text, place));
+  const best = verdicts.find(({ outcome }) => outcome !== "failed");
+  return best ?? verdicts[0] ?? judgeAs("string", text, place);
+}
+
+/** Judges only the value that `render` writes and the client starts from. */
+function checkTyped(place: Place, typed: TypedText): Verdict {
+  const { text } = typed;
+  const type = typeOf(typed);
+  const verdict = judgeAs(type, text, place);
+  if (verdict.outcome !== "failed") return verdict;
+  const fittingType = typeForSchema({ text }, allowedTypesOf(place.rules));
+  if (fittingType === type || judgeAs(fittingType, text, place).outcome !== "passed")
+    return verdict;
+  return { ...verdict, reason: `is ${typeNames[type]}, but ${verdict.reason}`, fittingType };
+}
+
+function checkValue(place: Place, typed: TypedText, definition: Definition): Verdict {
   const { rules } = place;
   if (!demandsSomething(rules)) return noRule;
-  if (hasPlaceholder(text)) return notChecked("its value contains ${…}");
-  // A later prefix may fill an empty map. What then remains missing is reported separately.
-  if (text === "{}" && hasType(rules, "object")) return passed;
-  // Types come from spelling, so the program may take "80" as a text or as a number.
-  const json = jsonOf(text);
-  if (fits(text, rules) || (json !== undefined && fits(json, rules))) return passed;
-  return failed(misfitOf(json ?? text, rules, { isSecret: isSecretPlace(place), isFile: false }));
+  // Other keys may fill an empty map. What then remains missing is reported separately.
+  if (jsonValueOf(typed) === "{}" && hasType(rules, "object")) return passed;
+  return isFlat(definition) ? checkText(place, typed.text) : checkTyped(place, typed);
 }
 
 function unknownNameText(
@@ -68,7 +96,6 @@ function verdictOf(schema: Schema, definition: Definition, setting: CheckedSetti
   const { keyName, excuse } = setting;
   const text = textOf(setting.value);
   if (text === undefined) return notChecked("its value is not UTF-8 text");
-  if (setting.isFile && hasPlaceholder(text)) return notChecked("its value contains ${…}");
   if (setting.isFile) return checkFile(schema, definition, { keyName, text });
   const location = locate(schema, definition, setting.path);
   switch (location.kind) {
@@ -85,7 +112,8 @@ function verdictOf(schema: Schema, definition: Definition, setting: CheckedSetti
     }
     case "found": {
       const invalid = isFlat(definition) ? undefined : whyInvalidEntry(location.place);
-      if (invalid === undefined) return checkValue(location.place, text);
+      if (invalid === undefined)
+        return checkValue(location.place, { text, type: setting.type }, definition);
       if (excuse === undefined) return failed(invalid);
       return notChecked(`the schema does not know it, and ${excuse}`);
     }
@@ -101,7 +129,13 @@ export function checkSetting(
   setting: CheckedSetting,
 ): Verdict {
   try {
-    return verdictOf(schema, definition, setting);
+    const verdict = verdictOf(schema, definition, setting);
+    const other = verdict.outcome === "failed" ? schema.inOtherDialect : undefined;
+    if (other === undefined) return verdict;
+    const { outcome } = verdictOf(other, definition, { ...setting, skipsSuggestion: true });
+    return outcome === "passed"
+      ? notChecked("JavaScript and Python read the schema's pattern differently")
+      : verdict;
   } catch (error) {
     if (error instanceof UnusableRulesError) return notChecked(error.message);
     if (error instanceof RangeError) return notChecked("the value is nested too deeply");

@@ -1,7 +1,16 @@
 // Chooses the settings that a set of changes needs to have checked in one environment.
-import { equalBytes } from "../../../base/index.ts";
-import { pathOf } from "../../../settings/index.ts";
+import { equalBytes, latin1FromBytes } from "../../../base/index.ts";
+import {
+  isPlaceholder,
+  isSameValue,
+  markedTypeOf,
+  marksIn,
+  pathOf,
+  treeOf,
+  type TypedBytes,
+} from "../../../settings/index.ts";
 import type { ChangedEnvironment, Transition } from "../changed-environments.ts";
+import type { EffectiveSettings } from "../effective.ts";
 import type { KnownApplications } from "../list.ts";
 import { fileRuleOf } from "../naming.ts";
 import { readersOf } from "../readers.ts";
@@ -26,11 +35,12 @@ export const writtenSettings = ({ changes }: ChangedEnvironment): Candidate[] =>
     setting && wanted ? [{ key, prefix, ...setting, value: wanted.value }] : [],
   );
 
-/** Returns the stored values that begin to apply, because their override is deleted. */
+/** Returns the stored values that begin to apply, because their override is deleted or their mark changes. */
 const uncoveredSettings = ({ before, after }: Transition): Candidate[] =>
-  [...after.settings.values()].filter(({ name, key, modRevision }) => {
-    const earlier = before.settings.get(name);
-    return modRevision !== 0 && (earlier === undefined || !equalBytes(earlier.key, key));
+  [...after.settings.values()].filter((setting) => {
+    const earlier = before.settings.get(setting.name);
+    const isSame = earlier && equalBytes(earlier.key, setting.key) && isSameValue(earlier, setting);
+    return setting.modRevision !== 0 && isSame !== true;
   });
 
 function excuseOf(
@@ -55,12 +65,30 @@ export function subjectsOf(
   known: KnownApplications,
 ): Subject[] {
   const { definition } = changed.application;
-  const { settings, unread } = transition.after;
+  const { settings, unread, markedTypes } = transition.after;
   const isFile = fileRuleOf(definition);
-  return [...writtenSettings(changed), ...uncoveredSettings(transition)].map((candidate) => {
-    const { key, name, keyName, value } = candidate;
-    const path = settings.get(name)?.path ?? pathOf(keyName, definition.separator);
-    const excuse = excuseOf(candidate, changed, { known, hasUnread: unread.length > 0 });
-    return { key, keyName, path, value, isFile: isFile(name), excuse };
-  });
+  // In a prefix that could not be read, only the marks of the change itself are known.
+  const writtenMarks = marksIn(
+    changed.changes.flatMap(({ key, wanted }) => (wanted ? [{ key, value: wanted.value }] : [])),
+  );
+  const subjects = [...writtenSettings(changed), ...uncoveredSettings(transition)].map(
+    (candidate): Subject => {
+      const { key, name, keyName, value } = candidate;
+      const path = settings.get(name)?.path ?? pathOf(keyName, definition.separator);
+      const type = markedTypes.get(latin1FromBytes(key)) ?? markedTypeOf(value, writtenMarks(key));
+      const excuse = excuseOf(candidate, changed, { known, hasUnread: unread.length > 0 });
+      return { key, keyName, path, value, type, isFile: isFile(name), excuse };
+    },
+  );
+  return withoutFilled(subjects, transition.after);
+}
+
+/** Leaves out an empty map or null that has settings below it, because no program gets it. */
+export function withoutFilled<Item extends TypedBytes & { readonly path: readonly string[] }>(
+  items: readonly Item[],
+  { settings }: EffectiveSettings,
+): Item[] {
+  const filled = new Set<string>();
+  treeOf([...settings.values()], ({ path }) => filled.add(JSON.stringify(path)));
+  return items.filter((item) => !filled.has(JSON.stringify(item.path)) || !isPlaceholder(item));
 }

@@ -1,7 +1,7 @@
 // What a schema tells a person about one setting.
 import type { Definition } from "../../../settings/index.ts";
 import { expectationOf, listedValuesOf, storedTextOf } from "./expectation.ts";
-import { locate, type Place } from "./locate.ts";
+import { isFlat, locate, type Place } from "./locate.ts";
 import type { Schema } from "./parse.ts";
 import { keywordIn, listIn, type Rules } from "./rules.ts";
 
@@ -24,13 +24,15 @@ export interface SettingHelp {
 export const isSecretPlace = ({ rules, parent }: Place): boolean =>
   keywordIn(rules, "writeOnly") === true || (parent !== undefined && isSecretPlace(parent));
 
-function choicesOf(rules: Rules): string[] | undefined {
+function choicesOf(rules: Rules, definition: Definition): string[] | undefined {
   if (keywordIn(rules, "type") === "boolean" && listedValuesOf(rules) === undefined)
     return ["true", "false"];
   const values = listedValuesOf(rules);
   if (values === undefined || values.length > choicesMax) return undefined;
-  // A stored "null" would reach the program as text.
-  return values.filter((value) => value !== null).flatMap((value) => storedTextOf(value) ?? []);
+  // In a variable or property, "null" would reach the program as text.
+  return values
+    .filter((value) => value !== null || !isFlat(definition))
+    .flatMap((value) => storedTextOf(value) ?? []);
 }
 
 /** Returns undefined if the schema does not describe the setting. */
@@ -52,7 +54,7 @@ export function helpOf(
     description:
       typeof description === "string" ? description.slice(0, descriptionLengthMax) : undefined,
     expected: expectationOf(rules, { isSecret: isWriteOnly }),
-    choices: isWriteOnly ? undefined : choicesOf(rules),
+    choices: isWriteOnly ? undefined : choicesOf(rules, definition),
     defaultText: isWriteOnly || mayHideMember ? undefined : storedTextOf(fallback),
     isRequired: parentParts.some((part) => listIn(part, "required").includes(place.path.at(-1))),
     isWriteOnly,

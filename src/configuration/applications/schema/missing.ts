@@ -1,5 +1,5 @@
 // Finds the required settings that an environment lacks.
-import type { Definition } from "../../../settings/index.ts";
+import { type Definition, isPlaceholder, storedTypeOf } from "../../../settings/index.ts";
 import type { EffectiveSetting, EffectiveSettings } from "../effective.ts";
 import { fileRuleOf, nameOfPath } from "../naming.ts";
 import { isFlat, locate } from "./locate.ts";
@@ -28,19 +28,20 @@ export interface MissingSetting {
 type Members = Map<string, Members | "value">;
 
 /** Defaults often have an empty map for a later prefix to fill. */
-const isEmptyMap = (value: Uint8Array): boolean =>
-  value.length === 2 && Buffer.from(value).toString() === "{}";
+const isEmptyMap = (setting: EffectiveSetting): boolean =>
+  isPlaceholder(setting) && storedTypeOf(setting) === "object";
 
 function membersOf(
   settings: Iterable<EffectiveSetting>,
   pathOf: (setting: EffectiveSetting) => readonly string[],
 ): Members {
   const root: Members = new Map();
-  for (const setting of settings) {
+  // Longer paths go first, so that null yields to the settings below it.
+  for (const setting of [...settings].sort((a, b) => b.path.length - a.path.length)) {
     const path = pathOf(setting);
     let members = root;
     for (const [depth, name] of path.entries()) {
-      const isValue = depth === path.length - 1 && !isEmptyMap(setting.value);
+      const isValue = depth === path.length - 1 && !isEmptyMap(setting);
       const next = members.get(name) ?? (isValue ? "value" : new Map());
       members.set(name, next);
       if (next === "value") break;

@@ -19,16 +19,30 @@ function pointerOf(root: Fields, reference: string): string | undefined {
   }
 }
 
+/** A subschema with an `$id` of its own is the root for the references inside it. `#name` is only an anchor. */
+export function baseOf(subschema: unknown, outer: Fields): Fields {
+  if (!isObject(subschema) || typeof subschema["$id"] !== "string") return outer;
+  return /^(?:#|$)/.test(subschema["$id"]) ? outer : subschema;
+}
+
+interface Target {
+  readonly subschema: Subschema;
+  /** The root for the references inside it. */
+  readonly base: Fields;
+}
+
 /** Returns undefined for another document, an anchor, and a pointer that leads nowhere. */
-export function resolveReference(root: Fields, reference: string): Subschema | undefined {
+export function resolveReference(root: Fields, reference: string): Target | undefined {
   const [first, ...names] = pointerOf(root, reference)?.split("/") ?? [];
   if (first !== "") return undefined;
   let value: unknown = root;
+  let base = root;
   for (const escaped of names) {
     const name = escaped.replaceAll("~1", "/").replaceAll("~0", "~");
     if (typeof value !== "object" || value === null || !Object.hasOwn(value, name))
       return undefined;
     value = (value as Fields)[name];
+    base = baseOf(value, base);
   }
-  return isSubschema(value) ? value : undefined;
+  return isSubschema(value) ? { subschema: value, base } : undefined;
 }

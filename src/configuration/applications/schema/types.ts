@@ -15,15 +15,14 @@ import { itemOf, listIn, memberOf, type Rules, rulesOf, type Step } from "./rule
 /** Alternatives may refer to each other, and there may be thousands. */
 const visitsMax = 500;
 
-function typeOfValue(value: unknown): string {
+export function typeOfValue(value: unknown): ValueType {
   if (value === null) return "null";
-  return Array.isArray(value) ? "array" : typeof value;
+  return Array.isArray(value) ? "array" : (typeof value as ValueType);
 }
 
 function ownRulesAllow(part: Fields, type: ValueType): boolean {
   const named = [part["type"] ?? type].flat();
   if (!named.includes(type) && !(type === "number" && named.includes("integer"))) return false;
-  if ("const" in part && typeOfValue(part["const"]) !== type) return false;
   return !("enum" in part) || listIn(part, "enum").some((value) => typeOfValue(value) === type);
 }
 

@@ -9,7 +9,7 @@ import {
   prefixesOf,
 } from "../../../settings/index.ts";
 import { fileRuleOf, lettersOf, settingNameOf } from "../naming.ts";
-import { resolveReference } from "./references.ts";
+import { baseOf, resolveReference } from "./references.ts";
 
 const stepsMax = 10_000;
 
@@ -26,14 +26,19 @@ const scalarTypes = new Set<unknown>(["string", "number", "integer", "boolean"])
 
 const entriesOf = (map: unknown): [string, unknown][] => (isObject(map) ? Object.entries(map) : []);
 
-function edgesOf(root: Fields, subschema: Fields): Edge[] {
+/** A reference may be relative to any of `bases`. */
+function edgesOf(bases: readonly Fields[], subschema: Fields): Edge[] {
   const edgesTo = (targets: unknown[], letters: string | undefined): Edge[] =>
     targets.flat().flatMap((to) => (isObject(to) ? [{ to, letters }] : []));
   const valuesOf = (keyword: string): unknown[] =>
     entriesOf(subschema[keyword]).map(([, to]) => to);
   const reference = subschema["$ref"];
+  const targets =
+    typeof reference === "string"
+      ? bases.map((base) => resolveReference(base, reference)?.subschema)
+      : [];
   return [
-    ...edgesTo(typeof reference === "string" ? [resolveReference(root, reference)] : [], ""),
+    ...edgesTo(targets, ""),
     ...samePlace.flatMap((keyword) => edgesTo([subschema[keyword]], "")),
     ...edgesTo([...valuesOf("dependentSchemas"), ...valuesOf("dependencies")], ""),
     ...anyName.flatMap((keyword) => edgesTo([subschema[keyword]], undefined)),
@@ -47,8 +52,11 @@ const isWriteOnly = (subschema: Fields): boolean => Boolean(subschema["writeOnly
 /** Returns the subschemas that are or contain a secret, each with the edges that lead to one. */
 function secretGraphOf(root: Fields): Map<Fields, Edge[]> {
   const incoming = new Map<Fields, { from: Fields; edge: Edge }[]>([[root, []]]);
+  const bases = new Map<Fields, Fields>();
   for (const from of incoming.keys()) {
-    for (const edge of edgesOf(root, from)) {
+    const base = bases.get(from) ?? root;
+    for (const edge of edgesOf([...new Set([root, base])], from)) {
+      if (!bases.has(edge.to)) bases.set(edge.to, baseOf(edge.to, base));
       if (!incoming.has(edge.to)) incoming.set(edge.to, []);
       incoming.get(edge.to)!.push({ from, edge });
     }
