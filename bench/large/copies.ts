@@ -106,6 +106,7 @@ async function backup(source: Source): Promise<void> {
   note("start and first backup", `${took}, ${peakOf(server)}`);
   const args = [
     "restore",
+    "--bump-revision=0",
     ...storeFlags.map((flag) => `--${flag}`),
     `--data-dir=${folder}/restored`,
   ];

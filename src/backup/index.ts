@@ -53,7 +53,7 @@ export {
   usableTimelines,
 } from "./restore/plan.ts";
 export { questionOfPlainRestore, resolveMoment } from "./restore/resolve.ts";
-export { type NewMember, restoreCluster } from "./restore/restore.ts";
+export { type NewCluster, type NewMember, restoreCluster } from "./restore/restore.ts";
 export { readKeys, type StoredKey } from "./restore/read-keys.ts";
 export type { RestoreContext } from "./restore/rebuild.ts";
 export { findDamage, type Verified, verifyBackup } from "./restore/verify.ts";

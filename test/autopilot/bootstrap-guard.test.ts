@@ -66,7 +66,7 @@ for (const hasAutopilot of sampleOr([true], [true, false]))
     await wipe(fleet, "ab");
     for (const { name, dataDirectory } of fleet.all("ab")) {
       const own = [`--name=${name}`, `--data-dir=${dataDirectory}`, `--timeline=${second}`];
-      await site.run("restore", ...own, fleet.flagsWith("ab").at(-1)!);
+      await site.run("restore", "--bump-revision=1000000", ...own, fleet.flagsWith("ab").at(-1)!);
     }
     start();
     assert.equal(await fleet.ctl("b", "get", "key"), "key\nkept");

@@ -81,13 +81,13 @@ test("keys, leases and users from after the snapshot are restored with the clust
     `--endpoints=${server.endpoint}`,
   );
 
-  await using newest = await site.restored("etcd");
+  await using newest = await site.restored("etcd", "--bump-revision=0");
   await using root = clientOf(newest, { username: "root", password: "pw" });
   assert.equal((await root.maintenance.hash(last.revision)).hash, last.hash);
   assert.equal(await ctl(newest, "--user=ann:new get old"), "old\nconfidential\n");
   assert.match((await etcdctl(newest.endpoint, ["get", "old"])).stderr, /user name is empty/);
   // The writer polls the users every 100 ms, so it may not know that they changed only after this revision.
-  await using earlier = await site.restored("etcd", `--at=${early.revision}`, "--users=before");
+  await using earlier = await site.restored("etcd", `--at=${early.revision}`, "--users=before", "--auto-bump=false");
   await using then = clientOf(earlier);
   assert.deepEqual(await then.maintenance.hash(), early);
   assert.match(await ctl(earlier, `lease timetolive --keys ${lease}`), /TTL\(7200s\).*\[leased\]/);
@@ -143,7 +143,7 @@ test("a restored cluster with the old id and other writes begins a timeline of i
   ];
   await site.refuses(/not empty/, ...inPlace);
   rmSync(server.dataDirectory, { recursive: true });
-  await site.run(...inPlace, "--initial-cluster-token=etcd-cluster");
+  await site.run(...inPlace, "--initial-cluster-token=etcd-cluster", "--bump-revision=0");
   await server.restart();
   for (const value of ["right", "same", "more"]) await ctl(server, `put a ${value}`);
   await (await recording(site, server, "--snapshot-retention=1")).end("SIGKILL");

@@ -77,7 +77,7 @@ for (const { restoredAt, writes, isLoss } of sampleOr(successors.slice(1, 3), su
     await first.end("SIGTERM");
     await using next = await (restoredAt === undefined
       ? ServerProcess.start({ kind: "quorate", flags: [...quick, "--initial-cluster-token=next"] })
-      : site.restored("quorate", `--at=${restoredAt}`));
+      : site.restored("quorate", `--at=${restoredAt}`, "--bump-revision=0"));
     await put(next, writes, "new");
     await site.run("backup", "save", `--endpoints=${next.endpoint}`);
     assert.deepEqual(

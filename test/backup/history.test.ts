@@ -147,7 +147,7 @@ test("a restored cluster with changed members is told which timeline it has lost
   await using server = await ServerProcess.start({ kind: "quorate", flags: quick });
   await putAndCompact(server, 3);
   await save(server);
-  await using restored = await site.restored("quorate");
+  await using restored = await site.restored("quorate", "--bump-revision=0");
   const learner = `--peer-urls=http://127.0.0.1:${(await freePorts(1))[0]}`;
   const added = await etcdctl(restored.endpoint, ["member", "add", "new", "--learner", learner]);
   assert.equal(added.code, 0, added.stderr);

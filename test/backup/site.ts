@@ -67,10 +67,11 @@ export class Site implements AsyncDisposable {
     return text;
   }
 
-  async refuses(message: RegExp, ...argv: string[]): Promise<void> {
+  async refuses(message: RegExp, ...argv: string[]): Promise<string> {
     const { status, text } = await this.#run(argv);
     assert.match(text, message);
     assert.equal(status, 1);
+    return text;
   }
 
   async list(): Promise<ListedTimeline[]> {

@@ -1,9 +1,13 @@
 // Restores that follow each other, and a copy that backs up beside production, with the real commands.
 import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { dirname } from "node:path";
 import { test } from "node:test";
+import { promisify } from "node:util";
+import { Fleet } from "../autopilot/fleet.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { untilTrue } from "../until.ts";
-import { clientOf, quick, Site } from "./site.ts";
+import { clientOf, quick, quorate, Site } from "./site.ts";
 
 async function put(server: ServerProcess, value: string): Promise<number> {
   await using etcd = clientOf(server);
@@ -28,7 +32,7 @@ async function backUp(site: Site, server: ServerProcess, writes: number): Promis
   return revision;
 }
 
-test("each restore with --auto-bump begins above all earlier ones, and their succession needs no question", async () => {
+test("each restore begins above all earlier ones, and their succession needs no question", async () => {
   await using site = new Site();
   await using first = await ServerProcess.start({ kind: "quorate", flags: quick });
   await backUp(site, first, 10);
@@ -46,7 +50,7 @@ test("each restore with --auto-bump begins above all earlier ones, and their suc
     "--auto-bump",
     "--bump-revision=1",
   );
-  await using third = await site.restored("etcd", "--at=5", "--auto-bump");
+  await using third = await site.restored("etcd", "--at=5");
   const reached = await backUp(site, third, 1);
   assert.ok(reached > 1_000_001_010);
 
@@ -56,21 +60,32 @@ test("each restore with --auto-bump begins above all earlier ones, and their suc
     `--timeline=${(await site.list()).at(-1)!.timeline}`,
   );
   assert.match(verified, /^keys: 1\b/m, "the bump's record is no key");
-  const output = await site.run("restore", "--auto-bump", `--data-dir=${site.home}/last`);
-  assert.match(output, new RegExp(`^restored revision ${reached} [^]*undo. cannot go back`));
+  const output = await site.run("restore", `--data-dir=${site.home}/last`);
+  assert.match(output, new RegExp(`^restored revision ${reached} [^]*undo. cannot go back[^]*--bump-revision 0`));
   assert.ok(Number(/begins at revision (\d+)/.exec(output)![1]) >= reached + 100_000);
+});
 
-  const one = [
-    "restore",
+test("members that are restored one by one form a cluster with the printed command", async () => {
+  await using site = new Site();
+  await using first = await ServerProcess.start({ kind: "quorate", flags: quick });
+  await backUp(site, first, 3);
+  await using fleet = await Fleet.of("ab", quick);
+  const restore = ["restore", fleet.flagsWith("ab").at(-1)!];
+  const { dataDirectory } = fleet.at("a");
+  const refusal = await site.refuses(
+    /nothing was restored/,
+    ...restore,
     "--name=a",
-    "--initial-cluster=a=http://127.0.0.1:1,b=http://127.0.0.1:2",
-  ];
-  await site.refuses(
-    new RegExp(`same bump.*: --timeline \\S+ --at ${reached} --bump-revision \\d+$`, "m"),
-    ...one,
-    `--data-dir=${site.home}/a`,
-    "--auto-bump",
+    `--data-dir=${dataDirectory}`,
   );
+  const [command] = /quorate restore .*/.exec(refusal)!;
+  // The command needs none of the site's variables.
+  const env = { PATH: `${dirname(quorate)}:${process.env["PATH"]}`, XDG_CACHE_HOME: site.home };
+  for (const own of ["", `--name=b --data-dir=${fleet.at("b").dataDirectory}`])
+    await promisify(execFile)("bash", ["-c", `${command} ${own}`], { env });
+  fleet.start("ab");
+  const put = await fleet.ctl("b", "put", "a", "restored", "-w", "json");
+  assert.ok((JSON.parse(put) as { header: { revision: number } }).header.revision > 1e9);
 });
 
 test("a copy with another key does not stop production's backup, and a restore asks which is meant", async () => {

@@ -107,7 +107,7 @@ test("a backup in a locked, encrypted bucket of another region is restored", asy
   const { headers } = await store.send(`/etcd/${key}`, { method: "HEAD" });
   assert.equal(headers.get("x-amz-server-side-encryption"), "aws:kms");
   assert.equal(headers.get("x-amz-object-lock-mode"), "GOVERNANCE");
-  await using restored = await site.restored("etcd");
+  await using restored = await site.restored("etcd", "--bump-revision=0");
   await using copy = clientOf(restored);
   assert.deepEqual(await copy.maintenance.hash(), await etcd.maintenance.hash());
 });

@@ -63,7 +63,7 @@ const restored = (...flags: string[]): Promise<ServerProcess> =>
     kind: "quorate",
     prepare: async ({ dataDirectory, peerUrl }) => {
       const member = [`--data-dir=${dataDirectory}`, `--initial-cluster=default=${peerUrl}`];
-      await quorate("restore", ...member, ...flags);
+      await quorate("restore", "--bump-revision=0", ...member, ...flags);
     },
   });
 

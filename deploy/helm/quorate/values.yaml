@@ -78,7 +78,8 @@ restore:
   # Runs no member, but a Job that restores the first one from the backup. An upgrade repeats a Job that failed.
   enabled: false
   # Begins above every revision that the store has seen, so that watches and locks notice the restore.
-  autoBump: false
+  # That compacts the restored history, and clients must store revisions in 64 bits.
+  autoBump: true
   # Flags of `quorate restore`, such as [--at=1234].
   args: []
 

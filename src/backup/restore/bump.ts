@@ -54,7 +54,7 @@ export function collisionText(stored: readonly Timeline[], bumped: number): stri
   return (
     `the cluster begins at revision ${bumped}, but timeline ${timeline.id} ` +
     `has reached ${highest}. Clients can miss events, and fencing tokens will go backwards. ` +
-    "Use --auto-bump to start above every revision in the backup"
+    "Leave out --bump-revision to start above every revision in the backup"
   );
 }
 

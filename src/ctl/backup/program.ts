@@ -116,11 +116,12 @@ const restore: CommandSpec = {
     ),
     int64(
       "bump-revision",
-      "Raise the revision by this amount, and mark earlier revisions as compacted.",
+      "Raise the revision by this amount instead, and compact the history; 0 does neither.",
     ),
     bool(
       "auto-bump",
-      "Like --bump-revision, but choose a revision far above any in the backup storage.",
+      "Begin far above every revision that clients have seen, and compact the history.",
+      { default: true },
     ),
     bool("mark-compacted", "Accepted for compatibility with etcdutl; implied by --bump-revision."),
     json,

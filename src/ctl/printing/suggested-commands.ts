@@ -52,6 +52,9 @@ export function repeatedFlag({ flags }: Call, name: string): string[] {
   return [text === "true" ? `--${name}` : `--${name}=${withoutLogins(name, text)}`];
 }
 
+export const repeatedStorageFlags = (call: Call): string[] =>
+  storageFlags.flatMap((name) => repeatedFlag(call, name));
+
 /** Adds the connection settings of `call` to a command. `key` is its last argument, and may begin with a dash. */
 export function suggestedCommand(
   call: Call,
@@ -68,8 +71,7 @@ export function suggestedCommand(
     else if (name !== "user" || !value.includes(":"))
       variables.push(`${variable}=${shellLine([withoutLogins(name, value)])}`);
   }
-  if (command[1] === "backup")
-    words.push(...storageFlags.flatMap((name) => repeatedFlag(call, name)));
+  if (command[1] === "backup") words.push(...repeatedStorageFlags(call));
   if (key?.startsWith("-") === true) words.push("--", key);
   else if (key !== undefined) words.unshift(key);
   return [...variables, shellLine([...command, ...words])].join(" ");

@@ -39,8 +39,8 @@ spec:
             - --data-dir=/var/lib/etcd/data
             - --scratch-dir=/var/lib/etcd/scratch
             - --initial-cluster={{ include "quorate.initialCluster" . | splitList "," | first }}
-            {{- if .Values.restore.autoBump }}
-            - --auto-bump
+            {{- if not (toJson .Values.restore.args | contains "--bump-revision") }}
+            - --auto-bump={{ ne (toString .Values.restore.autoBump) "false" }}
             {{- end }}
             {{- range .Values.restore.args }}
             - {{ quote . }}

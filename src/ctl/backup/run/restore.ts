@@ -4,17 +4,19 @@ import {
   bumpNote,
   chooseBump,
   collisionText,
+  type NewCluster,
   type NewMember,
   pointText,
   resolveMoment,
   restoreCluster,
   timeText,
 } from "../../../backup/index.ts";
+import { shellLine } from "../../../base/index.ts";
 import { existsOn } from "../../../io/host/index.ts";
 import { nodeHost } from "../../../io/host/node/index.ts";
 import { parseInitialCluster } from "../../../io/initial-cluster/index.ts";
 import type { Call } from "../../../io/command-line/index.ts";
-import { isJson, jsonLine, ProgressLine } from "../../printing/index.ts";
+import { isJson, jsonLine, ProgressLine, repeatedFlag, repeatedStorageFlags } from "../../printing/index.ts";
 import { momentOf, usersChoiceOf, withWorkspace } from "../workspace.ts";
 
 const defaultPeerUrl = "http://localhost:2380";
@@ -22,11 +24,7 @@ const defaultPeerUrl = "http://localhost:2380";
 export const restore = (call: Call): Promise<void> =>
   withWorkspace(call, "restore", async (workspace) => {
     const { flags } = call;
-    const [givenBump, isAutoBump] = [flags.integer("bump-revision"), flags.bool("auto-bump")];
-    if (isAutoBump && flags.isChanged("bump-revision"))
-      throw new Error("--auto-bump and --bump-revision cannot be used together");
-    if (!isAutoBump && givenBump < Number(flags.bool("mark-compacted")))
-      throw new Error("--bump-revision must be greater than 0");
+    const givenBump = givenBumpOf(call);
     const token = flags.string("initial-cluster-token") || undefined;
     const [listed, at, users] = [membersOf(call), momentOf(call), usersChoiceOf(call)];
     const stored = await workspace.archive.timelines();
@@ -40,20 +38,22 @@ export const restore = (call: Call): Promise<void> =>
       peerUrls,
     });
     const { revision: last } = plan.target;
-    const revisionBump = isAutoBump
-      ? chooseBump(stored, last, workspace.host.clock.wallMs())
-      : givenBump;
+    const revisionBump = givenBump ?? chooseBump(stored, last, workspace.host.clock.wallMs());
+    const isAutoBump = givenBump === undefined;
     const cluster = { ...listed, token, revisionBump };
-    if (isAutoBump) {
-      const timeline = flags.string("timeline") || plan.timeline.id;
-      const moment = at.timeMs === undefined ? last : timeText(at.timeMs);
-      const same = `--timeline ${timeline} --at ${moment} --bump-revision ${revisionBump}`;
-      const { size } = parseInitialCluster(cluster.initialCluster);
+    const { size } = parseInitialCluster(cluster.initialCluster);
+    if (isAutoBump && size > 1) {
+      const command = pinnedCommand(call, cluster, {
+        timeline: flags.string("timeline") || plan.timeline.id,
+        moment: at.timeMs === undefined ? String(last) : timeText(at.timeMs),
+      });
       if (cluster.members.length < size)
         throw new Error(
-          `all members need the same bump, so restore each of them with these flags in place of --auto-bump: ${same}`,
+          "nothing was restored, because all members need the same revision bump. " +
+            `Run this one command for each of them, with its own --name and directories:\n  ${command}\n` +
+            "If some members are already restored, use their --bump-revision instead",
         );
-      if (size > 1) call.err(`if this is interrupted, restore the missing members with ${same}\n`);
+      call.err(`if this is interrupted, run this with the missing members as --name:\n  ${command}\n`);
     }
     const collision = revisionBump > 0 ? collisionText(stored, last + revisionBump) : undefined;
     if (collision !== undefined) call.err(`warning: ${collision}\n`);
@@ -80,10 +80,52 @@ export const restore = (call: Call): Promise<void> =>
       call.out(`restored ${pointText(restored)} of timeline ${plan.timeline.id}\n`);
       for (const { name, dataDirectory } of cluster.members)
         call.out(`member ${name}: ${dataDirectory}\n`);
-      if (isAutoBump) call.out(`${bumpNote(last + revisionBump)}\n`);
     }
+    if (isAutoBump) call[isJson(call) ? "err" : "out"](costText(last + revisionBump));
     if (plan.passedOver !== undefined) call.err(`${plan.passedOver}\n`);
   });
+
+/** Returns undefined if the command chooses the bump. */
+function givenBumpOf({ flags }: Call): number | undefined {
+  const isGiven = flags.isChanged("bump-revision");
+  if (flags.bool("auto-bump")) {
+    if (!isGiven) return undefined;
+    if (flags.isChanged("auto-bump"))
+      throw new Error("--auto-bump and --bump-revision cannot be used together");
+  }
+  const bump = flags.integer("bump-revision");
+  if (bump < 0) throw new Error("--bump-revision must not be negative");
+  if (bump === 0 && flags.bool("mark-compacted"))
+    throw new Error("--bump-revision must be greater than 0");
+  return bump;
+}
+
+const costText = (bumped: number): string =>
+  `${bumpNote(bumped)}\n` +
+  "Clients must store revisions in 64 bits. To keep the history and the revisions instead, " +
+  "restore with --bump-revision 0; watches can then miss events\n";
+
+/** Returns a command that restores the same state with the same bump, at any time and on any machine. */
+function pinnedCommand(
+  call: Call,
+  { initialCluster, members, revisionBump }: NewCluster,
+  { timeline, moment }: { timeline: string; moment: string },
+): string {
+  const repeated = ["users", "initial-cluster-token", "scratch-dir", "wal-dir", "data-dir"];
+  const command = shellLine([
+    "quorate",
+    "restore",
+    ...repeatedStorageFlags(call),
+    `--timeline=${timeline}`,
+    `--at=${moment}`,
+    `--bump-revision=${revisionBump}`,
+    `--initial-cluster=${initialCluster}`,
+    ...repeated.flatMap((name) => repeatedFlag(call, name)),
+    `--name=${members.map(({ name }) => name).join()}`,
+  ]);
+  const needsKeys = call.flags.isChanged("s3-secret-key");
+  return needsKeys ? `${command}  # with the same S3 keys, which are not printed` : command;
+}
 
 function membersOf({ flags }: Call): { initialCluster: string; members: NewMember[] } {
   const listOf = (name: string): string[] => [
