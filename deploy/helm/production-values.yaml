@@ -23,7 +23,6 @@ backup:
     folder: db
     credentialsSecret: etcd-s3
   encryptionKeySecret: etcd-backup-key
-  guardBootstrap: true
 
 # Both need the Prometheus operator. Add the labels by which your Prometheus selects them.
 metrics:

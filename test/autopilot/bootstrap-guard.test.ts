@@ -1,4 +1,4 @@
-// --quorate-backup-guard-bootstrap with real processes: whom it holds back, and whom it must not.
+// The bootstrap guard with real processes: whom it holds back, and whom it must not.
 import assert from "node:assert/strict";
 import { existsSync, rmSync } from "node:fs";
 import { test } from "node:test";
@@ -11,7 +11,6 @@ import { Fleet, quick } from "./fleet.ts";
 const guarded = (site: Site): string[] => [
   ...quick,
   `--quorate-backup-dir=${site.folder}`,
-  "--quorate-backup-guard-bootstrap",
 ];
 
 async function write(fleet: Fleet, site: Site, name: string): Promise<string> {

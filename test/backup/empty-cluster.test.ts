@@ -6,7 +6,7 @@ import { sampleOr } from "../bulk.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { quorate } from "../operations/quorate.ts";
 import { untilTrue } from "../until.ts";
-import { clientOf, metricAt, quick, Site } from "./site.ts";
+import { clientOf, metricAt, quick, Site, unguarded } from "./site.ts";
 
 async function put(server: ServerProcess, count: number, value = "old"): Promise<void> {
   await using etcd = clientOf(server);
@@ -18,6 +18,7 @@ for (const hasAutopilot of sampleOr([true], [true, false]))
     await using site = new Site();
     const flags = [
       ...quick,
+      unguarded,
       `--quorate-backup-dir=${site.folder}`,
       `--quorate-autopilot=${hasAutopilot}`,
     ];
@@ -79,7 +80,8 @@ for (const { restoredAt, writes, isLoss } of sampleOr(successors.slice(1, 3), su
       ? ServerProcess.start({ kind: "quorate", flags: [...quick, "--initial-cluster-token=next"] })
       : site.restored("quorate", `--at=${restoredAt}`, "--bump-revision=0"));
     await put(next, writes, "new");
-    await site.run("backup", "save", `--endpoints=${next.endpoint}`);
+    const save = ["backup", "save", `--endpoints=${next.endpoint}`];
+    await (isLoss ? site.refuses(/is saved, but the cluster has lost data/, ...save) : site.run(...save));
     assert.deepEqual(
       (await site.list()).map(({ dataLoss }) => dataLoss),
       [isLoss, false],

@@ -6,7 +6,7 @@ import { etcdctl } from "../e2e/command.ts";
 import { freePorts, ServerProcess } from "../e2e/server-process.ts";
 import { quorate } from "../operations/quorate.ts";
 import { untilTrue } from "../until.ts";
-import { clientOf, type ListedTimeline, metricAt, quick, Site } from "./site.ts";
+import { clientOf, type ListedTimeline, metricAt, quick, Site, unguarded } from "./site.ts";
 
 async function putAndCompact(server: ServerProcess, count: number): Promise<void> {
   await using etcd = clientOf(server);
@@ -27,30 +27,27 @@ const savedRevisions = async (site: Site): Promise<number[]> =>
 test("a job that saves keeps its count and restores the newest, until the cluster goes back", async () => {
   await using site = new Site();
   await using server = await ServerProcess.start({ kind: "quorate", flags: quick });
-  const save = async (puts: number): Promise<string> => {
-    await putAndCompact(server, puts);
-    return await site.run(
-      "backup",
-      "save",
-      `--endpoints=${server.endpoint}`,
-      "--snapshot-retention=2",
-    );
-  };
-  for (let run = 0; run < 4; run++) assert.match(await save(3), /^saved revision .*\n$/);
+  const save = ["backup", "save", `--endpoints=${server.endpoint}`, "--snapshot-retention=2"];
+  for (let run = 0; run < 4; run++) {
+    await putAndCompact(server, 3);
+    assert.match(await site.run(...save), /^saved revision .*\n$/);
+  }
   assert.deepEqual(await savedRevisions(site), [10, 13]);
   assert.match(await site.run("restore", `--data-dir=${site.home}/r`), /^restored revision 13 /);
 
   await loseData(server);
-  assert.match(await save(3), /^saved revision 4 /m);
   // The history from before the loss stays, although the new one has overtaken it.
-  for (let run = 0; run < 2; run++) await save(20);
+  for (const puts of [3, 20, 20]) {
+    await putAndCompact(server, puts);
+    await site.refuses(/^saved revision [^]*has lost data/, ...save);
+  }
   assert.deepEqual(await savedRevisions(site), [10, 13, 24, 44]);
   await site.refuses(/several timelines match/, "restore", `--data-dir=${site.home}/s`);
 });
 
 test("a cluster that has lost its data is told so, until that is acknowledged", async () => {
   await using site = new Site();
-  const flags = [...quick, `--quorate-backup-dir=${site.folder}`];
+  const flags = [...quick, unguarded, `--quorate-backup-dir=${site.folder}`];
   await using server = await ServerProcess.start({ kind: "quorate", flags });
   const losses = (count: number) =>
     untilTrue(
@@ -155,7 +152,7 @@ test("a restored cluster with changed members is told which timeline it has lost
   await save(restored);
   // On an empty disk, its flags give the first cluster's id again.
   await loseData(server);
-  await save(server);
+  await site.refuses(/has lost data/, "backup", "save", `--endpoints=${server.endpoint}`);
   assert.deepEqual(
     (await site.list()).map(({ dataLoss }) => dataLoss),
     [false, true, false],

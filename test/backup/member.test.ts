@@ -8,7 +8,7 @@ import { etcdctl, run } from "../e2e/command.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { steadyLeader, TestCluster } from "../e2e/test-cluster.ts";
 import { until, untilTrue } from "../until.ts";
-import { clientOf, metricAt, quick, quorate, rarely, Site } from "./site.ts";
+import { clientOf, metricAt, quick, quorate, rarely, Site, unguarded } from "./site.ts";
 
 const backupFlags = (folder: string): string[] => [
   `--quorate-backup-dir=${folder}`,
@@ -76,7 +76,7 @@ test("another member takes over with auth enabled, and a mixed cluster starts fr
 test("a member serves while its store fails, and stores its last write when it stops", async () => {
   await using site = new Site();
   const obstacle = site.file("backups", "");
-  const flags = [...quick, ...backupFlags(site.folder), "--quorate-backup-interval=1h"];
+  const flags = [...quick, ...backupFlags(site.folder), "--quorate-backup-interval=1h", unguarded];
   await using server = await ServerProcess.start({ kind: "quorate", flags });
   await using etcd = clientOf(server);
   await etcd.put("a", "1");

@@ -145,6 +145,9 @@ export class Site implements AsyncDisposable {
   }
 }
 
+/** Lets an empty member start although its backup exists, or cannot be read. */
+export const unguarded = "--quorate-backup-guard-bootstrap=false";
+
 export const rarely = "@every 1400000h";
 
 /** Returns the value of a metric without labels. */

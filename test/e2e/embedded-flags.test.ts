@@ -82,6 +82,7 @@ test("the console runs as long as the member, and a failing backup is heard at t
       "quorate-console": address,
       "log-outputs": log,
       "quorate-backup-dir": join(log, "below-a-file"),
+      "quorate-backup-guard-bootstrap": false,
     },
   });
   assert.ok((await fetch(`http://${address}/`)).headers.has("content-security-policy"));

@@ -152,6 +152,7 @@ test("an emptied key or credentials file of the backup is found while the member
     flags: [
       `--quorate-backup-s3-endpoint=http://127.0.0.1:${closedPort}`,
       "--quorate-backup-s3-bucket=etcd",
+      "--quorate-backup-guard-bootstrap=false",
       ...Object.entries(contents).map(
         ([name, text]) => `--quorate-backup-${name}=${folder.write(name, text)}`,
       ),

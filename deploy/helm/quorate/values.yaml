@@ -70,7 +70,7 @@ backup:
   # A secret whose entry "key" is an encryption key file.
   encryptionKeySecret: ""
   # Pods that have all lost their volumes wait for a restore, instead of bootstrapping an empty cluster.
-  guardBootstrap: false
+  guardBootstrap: true
   # More --quorate-backup-* flags, without that prefix, such as {retention-age: 30d}.
   flags: {}
 

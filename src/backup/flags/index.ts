@@ -18,10 +18,10 @@ const text = (name: string, usage: string, initial = ""): BackupFlag => ({
   initial,
   usage,
 });
-const bool = (name: string, usage: string): BackupFlag => ({
+const bool = (name: string, usage: string, initial = false): BackupFlag => ({
   name,
   kind: "bool",
-  initial: "false",
+  initial: String(initial),
   usage,
 });
 
@@ -85,7 +85,7 @@ export const backupMemberFlags: readonly BackupFlag[] = [
    * Members without data do not bootstrap a cluster if they find a backup with their names. They
    * [wait](backup.md#the-bootstrap-guard) for a restore, or for `quorate backup acknowledge`.
    */
-  bool("guard-bootstrap", "Do not bootstrap an empty cluster if these members have a backup."),
+  bool("guard-bootstrap", "Do not bootstrap an empty cluster if these members have a backup.", true),
 ];
 
 export const memberFlagPrefix = "quorate-backup-";

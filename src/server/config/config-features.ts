@@ -1,5 +1,5 @@
 // Reads the flags of tracing, backups, the audit log and the console.
-import { memberFlagPrefix, backupMemberFlags } from "../../backup/flags/index.ts";
+import { type BackupFlag, memberFlagPrefix, backupMemberFlags } from "../../backup/flags/index.ts";
 import { errorText, parseLoopbackAddress } from "../../base/index.ts";
 import {
   type ConsoleAddress,
@@ -32,17 +32,20 @@ export function readTracing(flags: Flags): TracingOptions | undefined {
   };
 }
 
-/** Returns the backup flags without their prefix, or undefined if all are defaults. The backup checks them. */
-export function readBackup({ text }: FlagValues): Record<string, string> | undefined {
+/** Returns the backup flags without their prefix, or undefined if they ask for no backup. The backup checks them. */
+export function readBackup({ text, given }: FlagValues): Record<string, string> | undefined {
   const values = Object.fromEntries(
     backupMemberFlags.map(({ name, initial }) => [
       name,
       text.get(memberFlagPrefix + name) || initial,
     ]),
   );
-  return backupMemberFlags.every(({ name, initial }) => values[name] === initial)
-    ? undefined
-    : values;
+  // Turning the guard off asks for no backup, but turning it on does.
+  const isAsked = ({ name, initial }: BackupFlag): boolean =>
+    name === "guard-bootstrap"
+      ? given.has(memberFlagPrefix + name) && values[name] === "true"
+      : values[name] !== initial;
+  return backupMemberFlags.some(isAsked) ? values : undefined;
 }
 
 export function readAudit(flags: Flags): AuditOptions | undefined {

@@ -36,7 +36,6 @@ test("wrong values are refused with their cause", { skip }, async () => {
     [{ auth: { rootPassword: "ü".repeat(40) } }, /72 bytes/],
     [{ backup: { s3: { endpoint: "minio:9000" } } }, /need backup.s3.bucket/],
     [{ restore: { enabled: true } }, /need backup.s3.bucket/],
-    [{ backup: { guardBootstrap: true } }, /need backup.s3.bucket/],
     [{ metrics: { alerts: true } }, /needs metrics.podMonitor/],
   ];
   for (const [values, reason] of cases)

@@ -18,7 +18,7 @@
   {{- fail "set backup.s3.bucket or backup.existingClaim, not both" -}}
 {{- end -}}
 {{- if not (or $backup.s3.bucket $backup.existingClaim) -}}
-  {{- if or .Values.restore.enabled $backup.s3.credentialsSecret $backup.guardBootstrap (include "quorate.backupFlags" . | fromJson) -}}
+  {{- if or .Values.restore.enabled $backup.s3.credentialsSecret (include "quorate.backupFlags" . | fromJson) -}}
     {{- fail "backups and restores need backup.s3.bucket or backup.existingClaim" -}}
   {{- end -}}
 {{- end -}}

@@ -99,7 +99,9 @@ spec:
             {{- range $flag, $value := include "quorate.backupFlags" . | fromJson }}
             - {{ printf "--quorate-backup-%s=%s" $flag $value | quote }}
             {{- end }}
-            {{- if .Values.backup.guardBootstrap }}
+            {{- if eq (toString .Values.backup.guardBootstrap) "false" }}
+            - --quorate-backup-guard-bootstrap=false
+            {{- else if or .Values.backup.s3.bucket .Values.backup.existingClaim }}
             - --quorate-backup-guard-bootstrap
             {{- end }}
             {{- with .Values.autoCompactionRetention }}

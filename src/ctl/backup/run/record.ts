@@ -62,6 +62,11 @@ export const save = (call: Call): Promise<void> =>
         : `saved ${pointText(snapshot)} in timeline ${timeline}\n`,
     );
     if (!hasRetention) call.err(await keptText(workspace.archive));
+    if (options.status.dataLosses > 0)
+      throw new Error(
+        "the snapshot is saved, but the cluster has lost data that the backup contains: " +
+          "restore or acknowledge the timeline that `quorate backup list` names",
+      );
   });
 
 async function keptText(archive: Archive): Promise<string> {

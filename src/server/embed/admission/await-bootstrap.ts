@@ -1,4 +1,4 @@
-// Waits as --quorate-backup-guard-bootstrap requires, and responds to probes while a member waits
+// Waits as the bootstrap guard requires, and responds to probes while a member waits
 // for a cluster.
 import { every } from "../../../io/host/index.ts";
 import type { RequestListener } from "../../../io/http/index.ts";
@@ -21,7 +21,7 @@ import { linkOfRun, servingProbes } from "./repair.ts";
 
 /**
  * Returns the bootstrap guard: a function that gives a reason not to bootstrap, if the backup shows
- * one. Returns undefined without --quorate-backup-guard-bootstrap.
+ * one. Returns undefined without a backup, or if the guard is turned off.
  */
 export function guardOf(
   { config }: ListenContext,

@@ -1,6 +1,6 @@
 // The part of startup before the member opens its log and database. Three things can make it wait:
 // - A damaged member waits for a healthy quorum, and then sets its files aside (server/extensions/healing).
-// - With --quorate-backup-guard-bootstrap, a member does not bootstrap an empty cluster while the
+// - With a backup configured, a member does not bootstrap an empty cluster while the
 //   backup shows that an earlier cluster has lost its data.
 // - With the autopilot, a member without data waits until it has been admitted to a cluster.
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// Implements --quorate-backup-guard-bootstrap. If all members lose their disks, they would start a
+// The bootstrap guard. If all members lose their disks, they would start a
 // new, empty cluster, and clients would see their data vanish. The guard prevents that while the
 // backup storage holds data from an earlier cluster of these members, or cannot be read.
 import {
@@ -25,6 +25,17 @@ export interface GuardOptions {
 }
 
 const reminderMs = 60_000;
+/** A read of the backup storage that takes longer than this is logged. */
+const slowReadMs = 5000;
+
+/** Adds the way to turn the guard off to the advice. */
+const guardWait = (reason: Wait["reason"], what: string, advice: string, inChart = advice): Wait =>
+  wait(
+    reason,
+    what,
+    `${advice}. To turn this guard off, set --quorate-backup-guard-bootstrap=false`,
+    `${inChart}. To turn this guard off, set backup.guardBootstrap=false`,
+  );
 
 export class BootstrapGuard {
   readonly #archive: Archive;
@@ -33,13 +44,14 @@ export class BootstrapGuard {
   #objection: Wait | undefined;
   #askedMs = -Infinity;
   #nextReadMs = -Infinity;
+  #unreadSinceMs = -Infinity;
   #logged: { readonly what: string; readonly atMs: number } | undefined;
 
   constructor(archive: Archive, options: GuardOptions) {
     this.#archive = archive;
     this.#options = options;
     const what = `not bootstrapping a cluster until the backup storage ${archive.location} responds`;
-    this.#unread = wait(
+    this.#unread = guardWait(
       "founding",
       what,
       "if this persists, check that the backup storage is reachable",
@@ -54,7 +66,10 @@ export class BootstrapGuard {
     const { clock, pauseMs } = this.#options;
     const nowMs = clock.nowMs();
     // Discard an old result, because a cluster may have run since the last call.
-    if (nowMs - this.#askedMs > pauseMs) this.#objection = this.#unread;
+    if (nowMs - this.#askedMs > pauseMs) {
+ this.#objection = this.#unread;
+ this.#unreadSinceMs = nowMs;
+}
     this.#askedMs = nowMs;
     if (nowMs >= this.#nextReadMs) {
       this.#nextReadMs = Infinity;
@@ -83,20 +98,20 @@ export class BootstrapGuard {
           ? `timeline ${only!.id} in ${location} contains revision ${only!.newestRestorable!.revision}`
           : `${more.length + 1} clusters have written to ${location}, and \`quorate backup list\` tells them apart: ` +
             [only!, ...more].map((each) => identityText(each, this.#options.peerUrls)).join("; ");
-      const commands = awaited.map(({ id }) => `quorate backup acknowledge ${id}`).join(" and ");
+      const commands = awaited.map(({ id }) => `\`quorate backup acknowledge ${id}\``).join(" and ");
       const orBegin =
         "If this is a second cluster, give it its own backup folder instead. " +
-        `To start without data in this folder, run: ${commands}${unrecorded}`;
+        `To start without data in this folder, run ${commands}${unrecorded}`;
       if (awaited.every(({ members }) => members === undefined)) {
         const why = only!.unreadable ?? "it does not list its members";
         const what = `not bootstrapping a cluster: ${holds}, and may belong to this cluster: ${why}`;
-        return wait(
+        return guardWait(
           "backup-unknown",
           what,
           `check the encryption key, or restore the backup. ${orBegin}`,
         );
       }
-      return wait(
+      return guardWait(
         "data-loss",
         `the cluster has lost data; not bootstrapping an empty cluster: ${holds}`,
         `start the members that still have data, or stop all members and restore the backup (docs/recovery.md). ${orBegin}`,
@@ -106,12 +121,13 @@ export class BootstrapGuard {
       const what = `not bootstrapping a cluster: the backup storage ${location} cannot be read: ${errorText(error)}`;
       const advice =
         "make the backup storage readable; it may contain the only copy of this cluster's data";
-      return wait("backup-unknown", what, advice);
+      return guardWait("backup-unknown", what, advice);
     }
   }
 
   #log(nowMs: number): void {
-    if (this.#objection === undefined || this.#objection === this.#unread) return;
+    if (this.#objection === undefined) return;
+    if (this.#objection === this.#unread && nowMs - this.#unreadSinceMs < slowReadMs) return;
     const { reason, what, advice } = this.#objection;
     if (this.#logged?.what === what && nowMs - this.#logged.atMs < reminderMs) return;
     this.#logged = { what, atMs: nowMs };
