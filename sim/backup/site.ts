@@ -89,6 +89,8 @@ export class Site {
   isStoreDown = false;
   /** An upload fails if the store would then have more than this many bytes. */
   capacityBytes = Infinity;
+  /** How the store reports that. */
+  fullError: new (message: string) => Error = StorageFullError;
   /** Called before each removal by a writer. If it throws, the removal fails. */
   beforeRemoval = (): void => {};
   #writers = 0;
@@ -198,7 +200,7 @@ export class Site {
 
   async #putIfItFits(name: string, pieces: readonly Uint8Array[]): Promise<void> {
     if ((await this.storedBytes()) + lengthOf(pieces) > this.capacityBytes)
-      throw new StorageFullError("no space left on device");
+      throw new this.fullError("no space left on device");
     await this.store.put(name, pieces);
   }
 

@@ -14,7 +14,7 @@ import { promisify } from "node:util";
 import { projectRoot } from "../../test/project-root.ts";
 import { silentLog } from "../io/host/index.ts";
 import { selfSignedTls } from "../io/http/index.ts";
-import { StorageFullError, TransientError } from "./store/object-store.ts";
+import { mayBeFull, StorageFullError, TransientError } from "./store/object-store.ts";
 import { nodeHost } from "../io/host/node/index.ts";
 import type { Settings } from "./flag-values.ts";
 import { storeFlags } from "./flags/index.ts";
@@ -395,6 +395,23 @@ test("a full disk and a used-up quota are reported as full storage", async () =>
   using mock = await startMock(() => answer);
   const store = mock.open({}, keys);
   for (answer of full) await assert.rejects(put(store), StorageFullError);
+  store.close();
+});
+
+test("denied access and a repeated internal error may mean a full bucket, but a busy one is not", async () => {
+  const internal: Answer = [500, errorXml("InternalError")];
+  const answers: Answer[] = [];
+  using mock = await startMock(() => answers.shift());
+  const store = mock.open({}, keys);
+  const outcomeOf = (...given: Answer[]): Promise<boolean | "stored"> => {
+    answers.push(...given);
+    return put(store).then(() => "stored", mayBeFull);
+  };
+  assert.equal(await outcomeOf([403, errorXml("AccessDenied")]), true);
+  assert.equal(await outcomeOf(internal, internal), true);
+  assert.equal(await outcomeOf(internal), "stored");
+  assert.equal(await outcomeOf([503, errorXml("SlowDown")]), false);
+  assert.equal(await outcomeOf([403, errorXml("SignatureDoesNotMatch")]), false);
   store.close();
 });
 

@@ -10,6 +10,7 @@ import { type Content, LocalFileError } from "./archive/upload.ts";
 import type { Settings } from "./flag-values.ts";
 import {
   DeniedError,
+  FailedUploadError,
   StorageFullError,
   TransientError,
   UnreadableError,
@@ -32,6 +33,7 @@ export interface StoreCall {
  */
 export const errorClasses = [
   LocalFileError,
+  FailedUploadError,
   TransientError,
   UnreadableError,
   DeniedError,

@@ -7,7 +7,7 @@ import { Script } from "../../sim/backup/script.ts";
 import { backedUp } from "../../sim/backup/sequence-steps.ts";
 import type { Cluster, Writer } from "../../sim/backup/site.ts";
 import { readDataLosses } from "../../src/backup/index.ts";
-import { listAll } from "../../src/backup/store/object-store.ts";
+import { DeniedError, FailedUploadError, listAll } from "../../src/backup/store/object-store.ts";
 import type { Wire } from "../../src/client/wire/index.ts";
 
 const periodMs = 40_000;
@@ -94,6 +94,31 @@ for (const compacts of [false, true])
     assert.equal((await snapshotsIn(script)).length, 1);
     assert.equal(await restoredRevision(script), revisionOf(cluster));
   });
+
+for (const refusal of [DeniedError, FailedUploadError]) {
+  test(`a lower retention frees a bucket that reports its quota as a ${refusal.name}`, async () => {
+    const script = new Script(1);
+    script.fullError = refusal;
+    const cluster = await withScheduled(script);
+    await startWithRetention(script, cluster, 4);
+    assert.equal((await snapshotsIn(script)).length, 4);
+    assert.match(script.lines.join("\n"), /may be full.*just removed, wait/);
+    await script.put(cluster);
+    await startWithRetention(script, cluster, 1);
+    assert.equal(await restoredRevision(script), revisionOf(cluster));
+  });
+
+  test(`the last usable snapshot stays if every upload fails with a ${refusal.name}`, async () => {
+    const script = new Script(1);
+    script.fullError = refusal;
+    const cluster = await withSaved(script, { compacts: false });
+    script.capacityBytes = 0;
+    const newestTwo = (await snapshotsIn(script)).slice(-2);
+    await script.store.put(`${newestTwo[1]}.0`, [Buffer.from("damaged")]);
+    await assert.rejects(script.save(cluster, { count: 1 }), refusal);
+    assert.deepEqual(await snapshotsIn(script), newestTwo);
+  });
+}
 
 test("a save does not remove the snapshots of a continuous backup", async () => {
   const script = new Script(1);

@@ -1,10 +1,10 @@
 // Reads and writes the objects in the backup storage, handling their compression, checksums and
 // encryption.
 import {
+  mayBeFull,
   type ObjectStore,
   repeat,
   type RetryPolicy,
-  StorageFullError,
   UnreadableError,
 } from "../store/object-store.ts";
 import { type Batch, batchesOf, type Mark } from "./batch.ts";
@@ -76,16 +76,16 @@ export class Archive {
     return this.withoutRetries.retrying({ ...(signal && { signal }), shouldRetry });
   }
 
-  /** Returns an archive that calls `freeSpace` if the storage is full, and then repeats the upload once. */
-  whenFull(freeSpace: () => Promise<void>): Archive {
+  /** Returns an archive that calls `freeSpace` if the storage may be full, and then repeats the upload once. */
+  whenFull(freeSpace: (refusal: unknown) => Promise<void>): Archive {
     const store = storeCalls(this.location, async (method, ...values) => {
       const call = (): Promise<unknown> => this.store.call(method, ...(values as [never]));
       try {
         return await call();
       } catch (error) {
-        if (method !== "upload" || !(error instanceof StorageFullError)) throw error;
+        if (method !== "upload" || !mayBeFull(error)) throw error;
+        await freeSpace(error);
       }
-      await freeSpace();
       return await call();
     });
     return this.#with(store);

@@ -1,5 +1,5 @@
-// Applies the retention when the backup storage is full. The ordinary pruning waits for a successful
-// upload, so it would never free the space that this upload needs.
+// Applies the retention when the backup storage is full, or refuses an upload as some do when they are. The
+// ordinary pruning waits for a successful upload, so it would never free the space that this upload needs.
 //
 // Nothing here writes to the storage, and every step only removes what the retention no longer keeps,
 // or an abandoned upload.
@@ -11,6 +11,7 @@ import { activeMs, type Rules } from "../archive/retention.ts";
 import type { SnapshotKind } from "../archive/retention-record.ts";
 import type { Timeline } from "../archive/timeline.ts";
 import { currentFacts } from "../loss-rules.ts";
+import { StorageFullError } from "../store/object-store.ts";
 import { hasUnmarkedLoss } from "./beginning.ts";
 import { type Choice, chooseTimeline, type Observation } from "./choose-timeline.ts";
 import type { Context } from "./context.ts";
@@ -39,42 +40,46 @@ export class FullStorage {
   }
 
   /** Resolves when an upload is worth repeating. Concurrent calls share one attempt, and none rejects. */
-  readonly freeSpace = async (): Promise<void> => {
+  readonly freeSpace = async (refusal: unknown): Promise<void> => {
+    const state = refusal instanceof StorageFullError ? "is full" : "refuses uploads and may be full";
     if (this.#context.host.clock.nowMs() < this.#pausedUntilMs) return;
-    this.#freeing ??= this.#attempt().finally(() => (this.#freeing = undefined));
+    this.#freeing ??= this.#attempt(state).finally(() => (this.#freeing = undefined));
     await this.#freeing;
   };
 
-  async #attempt(): Promise<void> {
+  /** `state` describes the storage in the log. */
+  async #attempt(state: string): Promise<void> {
     const { archive, host, log, signal, source, status } = this.#context;
     const { kind } = this.#retention;
     try {
       // A new comparison is not enough, because after a compaction it takes the loss for a gap.
-      if (status.hasUnrecordedLoss) return this.#warnOfLoss();
+      if (status.hasUnrecordedLoss) return this.#warnOfLoss(state);
       const rules = { ...(await this.#retention.read(archive)), nowMs: host.clock.wallMs() };
       const ids = await archive.store.call("listTimelines");
       const { seen } = await observeTimelines(this.#context, ids, await source.members());
       const choice = chooseTimeline(seen);
-      if (hasUnmarkedLoss(choice, seen.records)) return this.#warnOfLoss();
+      if (hasUnmarkedLoss(choice, seen.records)) return this.#warnOfLoss(state);
       const uploads = await removeAbandonedUploads(this.#context, seen, rules.nowMs);
       const history = ownHistory(this.#context, seen, choice);
       const { removed, earlier } = await applyRetention(this.#context, history, rules, kind);
       if (removed + uploads.removed > 0)
-        log.info("backup storage was full, so expired backups were removed first");
-      else this.#warnOfNoSpace(earlier, uploads.recent);
+        log.info(`backup storage ${state}, so expired backups were removed first`);
+      else this.#warnOfNoSpace(state, earlier, uploads.recent);
     } catch (error) {
       this.#pausedUntilMs = host.clock.nowMs() + failedPauseMs;
       if (signal?.aborted !== true) log.warn("backup cannot free space in its storage", { error });
     }
   }
 
-  #warnOfNoSpace(earlierTimelines: readonly string[], recentUploads: readonly string[]): void {
+  #warnOfNoSpace(state: string, earlierTimelines: readonly string[], recentUploads: readonly string[]): void {
     const { host, log } = this.#context;
     this.#pausedUntilMs = host.clock.nowMs() + activeMs;
     log.warn(
-      `backup storage is full, and the retention removes no ${this.#retention.kind} snapshot`,
+      `backup storage ${state}, and the retention removes no ${this.#retention.kind} snapshot`,
       {
-        advice: `lower the retention, or add space: ${manual}`,
+        advice: 
+        "if backups were just removed, wait, because a bucket can take minutes to notice, and one with versioning " +
+        `frees nothing until the old versions expire. Otherwise lower the retention, or add space: ${manual}`,
       },
     );
     for (const id of earlierTimelines.slice(0, namedMax))
@@ -88,10 +93,10 @@ export class FullStorage {
   }
 
   /** Only its marker protects a lost timeline from the retention, so nothing is removed until that is stored. */
-  #warnOfLoss(): void {
+  #warnOfLoss(state: string): void {
     const { host, log } = this.#context;
     this.#pausedUntilMs = host.clock.nowMs() + failedPauseMs;
-    log.warn("backup storage is full, so the cluster's loss of data cannot be recorded", {
+    log.warn(`backup storage ${state}, so the cluster's loss of data cannot be recorded`, {
       advice: `add space without restarting a member, or the loss may be forgotten: ${manual}`,
     });
   }

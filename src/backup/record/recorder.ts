@@ -96,11 +96,11 @@ export class Recorder {
       const { intervalMs } = this.#policy;
       const { freeSpace } = new FullStorage(connected, this.#retention);
       const lookout = new LossLookout(connected, this.#stopping.signal);
-      const archive = options.archive.whenFull(async () => {
+      const archive = options.archive.whenFull(async (refusal) => {
         // A cluster cannot lose its data while a session follows it, or while our member runs.
         const isFollowing = this.#session !== undefined && !end.signal.aborted;
         if (local === undefined && !isFollowing) await lookout.lookIfDue();
-        await freeSpace();
+        await freeSpace(refusal);
       });
       const context = { ...connected, archive: this.#retryingUntil(archive, end.signal) };
       const beginning = await findBeginning(context, { intervalMs });

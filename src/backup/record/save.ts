@@ -1,7 +1,7 @@
 // Saves a single snapshot on demand.
 import { headName, onDemand, type Snapshot } from "../archive/names.ts";
 import { Scratch } from "../scratch.ts";
-import { StorageFullError } from "../store/object-store.ts";
+import { mayBeFull } from "../store/object-store.ts";
 import { type BackupOptions, type Context, defaultSizes } from "./context.ts";
 import { findBeginning } from "./beginning.ts";
 import { FullStorage } from "./full-storage.ts";
@@ -61,7 +61,7 @@ async function resumeIfItFits(context: Context): Promise<void> {
   try {
     await resumeUpload(context);
   } catch (error) {
-    if (!(error instanceof StorageFullError)) throw error;
+    if (!mayBeFull(error)) throw error;
     await abandonUpload(context);
   }
 }
@@ -71,7 +71,7 @@ async function storeSnapshot(context: Context, upload: Upload): Promise<void> {
     await finishUpload(context, upload);
   } catch (error) {
     // The parts would only take the space that the next save needs.
-    if (error instanceof StorageFullError) await abandonUpload(context).catch(() => {});
+    if (mayBeFull(error)) await abandonUpload(context).catch(() => {});
     throw error;
   }
 }

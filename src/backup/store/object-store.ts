@@ -41,8 +41,18 @@ export class UnreadableError extends Error {}
 /** The storage has no room for an object, or a quota is used up. */
 export class StorageFullError extends Error {}
 
-/** The credentials are valid, but do not allow reading this object. */
+/** The credentials are valid, but do not allow this request. */
 export class DeniedError extends Error {}
+
+/** The storage has responded to the same upload twice with an internal error. */
+export class FailedUploadError extends TransientError {}
+
+/**
+ * Returns true if the error of an upload may mean that the storage is full. Garage and B2 report a used-up
+ * quota as denied access, and SeaweedFS as that or as an internal error.
+ */
+export const mayBeFull = (error: unknown): boolean =>
+  [StorageFullError, DeniedError, FailedUploadError].some((kind) => error instanceof kind);
 
 export interface RetryPolicy {
   readonly clock: Clock;

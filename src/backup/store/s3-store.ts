@@ -13,6 +13,7 @@ import {
   type ObjectStore,
   repeat,
   DeniedError,
+  FailedUploadError,
   StorageFullError,
   TransientError,
   UnreadableError,
@@ -115,7 +116,16 @@ export class S3Store implements ObjectStore {
   }
 
   async put(name: string, pieces: readonly Uint8Array[]): Promise<void> {
-    this.#accept(await this.#send("PUT", this.#pathOf(name), pieces));
+    const send = (): Promise<HttpAnswer> => this.#send("PUT", this.#pathOf(name), pieces);
+    let answer = await send();
+    if (answer.status === 500) {
+      // Any storage fails now and then, which is no reason to take it for full.
+      answer = await send();
+      if (answer.status === 500) throw new FailedUploadError(this.#refusalText(answer));
+    }
+    if (answer.status === 403 && textOf(xmlOf(answer.body), "Code") === "AccessDenied")
+      throw new DeniedError(this.#refusalText(answer));
+    this.#accept(answer);
   }
 
   async get(name: string): Promise<Uint8Array | undefined> {
