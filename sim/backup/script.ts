@@ -141,7 +141,10 @@ export class Script extends Site {
 
   /** Removes the objects whose names match, or one of them. Returns how many. */
   async vanish(pattern: RegExp, howMany: "all" | "one" = "all"): Promise<number> {
-    const names = (await listAll(this.store, "")).filter((name) => pattern.test(name));
+    // A listing of the whole store does not enter the folder of the retention.
+    const listed = (await listAll(this.store, "")).filter((name) => name !== "retention");
+    const all = [...listed, ...(await listAll(this.store, "retention/"))];
+    const names = all.filter((name) => pattern.test(name));
     const gone = howMany === "all" ? names : names.splice(this.random.below(names.length || 1), 1);
     for (const name of gone) {
       await this.store.remove(name);

@@ -8,10 +8,7 @@ import { quorate } from "../operations/quorate.ts";
 import { untilTrue } from "../until.ts";
 import { Fleet, quick } from "./fleet.ts";
 
-const guarded = (site: Site): string[] => [
-  ...quick,
-  `--quorate-backup-dir=${site.folder}`,
-];
+const guarded = (site: Site): string[] => [...quick, `--quorate-backup-dir=${site.folder}`];
 
 async function write(fleet: Fleet, site: Site, name: string): Promise<string> {
   const put = await fleet.ctl(name, "put", "key", "kept", "-w", "json");

@@ -87,7 +87,8 @@ test("keys, leases and users from after the snapshot are restored with the clust
   assert.equal(await ctl(newest, "--user=ann:new get old"), "old\nconfidential\n");
   assert.match((await etcdctl(newest.endpoint, ["get", "old"])).stderr, /user name is empty/);
   // The writer polls the users every 100 ms, so it may not know that they changed only after this revision.
-  await using earlier = await site.restored("etcd", `--at=${early.revision}`, "--users=before", "--auto-bump=false");
+  const moment = [`--at=${early.revision}`, "--users=before"];
+  await using earlier = await site.restored("etcd", ...moment, "--auto-bump=false");
   await using then = clientOf(earlier);
   assert.deepEqual(await then.maintenance.hash(), early);
   assert.match(await ctl(earlier, `lease timetolive --keys ${lease}`), /TTL\(7200s\).*\[leased\]/);

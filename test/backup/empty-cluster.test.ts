@@ -81,7 +81,9 @@ for (const { restoredAt, writes, isLoss } of sampleOr(successors.slice(1, 3), su
       : site.restored("quorate", `--at=${restoredAt}`, "--bump-revision=0"));
     await put(next, writes, "new");
     const save = ["backup", "save", `--endpoints=${next.endpoint}`];
-    await (isLoss ? site.refuses(/is saved, but the cluster has lost data/, ...save) : site.run(...save));
+    await (isLoss
+      ? site.refuses(/is saved, but the cluster has lost data/, ...save)
+      : site.run(...save));
     assert.deepEqual(
       (await site.list()).map(({ dataLoss }) => dataLoss),
       [isLoss, false],

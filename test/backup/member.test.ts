@@ -56,7 +56,12 @@ test("another member takes over with auth enabled, and a mixed cluster starts fr
   const initialCluster = members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(",");
   // Two leaders that both find the store empty each begin a timeline.
   const moment = [`--timeline=${(await site.list()).at(-1)!.timeline}`, `--at=${Number(hash[1])}`];
-  const restore = ["restore", `--initial-cluster=${initialCluster}`, "--bump-revision=0", ...moment];
+  const restore = [
+    "restore",
+    `--initial-cluster=${initialCluster}`,
+    "--bump-revision=0",
+    ...moment,
+  ];
   await site.run(...restore, "--name=m0,m1", `--data-dir=${site.home}`);
   await site.run(...restore, "--name=m2", `--data-dir=${site.home}/m2.etcd`);
   for (const { name, dataDirectory } of members) {

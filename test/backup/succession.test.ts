@@ -61,7 +61,10 @@ test("each restore begins above all earlier ones, and their succession needs no 
   );
   assert.match(verified, /^keys: 1\b/m, "the bump's record is no key");
   const output = await site.run("restore", `--data-dir=${site.home}/last`);
-  assert.match(output, new RegExp(`^restored revision ${reached} [^]*undo. cannot go back[^]*--bump-revision 0`));
+  assert.match(
+    output,
+    new RegExp(`^restored revision ${reached} [^]*undo. cannot go back[^]*--bump-revision 0`),
+  );
   assert.ok(Number(/begins at revision (\d+)/.exec(output)![1]) >= reached + 100_000);
 });
 

@@ -21,7 +21,10 @@ export async function recordLosses({
       .toSorted();
   const ports = await freePorts(2);
   for (const [at, value] of ["acknowledged", "lost", "current"].entries()) {
-    await using server = await startInstalled(installed, ports, [`--quorate-backup-dir=${store}`, "--quorate-backup-guard-bootstrap=false"]);
+    await using server = await startInstalled(installed, ports, [
+      `--quorate-backup-dir=${store}`,
+      "--quorate-backup-guard-bootstrap=false",
+    ]);
     output(quorate, [
       "ctl",
       "put",

@@ -85,7 +85,11 @@ export const backupMemberFlags: readonly BackupFlag[] = [
    * Members without data do not bootstrap a cluster if they find a backup with their names. They
    * [wait](backup.md#the-bootstrap-guard) for a restore, or for `quorate backup acknowledge`.
    */
-  bool("guard-bootstrap", "Do not bootstrap an empty cluster if these members have a backup.", true),
+  bool(
+    "guard-bootstrap",
+    "Do not bootstrap an empty cluster if these members have a backup.",
+    true,
+  ),
 ];
 
 export const memberFlagPrefix = "quorate-backup-";

@@ -41,7 +41,8 @@ export class FullStorage {
 
   /** Resolves when an upload is worth repeating. Concurrent calls share one attempt, and none rejects. */
   readonly freeSpace = async (refusal: unknown): Promise<void> => {
-    const state = refusal instanceof StorageFullError ? "is full" : "refuses uploads and may be full";
+    const state =
+      refusal instanceof StorageFullError ? "is full" : "refuses uploads and may be full";
     if (this.#context.host.clock.nowMs() < this.#pausedUntilMs) return;
     this.#freeing ??= this.#attempt(state).finally(() => (this.#freeing = undefined));
     await this.#freeing;
@@ -71,15 +72,19 @@ export class FullStorage {
     }
   }
 
-  #warnOfNoSpace(state: string, earlierTimelines: readonly string[], recentUploads: readonly string[]): void {
+  #warnOfNoSpace(
+    state: string,
+    earlierTimelines: readonly string[],
+    recentUploads: readonly string[],
+  ): void {
     const { host, log } = this.#context;
     this.#pausedUntilMs = host.clock.nowMs() + activeMs;
     log.warn(
       `backup storage ${state}, and the retention removes no ${this.#retention.kind} snapshot`,
       {
-        advice: 
-        "if backups were just removed, wait, because a bucket can take minutes to notice, and one with versioning " +
-        `frees nothing until the old versions expire. Otherwise lower the retention, or add space: ${manual}`,
+        advice:
+          "if backups were just removed, wait, because a bucket can take minutes to notice, and one with versioning " +
+          `frees nothing until the old versions expire. Otherwise lower the retention, or add space: ${manual}`,
       },
     );
     for (const id of earlierTimelines.slice(0, namedMax))

@@ -3,5 +3,10 @@
 export { bar, ProgressLine } from "./progress-line.ts";
 export { isJson, jsonLine, standardOutput } from "./standard-output.ts";
 export { tableText } from "./table.ts";
-export { repeatedFlag, repeatedStorageFlags, suggestedCommand, withConnection } from "./suggested-commands.ts";
+export {
+  repeatedFlag,
+  repeatedStorageFlags,
+  suggestedCommand,
+  withConnection,
+} from "./suggested-commands.ts";
 export { askToContinue } from "./confirm.ts";

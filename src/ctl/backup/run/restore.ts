@@ -16,7 +16,13 @@ import { existsOn } from "../../../io/host/index.ts";
 import { nodeHost } from "../../../io/host/node/index.ts";
 import { parseInitialCluster } from "../../../io/initial-cluster/index.ts";
 import type { Call } from "../../../io/command-line/index.ts";
-import { isJson, jsonLine, ProgressLine, repeatedFlag, repeatedStorageFlags } from "../../printing/index.ts";
+import {
+  isJson,
+  jsonLine,
+  ProgressLine,
+  repeatedFlag,
+  repeatedStorageFlags,
+} from "../../printing/index.ts";
 import { momentOf, usersChoiceOf, withWorkspace } from "../workspace.ts";
 
 const defaultPeerUrl = "http://localhost:2380";
@@ -53,7 +59,9 @@ export const restore = (call: Call): Promise<void> =>
             `Run this one command for each of them, with its own --name and directories:\n  ${command}\n` +
             "If some members are already restored, use their --bump-revision instead",
         );
-      call.err(`if this is interrupted, run this with the missing members as --name:\n  ${command}\n`);
+      call.err(
+        `if this is interrupted, run this with the missing members as --name:\n  ${command}\n`,
+      );
     }
     const collision = revisionBump > 0 ? collisionText(stored, last + revisionBump) : undefined;
     if (collision !== undefined) call.err(`warning: ${collision}\n`);

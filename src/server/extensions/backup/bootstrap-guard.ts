@@ -67,9 +67,9 @@ export class BootstrapGuard {
     const nowMs = clock.nowMs();
     // Discard an old result, because a cluster may have run since the last call.
     if (nowMs - this.#askedMs > pauseMs) {
- this.#objection = this.#unread;
- this.#unreadSinceMs = nowMs;
-}
+      this.#objection = this.#unread;
+      this.#unreadSinceMs = nowMs;
+    }
     this.#askedMs = nowMs;
     if (nowMs >= this.#nextReadMs) {
       this.#nextReadMs = Infinity;
@@ -98,7 +98,9 @@ export class BootstrapGuard {
           ? `timeline ${only!.id} in ${location} contains revision ${only!.newestRestorable!.revision}`
           : `${more.length + 1} clusters have written to ${location}, and \`quorate backup list\` tells them apart: ` +
             [only!, ...more].map((each) => identityText(each, this.#options.peerUrls)).join("; ");
-      const commands = awaited.map(({ id }) => `\`quorate backup acknowledge ${id}\``).join(" and ");
+      const commands = awaited
+        .map(({ id }) => `\`quorate backup acknowledge ${id}\``)
+        .join(" and ");
       const orBegin =
         "If this is a second cluster, give it its own backup folder instead. " +
         `To start without data in this folder, run ${commands}${unrecorded}`;
