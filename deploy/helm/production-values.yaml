@@ -3,10 +3,8 @@ image:
   repository: registry.example/quorate
 
 antiAffinity: required
-# Undo reaches back 30 days, and old secrets stay readable that long. Leave both out for Kubernetes' own data.
+# Undo reaches back 30 days, and old secrets stay readable that long. Write "none" for Kubernetes' own data.
 historyRetention: 720h
-# This applies only after a rollback to a server without historyRetention.
-autoCompactionRetention: 1h
 
 tls:
   # With cert-manager, write instead: certManager: { issuerRef: { name: my-ca, kind: ClusterIssuer } }

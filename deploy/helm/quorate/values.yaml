@@ -20,11 +20,13 @@ members: null
 # How long a deleted pod keeps running while the quorum needs it. For a shrink, that must cover a pod's restart.
 shrinkTimeoutSeconds: 120
 
-# How much history is kept, such as 1h, or 1000 with the mode "revision". By default nothing is deleted.
+# Required: historyRetention or autoCompactionRetention.
+# How long history is kept for undo while there is room, such as 720h. It overrides autoCompactionRetention.
+# Write "none" if a client compacts, as kube-apiserver does.
+historyRetention: ""
+# etcd's own compaction, such as 1h, or 1000 with the mode "revision".
 autoCompactionRetention: ""
 autoCompactionMode: periodic
-# How long history is kept for undo while there is room, such as 720h. It overrides autoCompactionRetention.
-historyRetention: ""
 
 # The name of the StatefulSet and of the Service. Default: RELEASE-quorate.
 fullnameOverride: ""
@@ -40,10 +42,14 @@ persistence:
   storageClass: ""
 
 auth:
-  # Either enables auth before the first client is served. A later change does not change the password.
+  # Required: rootPassword, existingSecret or none.
+  # Either of the first two enables auth before the first client is served.
+  # A later change does not change the password.
   rootPassword: ""
   existingSecret: ""
   existingSecretKey: password
+  # The chart does not enable auth. Unless you do, every client may read and write every key.
+  none: false
 
 tls:
   # Either turns TLS on for clients and peers. The secret has tls.crt, tls.key and ca.crt.

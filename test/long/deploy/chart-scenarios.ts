@@ -164,30 +164,6 @@ void test("a paused cluster resumes, but not with fewer pods than its quorum", a
   assert.equal(await release.exec(0, "etcdctl", patient, "get", "kept"), "kept\nyes\n");
 });
 
-void test("the earlier chart is upgraded with the same values, and then shrinks", async () => {
-  await using release = await Release.prepare("earlier", api, machine);
-  await using load = loadOn(release);
-  const global = { storageClass: "ignored", imageRegistry: "mirror.example" };
-  const values = { global, image: { repository: "acme/quorate" } };
-  release.chart = join(import.meta.dirname, "earlier-chart.tgz");
-  await release.upgrade(values);
-  await release.settles(3);
-  release.chart = chart;
-  assert.match(
-    (await release.tryUpgrade({ replicaCount: 1 })).stderr,
-    /created by an earlier chart/,
-  );
-  await release.helm("upgrade", "db", chart, "--reuse-values");
-  await release.settles(3);
-  assert.doesNotMatch(String(release.pod(0).pod.spec.containers[0].command), /compaction/);
-  await release.upgrade({ ...values, replicaCount: 1 });
-  await release.settles(1);
-  assert.match(release.pod(0).pod.spec.containers[0].image, /^acme\/quorate:/);
-  await load.more(10);
-  await load.stop();
-  await load.check(release.endpoints[0]!);
-});
-
 void test("the last release's chart and programs are upgraded and rolled back under load", async () => {
   const released = await releasedBuild(lastRelease);
   const foldersOf = (image: string): Record<string, string> =>
@@ -206,7 +182,13 @@ void test("the last release's chart and programs are upgraded and rolled back un
   release.chart = join(released, "deploy/helm/quorate");
   await release.upgrade({ image: { tag: "released" } });
   const before = await settledVersion();
-  await release.helm("upgrade", "db", chart, "--reuse-values", "--set=image.tag=new");
+  await release.helm(
+    "upgrade",
+    "db",
+    chart,
+    "--reset-then-reuse-values",
+    "--set=image.tag=new,auth.none=true,historyRetention=none",
+  );
   assert.notEqual(await settledVersion(), before);
   await release.helm("rollback", "db");
   assert.equal(await settledVersion(), before);

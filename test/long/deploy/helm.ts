@@ -19,6 +19,13 @@ export const helm = (
     environment: { KUBECONFIG: kubeconfig },
   });
 
+/** Chooses no authentication and no retention, unless `values` choose. */
+export const withChoices = (values: object): object => ({
+  auth: { none: true },
+  historyRetention: "none",
+  ...values,
+});
+
 export interface Rendered {
   kind: string;
   metadata: { name: string; annotations?: Record<string, string> };
@@ -29,7 +36,7 @@ export interface Rendered {
 export async function render(values: object, release = "db", folder = chart): Promise<Rendered[]> {
   const { code, stdout, stderr } = await helm(
     ["template", release, folder, "--namespace=shop"],
-    values,
+    withChoices(values),
   );
   assert.equal(code, 0, stderr);
   return parseAllDocuments(stdout).flatMap((each) => (each.toJS() as Rendered | null) ?? []);

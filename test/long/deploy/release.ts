@@ -6,7 +6,7 @@ import { type Finished, run } from "../../e2e/command.ts";
 import { untilTrue } from "../../until.ts";
 import type { ApiServer } from "../clients/kubernetes/api-server.ts";
 import { condaProgram } from "../conda.ts";
-import { chart, helm } from "./helm.ts";
+import { chart, helm, withChoices } from "./helm.ts";
 import type { StatefulSet } from "./kube-objects.ts";
 import { Namespace } from "./namespace.ts";
 import { PodRunner } from "./pod-runner.ts";
@@ -43,7 +43,8 @@ export class Release implements AsyncDisposable {
 
   tryUpgrade(values: object, ...flags: string[]): Promise<Finished> {
     const words = ["upgrade", "--install", "--reset-values", "db", this.chart, ...flags];
-    return helm([...words, `--namespace=${this.namespace.name}`], values, this.kubeconfig);
+    const chosen = this.chart === chart ? withChoices(values) : values;
+    return helm([...words, `--namespace=${this.namespace.name}`], chosen, this.kubeconfig);
   }
 
   /** Runs a command of helm that takes no values, and expects success. */

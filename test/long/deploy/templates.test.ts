@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { run } from "../../e2e/command.ts";
 import { condaProgram } from "../conda.ts";
-import { chart, helm, podValues, render, type Rendered } from "./helm.ts";
+import { chart, helm, podValues, render, type Rendered, withChoices } from "./helm.ts";
 
 const skip = condaProgram("helm") === undefined && "it needs micromamba, or helm in KUBERNETES_BIN";
 
@@ -20,7 +20,7 @@ const specOf = (objects: readonly Rendered[], kind: string): Rendered["spec"] =>
 
 test("helm lint accepts the defaults, every feature and a restore", { skip }, async () => {
   for (const values of [{}, everything, { ...everything, restore: { enabled: true } }]) {
-    const { code, stdout } = await helm(["lint", "--strict", chart], values);
+    const { code, stdout } = await helm(["lint", "--strict", chart], withChoices(values));
     assert.equal(code, 0, stdout);
   }
 });
@@ -33,13 +33,14 @@ test("wrong values are refused with their cause", { skip }, async () => {
     [{ image: { repository: "" } }, /repository/],
     [{ extraArgs: ["--force-new-cluster"] }, /extraArgs/],
     [{ auth: { rootPassword: "a", existingSecret: "b" } }, /not both/],
+    [{ auth: { none: true, existingSecret: "b" } }, /not both/],
     [{ auth: { rootPassword: "ü".repeat(40) } }, /72 bytes/],
     [{ backup: { s3: { endpoint: "minio:9000" } } }, /need backup.s3.bucket/],
     [{ restore: { enabled: true } }, /need backup.s3.bucket/],
     [{ metrics: { alerts: true } }, /needs metrics.podMonitor/],
   ];
   for (const [values, reason] of cases)
-    assert.match((await helm(["template", "db", chart], values)).stderr, reason);
+    assert.match((await helm(["template", "db", chart], withChoices(values))).stderr, reason);
 });
 
 test(
@@ -114,19 +115,46 @@ test(
   },
 );
 
-test("the notes warn when nothing compacts", { skip }, async () => {
-  const warns = async (values: object): Promise<boolean> => {
-    const { code, stdout, stderr } = await helm(
-      ["install", "db", chart, "--dry-run=client"],
-      values,
+test(
+  "the chart fails until the values choose authentication and a retention",
+  { skip },
+  async () => {
+    const cases: readonly (readonly [values: object, named: string[]])[] = [
+      [{}, ["auth.none=true", "historyRetention=none"]],
+      [{ auth: { none: false }, historyRetention: "720h" }, ["auth.none=true"]],
+      [{ tls: { existingSecret: "tls" }, historyRetention: "none" }, ["auth.none=true"]],
+      [{ auth: { none: true }, autoCompactionRetention: null }, ["historyRetention=none"]],
+      [{ auth: { existingSecret: "root" }, autoCompactionRetention: "1h" }, []],
+      [{ auth: { rootPassword: "secret" }, autoCompactionRetention: 0 }, []],
+      [{ extraArgs: ["--quorate-root-password-file=/a", "--auto-compaction-retention=1h"] }, []],
+    ];
+    for (const [values, named] of cases)
+      for (const flags of [[], ["--is-upgrade"]]) {
+        const { code, stderr } = await helm(["template", "db", chart, ...flags], values);
+        assert.deepEqual(stderr.match(/auth\.none=true|historyRetention=none/g) ?? [], named);
+        assert.equal(code, Number(named.length > 0), stderr);
+      }
+    assert.doesNotMatch(JSON.stringify(await render({})), /RETENTION|retention|password/);
+    assert.match(
+      JSON.stringify(await render({ historyRetention: "720h" })),
+      /RETENTION","value":"720h"/,
     );
-    assert.equal(code, 0, stderr);
-    return stdout.includes("auto-compaction is off");
+  },
+);
+
+test("the guard and the bump are on unless the values turn them off", { skip }, async () => {
+  const flagsOf = async (backup: object, restore: object = {}): Promise<string[]> => {
+    const objects = await render({ backup: { existingClaim: "backups", ...backup }, restore });
+    return JSON.stringify(objects).match(/--[\w-]*(?:guard|bump)[\w=-]*/g) ?? [];
   };
-  assert.ok(await warns({}));
-  assert.ok(!(await warns({ autoCompactionRetention: "1h" })));
-  assert.ok(!(await warns({ historyRetention: "720h" })));
-  assert.ok(!(await warns(podValues)));
+  const guard = "--quorate-backup-guard-bootstrap";
+  assert.deepEqual(await flagsOf({}), [guard]);
+  assert.deepEqual(await flagsOf({ guardBootstrap: false }), [`${guard}=false`]);
+  assert.deepEqual(await flagsOf({ existingClaim: "" }), []);
+  assert.deepEqual(await flagsOf({}, { enabled: true }), ["--auto-bump=true"]);
+  assert.deepEqual(await flagsOf({}, { enabled: true, autoBump: false }), ["--auto-bump=false"]);
+  const args = ["--bump-revision=1000"];
+  assert.deepEqual(await flagsOf({}, { enabled: true, args }), args);
 });
 
 test("the longest name of a release gives valid names", { skip }, async () => {

@@ -18,19 +18,9 @@ imagePullSecrets:
 {{- end }}
 {{- end }}
 
-{{/* Chart 0.2 ignored global.imageRegistry. A StatefulSet that it made keeps its registry. Empty otherwise. */}}
-{{- define "quorate.keepsRegistry" -}}
-{{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "quorate.name" .) -}}
-{{- if and $set (.Values.global).imageRegistry -}}
-{{- $isOld := or (dig "metadata" "annotations" "quorate/keeps-registry" "" $set) (not (toJson $set.spec | contains "AUTOPILOT_STOP_TIMEOUT")) -}}
-{{- $repository := regexReplaceAll "(@.*|:[^/]*)$" (first $set.spec.template.spec.containers).image "" -}}
-{{- if and $isOld (eq $repository .Values.image.repository) }}true{{ end -}}
-{{- end -}}
-{{- end }}
-
 {{- define "quorate.container" -}}
 {{- $repository := .Values.image.repository -}}
-{{- if and (.Values.global).imageRegistry (not (regexMatch "^[^/]*[.:][^/]*/" $repository)) (not (include "quorate.keepsRegistry" .)) -}}
+{{- if and (.Values.global).imageRegistry (not (regexMatch "^[^/]*[.:][^/]*/" $repository)) -}}
 {{- $repository = printf "%s/%s" (trimSuffix "/" .Values.global.imageRegistry) (trimPrefix "localhost/" $repository) -}}
 {{- end -}}
 {{- $version := print ":" (.Values.image.tag | default .Chart.AppVersion) -}}

@@ -1,7 +1,24 @@
-{{- /* Refuses values that contradict each other, and changes that would stop a running cluster. */ -}}
+{{- /* Refuses values that leave a choice open or contradict each other, and changes that would stop a running cluster. */ -}}
 {{- $name := include "quorate.name" . -}}
 {{- $replicas := int .Values.replicaCount -}}
 {{- $backup := .Values.backup -}}
+{{- $extra := toJson (list .Values.extraArgs .Values.extraEnv) -}}
+{{- $hasPassword := or (include "quorate.passwordSecret" .) (regexMatch "(?i)root.password" $extra) -}}
+{{- $open := list -}}
+{{- if not (or $hasPassword .Values.auth.none) -}}
+  {{- $open = append $open "Authentication: set auth.existingSecret or auth.rootPassword to enable it. With auth.none=true, the chart leaves it as it is, and in a new cluster every client may read and write every key." -}}
+{{- end -}}
+{{- /* An explicit autoCompactionRetention of 0 is a choice too. */ -}}
+{{- $hasAutoCompaction := not (has (toString .Values.autoCompactionRetention) (list "" "<nil>")) -}}
+{{- if not (or .Values.historyRetention $hasAutoCompaction (regexMatch "(?i)(auto.compaction|history).retention" $extra)) -}}
+  {{- $open = append $open "Retention: set historyRetention, for example to 720h, or autoCompactionRetention. With historyRetention=none, the history grows until writes fail, unless a client compacts it, as kube-apiserver does." -}}
+{{- end -}}
+{{- with $open -}}
+  {{- fail (printf "the values must choose the following.\n- %s" (join "\n- " .)) -}}
+{{- end -}}
+{{- if and .Values.auth.none (include "quorate.passwordSecret" .) -}}
+  {{- fail "set auth.none or a password for root, not both" -}}
+{{- end -}}
 {{- if and $replicas (gt (include "quorate.members" . | int) $replicas) -}}
   {{- fail "members must not be more than replicaCount" -}}
 {{- end -}}
@@ -43,15 +60,6 @@
   {{- $size := (first .spec.volumeClaimTemplates).spec.resources.requests.storage -}}
   {{- if ne (include "quorate.bytes" $size) (include "quorate.bytes" $.Values.persistence.size) -}}
     {{- fail (printf "Kubernetes cannot change persistence.size of a StatefulSet from %s: resize each claim, run `kubectl delete statefulset %s --cascade=orphan`, and upgrade again" $size $name) -}}
-  {{- end -}}
-  {{- /* Any pod may be a voter, and those of an earlier chart do not wait for their removal. */ -}}
-  {{- if and $replicas (le (mul 2 $replicas) (int .spec.replicas)) -}}
-    {{- range $at := untilStep $replicas (int .spec.replicas) 1 -}}
-      {{- $pod := lookup "v1" "Pod" $.Release.Namespace (printf "%s-%d" $name $at) -}}
-      {{- if and $pod (not (toJson $pod.spec | contains "AUTOPILOT_STOP_TIMEOUT")) -}}
-        {{- fail (printf "the pod %s was created by an earlier chart version, and would stop before it has left the cluster: first upgrade with replicaCount=%d, and delete that pod if it is not replaced" $pod.metadata.name (int $set.spec.replicas)) -}}
-      {{- end -}}
-    {{- end -}}
   {{- end -}}
 {{- end -}}
 {{- /* Members would bootstrap an empty cluster in place of the restored one. */ -}}

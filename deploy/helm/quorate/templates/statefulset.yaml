@@ -2,7 +2,6 @@
 {{- $name := include "quorate.name" . }}
 {{- $scheme := include "quorate.scheme" . }}
 {{- $self := printf "%s://$(POD_NAME).%s" $scheme (include "quorate.domain" .) }}
-{{- /* `helm upgrade --reuse-values` from an earlier chart has no defaults for newer values. */}}
 {{- $stopSeconds := .Values.shrinkTimeoutSeconds | default 120 | int }}
 {{- $tlsSecret := include "quorate.tlsSecret" . }}
 {{- $passwordSecret := include "quorate.passwordSecret" . }}
@@ -16,9 +15,6 @@ metadata:
     # checks.yaml of this chart and of its earlier versions reads these at the next upgrade.
     quorate/members: {{ include "quorate.members" . | quote }}
     quorate/peers: {{ $scheme }}://{{ include "quorate.domain" . }}
-    {{- if include "quorate.keepsRegistry" . }}
-    quorate/keeps-registry: "true"
-    {{- end }}
 spec:
   replicas: {{ .Values.replicaCount }}
   serviceName: {{ $name }}-members
@@ -116,12 +112,11 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
-            # A variable, because an older image would refuse the flag.
             - name: ETCD_QUORATE_AUTOPILOT_STOP_TIMEOUT
               value: {{ $stopSeconds }}s
-            {{- with .Values.historyRetention }}
+            {{- if ne (.Values.historyRetention | default "none") "none" }}
             - name: ETCD_QUORATE_HISTORY_RETENTION
-              value: {{ quote . }}
+              value: {{ quote .Values.historyRetention }}
             {{- end }}
             # The autopilot's advice then names this chart's steps.
             - name: QUORATE_HELM_CHART
