@@ -53,9 +53,11 @@ test("a stale backup, a hole and an emptied store fail, and a saved snapshot is 
     `--data-dir=${folder}`,
     "--initial-cluster=a=http://127.0.0.1:1,b=http://127.0.0.1:2",
   ];
-  assert.match(await site.run(...restore), /restored revision 6 /);
+  const output = await site.run(...restore);
+  assert.match(output, /restored revision 6 /);
+  const [again] = /(?<=if this is interrupted.*\n  quorate ).*/.exec(output)!;
   rmSync(join(folder, "b.etcd"), { recursive: true });
-  await site.run(...restore, "--name=b");
+  await site.run(...again.split(" "), "--name=b");
   assert.ok(
     existsSync(join(folder, "b.etcd/member")),
     "a repeated restore adds the missing member",
