@@ -45,7 +45,7 @@ export class Session {
     request: Partial<Request>,
     { signal, endpoint, idempotent, timeoutMs }: WireCallOptions,
     // Separate from the options, which may be a user's object that has fields with these names.
-    own: Pick<WireCallOptions, "metadata" | "onUnknownOutcome"> = {},
+    own: Pick<WireCallOptions, "metadata" | "onUnknownOutcome" | "receiveBytesMax"> = {},
   ): Promise<Response> {
     const options = { ...own, signal, endpoint, idempotent, timeoutMs: this.limitOf(timeoutMs) };
     return traceCall(method.path, () => this.wire.call(method, request, options));

@@ -16,6 +16,7 @@ import {
   callRules,
   checkArgument,
   checkOptions,
+  is,
   isObject,
   rule,
 } from "./options.ts";
@@ -115,14 +116,16 @@ export class Txn<Then extends Operations = [], Else extends Operations = []> {
   }
 
   /**
-   * Sends the transaction.
+   * Sends the transaction. A response larger than `receiveBytesMax` is refused before it is read.
    * @throws {EtcdError} If the cluster rejects it, or with `isOutcomeUnknown` if it may have been
    * applied.
    */
-  async commit(options: CallOptions = {}): Promise<TxnResult<Then, Else>> {
-    checkOptions("commit", options, callRules);
+  async commit(
+    options: CallOptions & { readonly receiveBytesMax?: number | undefined } = {},
+  ): Promise<TxnResult<Then, Else>> {
+    checkOptions("commit", options, { ...callRules, receiveBytesMax: is.count });
     this.#checkIsLast();
-    return await this.#send(options);
+    return await this.#send(options, { receiveBytesMax: options.receiveBytesMax });
   }
 
   /** Commits the transaction of a guarded put or delete, whose options were checked. */
@@ -131,7 +134,7 @@ export class Txn<Then extends Operations = [], Else extends Operations = []> {
     method: keyof typeof guardedMetadata,
     options: CallOptions,
   ): Promise<TxnResult<Then, Else>> {
-    return txn.#send(options, guardedMetadata[method]);
+    return txn.#send(options, { metadata: guardedMetadata[method] });
   }
 
   #continue<NextThen extends Operations, NextElse extends Operations>(
@@ -154,7 +157,7 @@ export class Txn<Then extends Operations = [], Else extends Operations = []> {
 
   async #send(
     options: CallOptions,
-    metadata?: WireCallOptions["metadata"],
+    own: Pick<WireCallOptions, "metadata" | "receiveBytesMax">,
   ): Promise<TxnResult<Then, Else>> {
     const request = this.#request();
     const { compare, success, failure } = request;
@@ -162,7 +165,7 @@ export class Txn<Then extends Operations = [], Else extends Operations = []> {
     let mayHaveRun = false;
     const onUnknownOutcome = (): void => void (mayHaveRun = true);
     const response = await this.#session
-      .send(method, request, options, { metadata, onUnknownOutcome })
+      .send(method, request, options, { ...own, onUnknownOutcome })
       .catch((error: unknown) => {
         // Mark the error as not retryable. A caller that retried would read its own write, and apply its
         // change twice.

@@ -45,6 +45,7 @@ export {
   settingKeysOf,
   type Source,
   type StoredKey,
+  tooLargeError,
 } from "./layers.ts";
 export {
   conditionKindOf,

@@ -47,13 +47,18 @@ export const settingKeysOf = <Key extends Omit<StoredKey, "name">>(
   keys: readonly Key[],
 ): (Key & TypedBytes)[] => foldMarks(keys).filter((key) => !isFolder(key));
 
+const subjectOf = ({ kind, key }: Source): string => `the ${kind} "${escapeForTerminal(key)}"`;
+
+export const tooLargeError = (source: Source): OperationError =>
+  new OperationError(`${subjectOf(source)} has more than 100,000 keys or 64 MiB`);
+
 /** @throws OperationError if the keys exceed the limits, and NoKeysError if a required source has none. */
 export function layerOf(source: Source, keys: readonly StoredKey[]): Layer {
-  const subject = `the ${source.kind} "${escapeForTerminal(source.key)}"`;
   const bytes = keys.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
-  if (keys.length > layerKeysMax || bytes > layerBytesMax)
-    throw new OperationError(`${subject} has more than 100,000 keys or 64 MiB`);
+  if (keys.length > layerKeysMax || bytes > layerBytesMax) throw tooLargeError(source);
   const layer = settingKeysOf(keys);
   if (layer.length > 0 || source.isOptional) return layer;
-  throw new NoKeysError(`${subject} ${source.kind === "key" ? "does not exist" : "is empty"}`);
+  throw new NoKeysError(
+    `${subjectOf(source)} ${source.kind === "key" ? "does not exist" : "is empty"}`,
+  );
 }

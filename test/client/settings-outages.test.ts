@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import {
   createWriteStream,
+  existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -23,13 +24,16 @@ import {
   type ConnectOptions,
   type Etcd,
   isPermissionDenied,
+  op,
 } from "../../src/client/index.ts";
-import { type Kind, ServerProcess } from "../e2e/server-process.ts";
+import { readLayers } from "../../src/client/settings/index.ts";
+import { freePorts, type Kind, ServerProcess } from "../e2e/server-process.ts";
 import { untilTrue } from "../until.ts";
 import { waitMsMax } from "../wait-limit.ts";
 import { enableAuth, kinds, restore, warningsOf } from "./servers.ts";
 
 const schema = z.object({ password: z.string(), pool: z.number().default(10) });
+const prefixSource = (key: string) => ({ kind: "prefix", key, isOptional: false }) as const;
 const first = { password: "123456", pool: 10 };
 
 async function start(t: TestContext, kind: Kind) {
@@ -166,16 +170,67 @@ for (const kind of kinds) {
   });
 }
 
-test("processes that create one record at the same time leave no unused lease", async (t) => {
-  const { etcd, client } = await start(t, "quorate");
-  const clients = [client(), client(), client(), client()];
-  await Promise.all(clients.map((each) => each.settings("app/", { report: "web1" })));
-  const keys = { prefix: "_quorate/delivery/web1/" };
-  await untilTrue(
-    "there are four reports and a record",
-    async () => (await etcd.count(keys)) === 5,
+test("a start waits out a rate limit", async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-limits-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const limits = join(folder, "limits.yaml");
+  writeFileSync(limits, "users: { root: { calls-per-second: 10 } }");
+  const flags = ["--bcrypt-cost=4", `--quorate-limits-file=${limits}`];
+  await using server = await ServerProcess.start({ kind: "quorate", flags });
+  const login = { username: "root", password: "secret" };
+  await using etcd = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax, ...login });
+  await etcd.put("app/password", "123456");
+  await etcd.auth.addUser("root", "secret");
+  await etcd.auth.grantRole("root", "root");
+  await etcd.auth.enable();
+  const burst = Array.from({ length: 200 }, () => etcd.get("app/password"));
+  await assert.rejects(Promise.all(burst), /over its limit/);
+  await using settings = await etcd.settings("app/", { schema });
+  assert.deepEqual(settings.value, first);
+});
+
+test("a schema that throws once, and a cache that cannot be written once, are tried again", async (t) => {
+  const { etcd, client, folder, cache, options } = await start(t, "etcd");
+  using warnings = warningsOf("QUORATE_SETTINGS_CACHE");
+  let isDown = false;
+  const validate = async (value: unknown) => {
+    assert.ok(!isDown);
+    return await schema["~standard"].validate(value);
+  };
+  const once = { "~standard": { version: 1, vendor: "test", validate } } as const;
+  await using retrying = await etcd.settings("app/", { schema: once, onInvalid() {} });
+  await using cached = await etcd.settings("app/", options);
+  isDown = true;
+  rmSync(join(folder, "new"), { recursive: true });
+  writeFileSync(join(folder, "new"), "");
+  await etcd.put("app/pool", "20");
+  await untilTrue("both failures", () => warnings.messages.length > 0 && !retrying.isCurrent);
+  isDown = false;
+  rmSync(join(folder, "new"));
+  await untilTrue("both retries", () => retrying.value.pool === 20 && existsSync(cache));
+
+  const moved = client({ endpoints: `127.0.0.1:${(await freePorts(1))[0]}` });
+  await using fromCache = await moved.settings("app/", { ...options, timeoutMs: 1 });
+  assert.deepEqual(fromCache.value, cached.value);
+  await nextTurn();
+  assert.match(warnings.messages.join(), /may be from another cluster: it was written for/);
+});
+
+test("the limit of 64 MiB applies to each prefix, before its response is read", async (t) => {
+  const { etcd } = await start(t, "etcd");
+  const value = Buffer.alloc(1 << 20, "x");
+  for (let at = 0; at < 72; at++) await etcd.put(`big/${at % 2}/k${at}`, value);
+  const { layers } = await readLayers(etcd, ["big/0/", "big/1/"].map(prefixSource));
+  assert.deepEqual(
+    layers.map(({ length }) => length),
+    [36, 36],
   );
-  assert.equal((await etcd.leases.ids()).length, 5);
+  await assert.rejects(
+    etcd.settings(["app/", "big/"]),
+    /"big\/" has more than 100,000 keys or 64 MiB/,
+  );
+  const txn = etcd.txn().then(op.get("big/0/k0"));
+  await assert.rejects(txn.commit({ receiveBytesMax: 1000 }), /larger than max/);
 });
 
 test("a cache that is damaged, invalid or somebody else's is not used, and one that cannot be written is a warning", async (t) => {

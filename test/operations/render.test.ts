@@ -31,6 +31,11 @@ test("a new file is private, an equal one is untouched, and a link and a mode ar
   assert.equal(space.read("real"), "PORT=80\n");
   assert.equal(statSync(space.path("real")).mode & 0o777, 0o664);
   assert.ok(lstatSync(space.path("a.env")).isSymbolicLink());
+  for (const edit of ["true", "echo PORT=81 > real"]) {
+    await space.run(`chmod 644 real; ${edit}`);
+    await outputOf(etcd, "render", "app/", "-o", space.path("a.env"), "--mode=0600");
+    assert.equal(statSync(space.path("real")).mode & 0o777, 0o600);
+  }
 });
 
 test("a file keeps its owner", { skip: process.getuid?.() !== 0 && "needs root" }, async () => {
@@ -113,6 +118,8 @@ test("run sets only the allowed variables, and passes on input and the exit code
   assert.match(printed, /input\n\[80\|\|\]/);
   assert.equal(await run("--env-prefix APP_"), "input\n[1||x.so]\n");
   assert.match(await space.run("quorate run app/ --allow PORT -- ./none", 127), /not found/);
+  const login = "ETCDCTL_USER=app ETCDCTL_PASSWORD=hush quorate run app/ --allow PORT -- env";
+  assert.doesNotMatch(await space.run(login), /ETCDCTL_USER|hush/);
 });
 
 test("run passes the largest variable that Linux allows, and names a larger one", async () => {

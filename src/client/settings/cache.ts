@@ -25,6 +25,10 @@ interface CacheOptions {
   readonly path: string;
   readonly namespace: Uint8Array;
   readonly sources: readonly Source[];
+  readonly endpoints: readonly string[];
+  /** Resolves when a failed write should be repeated, and at once after the settings were closed. */
+  readonly pause: () => Promise<void>;
+  readonly signal: AbortSignal;
 }
 
 export function warnOfCache(text: string): void {
@@ -66,6 +70,7 @@ export class SettingsCache {
   /** The path, safe to print. */
   readonly name: string;
   readonly #path: string;
+  readonly #options: CacheOptions;
   readonly #sources: readonly Source[];
   /** The fields that say whose keys the file has. */
   readonly #owner: { readonly namespaceBase64: string; readonly prefixes: readonly string[] };
@@ -73,8 +78,11 @@ export class SettingsCache {
   #unwritten: CachedKeys | undefined;
   #writes = Promise.resolve();
   #failure: string | undefined;
+  #isRetryDue = false;
 
-  constructor({ path, namespace, sources }: CacheOptions) {
+  constructor(options: CacheOptions) {
+    const { path, namespace, sources } = options;
+    this.#options = options;
     // The program may change its working directory later.
     this.#path = resolve(path);
     this.name = escapeForTerminal(this.#path);
@@ -83,8 +91,9 @@ export class SettingsCache {
     this.#owner = { namespaceBase64, prefixes: sources.map(({ key }) => key) };
   }
 
-  /** Resolves when the keys that were saved so far are written, or have caused a warning. */
-  get written(): Promise<void> {
+  /** Resolves when the newest keys are written, or have caused a warning. It repeats a failed write. */
+  flush(): Promise<void> {
+    this.#writes = this.#writes.then(() => this.#writeNewest());
     return this.#writes;
   }
 
@@ -106,29 +115,51 @@ export class SettingsCache {
         keys.map((key) => decodeKey(source.key, key)),
       );
     });
+    const { endpoints } = fields;
+    // All endpoints of a cluster may change, so this is no reason to refuse the file.
+    if (
+      Array.isArray(endpoints) &&
+      !this.#options.endpoints.some((each) => endpoints.includes(each))
+    )
+      warnOfCache(
+        `the cache ${this.name} may be from another cluster: it was written for ${escapeForTerminal(endpoints.join(", "))}`,
+      );
     const ageMs = Math.max(0, Date.now() - stats.mtimeMs);
     return { revision: Number(revision), layers: decoded, ageMs };
   }
 
   /** Writes in the background, so that a slow disk does not delay the settings. */
   save(keys: CachedKeys): void {
-    if (this.#unwritten === undefined) this.#writes = this.#writes.then(() => this.#writeNewest());
+    const isQueued = this.#unwritten !== undefined && this.#failure === undefined;
     this.#unwritten = keys;
+    if (!isQueued) void this.flush();
   }
 
   async #writeNewest(): Promise<void> {
-    const { revision, layers } = this.#unwritten!;
+    const keys = this.#unwritten;
+    if (keys === undefined) return;
     this.#unwritten = undefined;
     try {
-      const encoded = layers.map((layer) => layer.map(encodeKey));
-      await this.#replace(JSON.stringify({ version, ...this.#owner, revision, layers: encoded }));
+      const { endpoints } = this.#options;
+      const layers = keys.layers.map((layer) => layer.map(encodeKey));
+      const fields = { version, ...this.#owner, endpoints, revision: keys.revision, layers };
+      await this.#replace(JSON.stringify(fields));
       this.#failure = undefined;
     } catch (error) {
       const failure = (error as NodeJS.ErrnoException).code ?? errorText(error);
       if (failure !== this.#failure)
         warnOfCache(`cannot write the cache ${this.name}: ${escapeForTerminal(errorText(error))}`);
       this.#failure = failure;
+      this.#unwritten ??= keys;
+      if (!this.#isRetryDue) void this.#retryLater();
     }
+  }
+
+  async #retryLater(): Promise<void> {
+    this.#isRetryDue = true;
+    await this.#options.pause();
+    this.#isRetryDue = false;
+    if (!this.#options.signal.aborted) await this.flush();
   }
 
   /**

@@ -13,7 +13,7 @@ import type { Destination } from "./follower.ts";
 import type { SettingsOptions } from "./options.ts";
 import type { DeliveryProgress } from "./progress.ts";
 import { layersOf, readFailureOf, readKeys } from "./read-layers.ts";
-import type { RenderFailure, RenderResult } from "./schedule.ts";
+import { pollMs, type RenderFailure, type RenderResult } from "./schedule.ts";
 import type { SourceWatches } from "./source-watches.ts";
 import { spellingWarnings } from "./spellings.ts";
 import { validate } from "./validate.ts";
@@ -151,7 +151,8 @@ export class SettingsLoader<Value> implements Destination {
     } catch (error) {
       if (version === undefined || !(error instanceof CallError))
         return this.#failureOf(error, version);
-      return { outcome: "invalid-settings", reason: error.message, error, version };
+      const retryMs = error.isRetryable ? pollMs : undefined;
+      return { outcome: "invalid-settings", reason: error.message, error, version, retryMs };
     }
   }
 

@@ -2,19 +2,24 @@
 import { escapeForTerminal, OperationError } from "../../base/index.ts";
 import type { Target } from "../keys.ts";
 import type { Kv } from "../kv.ts";
+import type { Pair } from "../pair.ts";
 import { Code, errors } from "../../core/errors/index.ts";
 import {
   type KeysVersion,
   type Layer,
+  layerBytesMax,
   layerKeysMax,
   layerOf,
   NoKeysError,
   type Source,
   type StoredKey,
+  tooLargeError,
 } from "../../settings/index.ts";
 import { EtcdError, isPermissionDenied, op } from "./client.ts";
 import { explainDenied } from "./denied.ts";
 import type { RenderFailure } from "./schedule.ts";
+
+const overloadRetryMs = 1000;
 
 export const targetOfSource = ({ kind, key }: Source): Target =>
   kind === "prefix" ? { prefix: key } : key;
@@ -39,23 +44,62 @@ export async function readLayers(
   return { revision, layers: layersOf(sources, keys), version };
 }
 
+/** A response has some bytes for each key besides its name and value. */
+const receiveBytesMax = layerBytesMax + 64 * layerKeysMax;
+
+/** gRPC gives this error the same code as an overload, so only its standard text tells them apart. */
+const isResponseTooLarge = (error: unknown): boolean =>
+  error instanceof EtcdError && error.message.includes("message larger than max");
+
+interface Pairs {
+  readonly revision: number;
+  readonly results: readonly (readonly Pair[])[];
+}
+
+function readPairs(
+  etcd: Kv,
+  sources: readonly Source[],
+  { revision, signal }: { revision?: number | undefined; signal: AbortSignal | undefined },
+): Promise<Pairs> {
+  const options = { limit: layerKeysMax + 1, revision };
+  const reads = sources.map((source) => op.list(targetOfSource(source), options));
+  return etcd
+    .txn()
+    .then(...reads)
+    .commit({ signal, receiveBytesMax });
+}
+
+/** Reads sources that are too large for one response, at the revision of the first. */
+async function readSeparately(
+  etcd: Kv,
+  sources: readonly Source[],
+  signal: AbortSignal | undefined,
+): Promise<Pairs> {
+  let revision: number | undefined;
+  const results: (readonly Pair[])[] = [];
+  for (const source of sources) {
+    const read = await readPairs(etcd, [source], { revision, signal }).catch((error: unknown) => {
+      throw isResponseTooLarge(error) ? tooLargeError(source) : error;
+    });
+    revision ??= read.revision;
+    results.push(read.results[0]!);
+  }
+  return { revision: revision!, results };
+}
+
 /** One transaction reads all sources, so no write or compaction can come between two of them. */
 export async function readKeys(
   etcd: Kv,
   sources: readonly Source[],
   signal?: AbortSignal,
 ): Promise<StoredRead> {
-  const reads = sources.map((source) =>
-    op.list(targetOfSource(source), { limit: layerKeysMax + 1 }),
-  );
-  const { revision, results } = await etcd
-    .txn()
-    .then(...reads)
-    .commit({ signal })
-    .catch(async (error: unknown) => {
+  const { revision, results } = await readPairs(etcd, sources, { signal }).catch(
+    async (error: unknown) => {
+      if (isResponseTooLarge(error)) return readSeparately(etcd, sources, signal);
       if (isPermissionDenied(error)) await checkReadable(etcd, sources, signal);
       throw error;
-    });
+    },
+  );
   const keys = sources.map((source, index) => {
     const prefixBytes = Buffer.byteLength(source.key);
     return results[index]!.map(({ keyBytes, bytes }) => ({
@@ -93,6 +137,13 @@ export function readFailureOf(error: unknown, endpoints: readonly string[]): Ren
     return { outcome, reason: error.message };
   }
   if (!(error instanceof EtcdError)) throw error;
+  if (
+    error.code === Code.ResourceExhausted ||
+    error.message === errors.requestTooManyRequests().message
+  ) {
+    const reason = `the cluster is overloaded (${escapeForTerminal(error.message)})`;
+    return { outcome: "unreachable", reason, retryMs: overloadRetryMs };
+  }
   const isOutage =
     error.isRetryable || error.code === Code.Unavailable || error.code === Code.DeadlineExceeded;
   if (!isOutage) return { outcome: "read-refused", reason: escapeForTerminal(error.message) };

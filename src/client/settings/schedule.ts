@@ -4,6 +4,8 @@ import type { StaleCode } from "../../settings/index.ts";
 export interface RenderFailure {
   readonly outcome: StaleCode;
   readonly reason: string;
+  /** Set if the same keys may succeed after this time. */
+  readonly retryMs?: number | undefined;
 }
 
 export type RenderResult =
@@ -75,6 +77,7 @@ export class Schedule {
     const hasReadFailed = result.outcome === "unreachable" || result.outcome === "read-refused";
     this.#pollAtMs = this.#alwaysPolls || hasReadFailed ? nowMs + pollMs : Infinity;
     if ("reason" in result) {
+      this.#pollAtMs = Math.min(this.#pollAtMs, nowMs + (result.retryMs ?? Infinity));
       if (this.#isInProgram) return undefined;
       // At the start, anything but an outage is probably a mistake in the command line.
       return result.outcome !== "unreachable" && !this.#hasRendered ? result.reason : undefined;

@@ -14,6 +14,7 @@ import { Follower } from "./follower.ts";
 import { SettingsLoader } from "./loader.ts";
 import { reportedProgramOf, type SettingsOptions, sourcesOf } from "./options.ts";
 import type { ReportOptions } from "./reporter.ts";
+import { pollMs } from "./schedule.ts";
 import { SourceWatches } from "./source-watches.ts";
 
 /** Changes that follow each other this closely cause only one read. */
@@ -80,10 +81,11 @@ export class Subscription<Value> {
     this.#session = session;
     this.#lifetime = session.abortScope([]);
     this.ended = this.#lifetime.signal;
-    this.#cache =
-      path === undefined
-        ? undefined
-        : new SettingsCache({ path, namespace: scope.prefix, sources });
+    const pause = (): Promise<void> => session.sleep(pollMs, this.ended);
+    const place = { namespace: scope.prefix, endpoints: session.wire.endpoints, sources };
+    this.#cache = path
+      ? new SettingsCache({ path, ...place, pause, signal: this.ended })
+      : undefined;
     this.#watches = new SourceWatches({
       session,
       scope,
@@ -217,7 +219,7 @@ export class Subscription<Value> {
   async #cacheWritten(): Promise<void> {
     if (this.#cache === undefined) return;
     const done = new AbortController();
-    void this.#cache.written.then(() => done.abort());
+    void this.#cache.flush().then(() => done.abort());
     await sleep(this.#session.host, cacheWriteMsMax, done.signal);
   }
 }

@@ -100,6 +100,8 @@ async function check<Value>(
     // A transform such as `new URL(text)` refuses a value in this way.
     throw new CallError(Code.InvalidArgument, "the schema of the settings threw an error", {
       cause,
+      // An asynchronous schema may also have failed to reach something.
+      isRetryable: true,
     });
   }
 }

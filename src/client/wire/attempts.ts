@@ -35,6 +35,7 @@ export interface WireCallOptions {
   readonly signal?: AbortSignal | undefined;
   /** Sends the call to this endpoint only. */
   readonly endpoint?: string | undefined;
+  readonly receiveBytesMax?: number | undefined;
   /** More metadata, with lower-case names. */
   readonly metadata?: Readonly<Record<string, string>> | undefined;
   /**
@@ -209,8 +210,9 @@ export abstract class Attempts implements Movable {
     const own = failover && needsQuorum ? credentials.leaderMetadata : credentials.metadata;
     const more = this.options.metadata;
     const metadata = more === undefined ? own : merged(own, more);
-    if (this.#endsMs === undefined) return { path, metadata };
-    return { path, metadata, timeoutMs: Math.max(1, this.#endsMs - host.nowMs()) };
+    const { receiveBytesMax } = this.options;
+    if (this.#endsMs === undefined) return { path, metadata, receiveBytesMax };
+    return { path, metadata, receiveBytesMax, timeoutMs: Math.max(1, this.#endsMs - host.nowMs()) };
   }
 
   #detach(): void {

@@ -103,7 +103,8 @@ export class GrpcConnection {
 
   /** Starts a call. No event fires before this returns. */
   open(request: CallRequest, events: CallEvents): ClientCall {
-    const call = new StreamCall(this.#http2, this.#receiveBytesMax, events);
+    const bytesMax = Math.min(this.#receiveBytesMax, request.receiveBytesMax ?? Infinity);
+    const call = new StreamCall(this.#http2, bytesMax, events);
     if (!this.isUsable) {
       call.isOver = true;
       const message = "the connection is closing";

@@ -25,9 +25,10 @@ With --format raw the arguments are keys, and the file is the value of the last 
     }),
     bool("strings", "write every value of JSON or YAML as a string"),
     bool("refuse-expansion", "refuse a value with a $ that some .env readers would expand or run"),
-    string("mode", "the permissions of a new file; an existing file keeps its own", {
-      default: "0600",
-    }),
+    string(
+      "mode",
+      "the permissions of the file; by default it keeps its own, and a new one gets 0600",
+    ),
     bool("watch", "keep running, and update the file when keys change"),
     duration("settle", "how long --watch waits for further changes", 200),
     string("check", "a shell command that must accept the new content, which is in $QUORATE_FILE"),

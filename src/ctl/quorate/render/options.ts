@@ -72,7 +72,7 @@ export function renderOptionsOf(call: Call): RenderOptions {
   if (groupProblem) wrongUsage(groupProblem);
   if (format !== "env")
     refuseFlags(["allow", "env-prefix", "keep-case", "refuse-expansion"], "the format env");
-  if (!/^0?[0-7]{3}$/.test(flags.string("mode")))
+  if (flags.isChanged("mode") && !/^0?[0-7]{3}$/.test(flags.string("mode")))
     wrongUsage("--mode must be octal permissions, such as 0640");
   if (flags.durationMs("settle") < 0) wrongUsage("--settle cannot be negative");
   if (flags.durationMs("exec-timeout") <= 0) wrongUsage("--exec-timeout must be greater than 0");

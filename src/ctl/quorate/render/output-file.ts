@@ -106,7 +106,7 @@ export class OutputFile {
     };
     try {
       this.#path = await followLinks(flags.string("output"));
-      const mode = Number.parseInt(flags.string("mode"), 8);
+      const mode = flags.isChanged("mode") ? Number.parseInt(flags.string("mode"), 8) : undefined;
       const options = { mode, lastAccess: this.#last?.access, beforeRename, onUnknownAcl };
       const { outcome, access } = await replaceFile(this.#path, content, options);
       if (outcome === "created" && this.#last !== undefined) this.#warnOfLoss(access);

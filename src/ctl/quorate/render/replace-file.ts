@@ -1,7 +1,17 @@
 // Replaces a file atomically, and keeps its mode, owner and ACL.
 import { spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { lstat, open, readFile, readlink, realpath, rename, rm, stat } from "node:fs/promises";
+import {
+  chmod,
+  lstat,
+  open,
+  readFile,
+  readlink,
+  realpath,
+  rename,
+  rm,
+  stat,
+} from "node:fs/promises";
 import { basename, dirname, isAbsolute, join, sep } from "node:path";
 import { OperationError } from "../../../connection/index.ts";
 
@@ -12,8 +22,8 @@ export interface FileAccess {
 }
 
 interface ReplaceOptions {
-  /** The permissions of a new file. */
-  readonly mode: number;
+  /** Without it, an existing file keeps its permissions, and a new one is private. */
+  readonly mode: number | undefined;
   /** The mode and owner that the file last had. They are used if it has disappeared since. */
   readonly lastAccess: FileAccess | undefined;
   /** Gets the path of the complete new file. If it throws, the old file is kept. */
@@ -68,8 +78,11 @@ export async function replaceFile(
 ): Promise<Replacement> {
   const old = await stat(path).catch(ignoreMissing);
   if (old?.isFile() === false) throw new OperationError("--output is not a regular file");
-  if (old?.size === content.length && (await readFile(path)).equals(content))
-    return { outcome: "unchanged", access: old };
+  if (old?.size === content.length && (await readFile(path)).equals(content)) {
+    const { mode = old.mode & 0o777 } = options;
+    if (mode !== (old.mode & 0o777)) await chmod(path, mode);
+    return { outcome: "unchanged", access: { mode, uid: old.uid, gid: old.gid } };
+  }
   const candidate = candidateOf(path);
   try {
     const access = await writeCandidate(
@@ -115,7 +128,7 @@ async function writeCandidate(
         );
       });
     }
-    let wantedMode = old?.mode ?? mode;
+    let wantedMode = old?.mode ?? 0o600;
     if (old === undefined && lastAccess !== undefined) {
       // The last mode is used only with the last owner, because it could open the file to another group.
       await file.chown(lastAccess.uid, lastAccess.gid).then(
@@ -127,7 +140,7 @@ async function writeCandidate(
     const mayHaveAcl =
       process.platform === "linux" && old !== undefined && (old.mode & 0o070) !== 0;
     if (mayHaveAcl && !copyAcl(old.path, file.fd)) onUnknownAcl();
-    await file.chmod(wantedMode & 0o777);
+    await file.chmod(mode ?? wantedMode & 0o777);
     await file.writeFile(content);
     // Without this, a power failure after the rename could leave an empty file.
     await file.sync();

@@ -10,6 +10,9 @@ import { sourcesOf, variableOptionsOf, wrongUsage } from "./options.ts";
 /** Linux's MAX_ARG_STRLEN, which counts `NAME=value` and a final zero byte. */
 const variableBytesMax = 128 * 1024;
 
+/** The program must not get the login, with which it could read every key that is not allowed. */
+const loginVariables = ["ETCDCTL_USER", "ETCDCTL_PASSWORD", "ETCDCTL_AUTH_JWT_TOKEN"];
+
 export async function run(call: Call): Promise<number> {
   const prefixes = call.arguments.slice(0, call.countAtDash);
   const command = call.arguments.slice(prefixes.length);
@@ -27,6 +30,7 @@ export async function run(call: Call): Promise<number> {
     );
   call.treatOutputAsLog?.();
   const environment = childEnvironment(call.environment);
+  for (const name of loginVariables) Reflect.deleteProperty(environment, name);
   await withEtcd(call, async (etcd) => {
     const { layers } = await readLayers(etcd, sources);
     const { variables, notes } = variablesOf(layers, options);
