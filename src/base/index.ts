@@ -33,6 +33,7 @@ export { parseInteger } from "./go-integer.ts";
 export { escapeHtml, goList, goString, quoteBytes, quoteCharacter, quoteText } from "./go-quote.ts";
 export { groupBy } from "./group-by.ts";
 export { exponentialBounds, Histogram } from "./histogram.ts";
+export type { Immutable } from "./immutable.ts";
 export { isLoopbackHost, parseLoopbackAddress } from "./loopback.ts";
 export { MinHeap } from "./min-heap.ts";
 export { type RandomSource, seededRandom } from "./random.ts";

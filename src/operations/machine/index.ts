@@ -65,3 +65,4 @@ export { adviceText, groupedAdviceLines, refusalText } from "./decision-text.ts"
 export { canListenAt } from "./addresses.ts";
 export { copyRefusal, type DataPaths, findOriginal, stagingPage } from "./copies.ts";
 export { lineageIn } from "./lineage.ts";
+export { parseShaped } from "./shaped-json.ts";

@@ -17,14 +17,8 @@ import {
   type RunningPeer,
   servingWithout,
 } from "../machine/index.ts";
-import {
-  type Backup,
-  type Facts,
-  type ForceRecord,
-  knownRevision,
-  ownData,
-  type QuorumRequest,
-} from "./facts.ts";
+import { type Backup, type Facts, knownRevision, ownData, type QuorumRequest } from "./facts.ts";
+import type { ForceRecord } from "./record-shapes.ts";
 import {
   checkLostNames,
   checkNameIsFree,

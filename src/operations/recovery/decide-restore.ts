@@ -25,10 +25,10 @@ import {
   ownData,
   ownLineage,
   ownRevision,
-  type RestoreChoice,
   type RestoreRequest,
   type Target,
 } from "./facts.ts";
+import type { RestoreChoice } from "./record-shapes.ts";
 import {
   checkLostNames,
   checkNameIsFree,

@@ -12,9 +12,9 @@
 // itself. The glossary in docs/ARCHITECTURE.md defines timeline, lineage and revision bump.
 import type { Moment, TimelineReport } from "../../backup/index.ts";
 import type { Observed } from "../../base/index.ts";
-import type { Member } from "../../core/membership/index.ts";
 import type { Lineage } from "../../server/extensions/autopilot/index.ts";
 import { type DataPaths, lineageAt, type Peer, type Peers } from "../machine/index.ts";
+import type { ForceRecord, RestoreChoice } from "./record-shapes.ts";
 
 interface CommonRequest {
   /** When the command began. */
@@ -57,52 +57,6 @@ export interface RestoreRequest extends CommonRequest {
 }
 
 export type Request = DiskRequest | QuorumRequest | RestoreRequest;
-
-/** What one run of `recover restore` chose. */
-export interface RestoreChoice {
-  readonly command: string;
-  readonly begunMs: number;
-  readonly timeline: string;
-  readonly at: Moment;
-  readonly revision: number;
-  readonly bump: number;
-  /**
-   * A fingerprint of the backup when the choice was made. With the next two fields, it shows
-   * whether the cluster has served since, in which case the choice no longer applies
-   * (`hasExpired`).
-   */
-  readonly backupState: string;
-  /** The clusters that the restore replaces, in hex. */
-  readonly clusterIds: readonly string[];
-  /** The member's revision when the choice was made, or 0 if it was unknown. */
-  readonly ownRevision: number;
-}
-
-/** Stored before a member is forced, so that a later run can tell how far the force got. */
-export interface ForceRecord {
-  readonly begunMs: number;
-  /**
-   * The other members before the force, in hex. The force is done when none of them is a member.
-   */
-  readonly otherIds: readonly string[];
-  /**
-   * True while the process that was started with --force-new-cluster has not been stopped. It has
-   * to be recorded, because a member without the autopilot does not report that it runs with that
-   * flag.
-   */
-  readonly isRestartDue?: boolean;
-  /**
-   * What the member reported before it was stopped, with IDs in hex. A run that continues an
-   * interrupted one needs this, because a member without the autopilot may be unable to report it
-   * again until it has a quorum. The field is removed when the force is done, and is ignored if the
-   * database has a later revision.
-   */
-  readonly before?: {
-    readonly revision: number;
-    readonly commitIndex: number | undefined;
-    readonly members: readonly (Omit<Member, "id"> & { readonly id: string })[];
-  };
-}
 
 export interface OwnData {
   /** The cluster that the data belongs to, and the restore and forced starts that led to it. */

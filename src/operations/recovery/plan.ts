@@ -18,7 +18,8 @@ import {
   stagingPage,
   startWarning,
 } from "../machine/index.ts";
-import { type Facts, type ForceRecord, ownLineage, type RestoreChoice } from "./facts.ts";
+import { type Facts, ownLineage } from "./facts.ts";
+import type { ForceRecord, RestoreChoice } from "./record-shapes.ts";
 
 export type Step =
   | { readonly kind: "stop" }

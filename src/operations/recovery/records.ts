@@ -2,8 +2,9 @@
 // concern, so they go away when that data is lost or moved aside.
 import { existsSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { readIfExists, removeFile, writeDurably } from "../machine/index.ts";
-import type { ForceRecord, OwnData, RestoreChoice } from "./facts.ts";
+import type * as v from "valibot";
+import { parseShaped, readIfExists, removeFile, writeDurably } from "../machine/index.ts";
+import type { OwnData } from "./facts.ts";
 import type { LocalMember } from "./local-member.ts";
 import {
   siblingDirectories,
@@ -12,14 +13,13 @@ import {
   type Directories,
   memberOf,
 } from "./member-data.ts";
-
-/** The file `member/recovery`. */
-interface DataRecord {
-  readonly clusterId: string | undefined;
-  /** `databaseMs` is the modification time of the restored database, which the first start changes. */
-  readonly restored?: (RestoreChoice & { readonly databaseMs: number }) | undefined;
-  readonly force?: ForceRecord | undefined;
-}
+import {
+  type DataRecord,
+  dataRecordSchema,
+  type ForceRecord,
+  type RestoreChoice,
+  restoreChoiceSchema,
+} from "./record-shapes.ts";
 
 const recordFile = (directories: Directories): string => join(memberOf(directories), "recovery");
 const pendingFile = (member: LocalMember): string =>
@@ -29,9 +29,9 @@ const pendingFile = (member: LocalMember): string =>
  * Reads a record, and ignores a damaged one. That is safe, because a run without its record starts
  * from the beginning, with all checks.
  */
-function read<Content>(path: string): Content | undefined {
+function read<Content>(schema: v.GenericSchema<Content>, path: string): Content | undefined {
   try {
-    return (JSON.parse(readIfExists(path) ?? "null") as Content | null) ?? undefined;
+    return parseShaped(schema, readIfExists(path) ?? "");
   } catch {
     return undefined;
   }
@@ -43,7 +43,7 @@ function write(path: string, content: object): void {
 }
 
 function readDataRecord(member: LocalMember, clusterId: string): DataRecord {
-  const record = read<DataRecord>(recordFile(member));
+  const record = read(dataRecordSchema, recordFile(member));
   return record?.clusterId === clusterId ? record : { clusterId };
 }
 
@@ -69,7 +69,7 @@ export function completeForceRecord(member: LocalMember): void {
 }
 
 export function recordStop(member: LocalMember): void {
-  const force = read<DataRecord>(recordFile(member))?.force;
+  const force = read(dataRecordSchema, recordFile(member))?.force;
   if (force?.isRestartDue) writeForceRecord(member, { ...force, isRestartDue: false });
 }
 
@@ -79,7 +79,7 @@ export function writeRestoreRecord(staged: Directories, choice: RestoreChoice): 
 }
 
 export const readPendingRestore = (member: LocalMember): RestoreChoice | undefined =>
-  read(pendingFile(member));
+  read(restoreChoiceSchema, pendingFile(member));
 
 export const writePendingRestore = (member: LocalMember, choice: RestoreChoice): void =>
   write(pendingFile(member), choice);

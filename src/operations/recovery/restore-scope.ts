@@ -7,10 +7,10 @@ import {
   knownRevision,
   ownData,
   ownLineage,
-  type RestoreChoice,
   type RestoreRequest,
   type Target,
 } from "./facts.ts";
+import type { RestoreChoice } from "./record-shapes.ts";
 
 /** A restore names at most this many clusters. The oldest are dropped first. */
 const replacedClustersMax = 64;

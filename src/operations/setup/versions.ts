@@ -1,24 +1,28 @@
 // The versions that a setup folder has gone through. Each machine file carries them, so a machine can tell
 // a pending change from a file that an outdated copy of the folder has written.
 import { createHash } from "node:crypto";
+import * as v from "valibot";
+import type { Immutable } from "../../base/index.ts";
 import { isVersioned, namedFiles } from "./file-kinds.ts";
 import { type Variables, variablesIn } from "./member-list.ts";
 
-export interface Version {
-  readonly atMs: number;
+const versionSchema = v.object({
+  atMs: v.number(),
   /** The digest of each item: a member's settings, or a file such as ca.crt. */
-  readonly digests: Readonly<Record<string, string>>;
-}
+  digests: v.record(v.string(), v.string()),
+});
+export type Version = Immutable<v.InferOutput<typeof versionSchema>>;
 
 /** The content of history.json. */
-export interface SetupVersions {
+export const setupVersionsSchema = v.object({
   /** The oldest comes first. */
-  readonly versions: readonly Version[];
+  versions: v.array(versionSchema),
   /** The members that are expected to have the data, in the form of --initial-cluster. */
-  readonly established: string;
+  established: v.string(),
   /** The members that were added later, and must never bootstrap a cluster. */
-  readonly joining: readonly string[];
-}
+  joining: v.array(v.string()),
+});
+export type SetupVersions = Immutable<v.InferOutput<typeof setupVersionsSchema>>;
 
 const versionsMax = 1000;
 
@@ -74,21 +78,4 @@ export function descends(
   return versions
     .slice(Math.max(commonAt, 0))
     .some(({ digests }) => machine.digests.includes(digests[item]!));
-}
-
-export const isTextRecord = (value: unknown): boolean =>
-  typeof value === "object" &&
-  value !== null &&
-  Object.values(value).every((one) => typeof one === "string");
-
-export function isSetupVersions(value: unknown): value is SetupVersions {
-  const { versions, established, joining } = (value ?? {}) as Record<string, unknown>;
-  return (
-    typeof established === "string" &&
-    Array.isArray(joining) &&
-    Array.isArray(versions) &&
-    versions.every(
-      (one: Partial<Version> | null) => typeof one?.atMs === "number" && isTextRecord(one.digests),
-    )
-  );
 }

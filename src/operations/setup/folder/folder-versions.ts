@@ -1,14 +1,8 @@
 // Keeps history.json, and adopts a folder that has none: an older one, or a copy of a machine's /etc/etcd.
 import { type Decision, refuse, withVariables } from "../../machine/index.ts";
-import {
-  digestsOf,
-  isSetupVersions,
-  type SetupVersions,
-  stateVariable,
-  withVersions,
-} from "../versions.ts";
+import { digestsOf, type SetupVersions, stateVariable, withVersions } from "../versions.ts";
 import { differingNames, effectiveRecord } from "../install/merge-settings.ts";
-import { jsonText, parseJson, parseRecord, recordName } from "../machine-file.ts";
+import { jsonText, parseRecord, parseVersions, recordName } from "../machine-file.ts";
 import {
   hostOf,
   type MemberList,
@@ -31,12 +25,12 @@ export function versionsOf(folder: Draft): SetupVersions {
       established: folder.variables["ETCD_INITIAL_CLUSTER"] ?? "",
       joining: [],
     };
-  const parsed = parseJson(text);
-  return isSetupVersions(parsed)
-    ? parsed
-    : refuse(
-        `${versionsFile} is damaged. Copy it back, or rebuild the folder as docs/production.md describes`,
-      );
+  return (
+    parseVersions(text) ??
+    refuse(
+      `${versionsFile} is damaged. Copy it back, or rebuild the folder as docs/production.md describes`,
+    )
+  );
 }
 
 export function changeVersions(folder: Draft, changes: Partial<SetupVersions>): void {

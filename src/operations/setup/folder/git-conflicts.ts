@@ -1,9 +1,9 @@
 // Resolves what git leaves behind when two people have changed the folder. Their settings usually merge, but both
 // have appended to history.json and rewritten the machine files.
 import { refuse } from "../../machine/index.ts";
-import { parseJson } from "../machine-file.ts";
+import { parseVersions } from "../machine-file.ts";
 import { listText, membersOf } from "../member-list.ts";
-import { isSetupVersions, type SetupVersions, withVersions } from "../versions.ts";
+import { type SetupVersions, withVersions } from "../versions.ts";
 import type { Draft } from "./draft.ts";
 
 const conflict = /^<{7}.*\r?\n([^]*?)(?:^\|{7}[^]*?)?^={7}\r?\n([^]*?)^>{7}.*\r?\n?/gm;
@@ -28,9 +28,9 @@ export function refuseConflicts(folder: Draft): void {
 /** Undefined unless the text has conflicts, and both sides are intact. */
 export function mergedVersions(text: string): SetupVersions | undefined {
   if (!hasConflict(text)) return undefined;
-  const ours = parseJson(text.replaceAll(conflict, "$1"));
-  const theirs = parseJson(text.replaceAll(conflict, "$2"));
-  if (!isSetupVersions(ours) || !isSetupVersions(theirs)) return undefined;
+  const ours = parseVersions(text.replaceAll(conflict, "$1"));
+  const theirs = parseVersions(text.replaceAll(conflict, "$2"));
+  if (ours === undefined || theirs === undefined) return undefined;
   // If the sides disagree about a member, the result is the one that cannot bootstrap an empty cluster.
   const theirMembers = membersOf({ ETCD_INITIAL_CLUSTER: theirs.established });
   const established = [...membersOf({ ETCD_INITIAL_CLUSTER: ours.established })].filter(([name]) =>

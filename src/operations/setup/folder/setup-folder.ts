@@ -3,9 +3,19 @@
 // next command finds that record and finishes it.
 import { existsSync, mkdirSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { lockFolder, readIfExists, removeFile, writeDurably } from "../../machine/index.ts";
+import * as v from "valibot";
+import {
+  lockFolder,
+  parseShaped,
+  readIfExists,
+  refuse,
+  removeFile,
+  writeDurably,
+} from "../../machine/index.ts";
 
 const planName = ".quorate-plan.json";
+/** The name and new text of each file. */
+const planSchema = v.array(v.tuple([v.string(), v.nullable(v.string())]));
 
 /** Returns true for the files that other users may read. All others are private to the operator. */
 const isPublic = (name: string): boolean => /\.(?:crt|yml)$/.test(name);
@@ -37,8 +47,12 @@ export class SetupFolder implements Disposable {
     if (existsSync(path)) this.#lock = lockFolder(path);
     const plan = readIfExists(join(path, planName));
     if (plan === undefined) return;
-    for (const [name, text] of JSON.parse(plan) as [string, string | null][])
-      this.#staged.set(name, text);
+    const changes =
+      parseShaped(planSchema, plan) ??
+      refuse(
+        `${join(path, planName)} is damaged, so an interrupted command cannot be finished. Delete it, and run that command again`,
+      );
+    for (const [name, text] of changes) this.#staged.set(name, text);
     this.notes.push("An earlier command was interrupted. Its changes are included.");
   }
 

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ManualDisk } from "../../../../test/manual-disk.ts";
 import { repeatableRandom } from "../../../io/host/index.ts";
+import { RecordFile } from "../healing/index.ts";
 import { Memory } from "./memory.ts";
 import type { AutopilotOptions } from "./options.ts";
 
@@ -16,7 +17,7 @@ test("files that were set aside are deleted only if they were proved redundant",
     memory.leave({ isRedundant });
     assert.equal(memory.open(), "cleared");
   };
-  // An earlier version left this copy, and proved nothing.
+  // Nothing was proved about this copy.
   disk.mkdir("/member/removed");
   disk.setContent("/member/removed/old", new Uint8Array(1));
   leave("proved", true);
@@ -40,4 +41,23 @@ test("a member that is alone was forced, unless its last list had shrunk to itse
   assert.ok(memory.wasForcedIfAlone);
   memory.start(["a"], []);
   assert.ok(!memory.wasForcedIfAlone);
+});
+
+test("an unknown field is preserved, and an invalid one is named and left alone", () => {
+  const disk = new ManualDisk();
+  disk.mkdir("/member");
+  const options = { disk, directory: "/member", walDirectory: "/member/wal" };
+  const file = new RecordFile<object>(options, "autopilot");
+  const open = (): Memory => {
+    const memory = new Memory(options as unknown as AutopilotOptions);
+    memory.open();
+    return memory;
+  };
+  file.write({ id: 7n, later: [1] });
+  open().update({ memberCount: 3 });
+  assert.deepEqual(file.read(), { id: 7n, later: [1], memberCount: 3, forks: [] });
+  const invalid = { forks: [{ id: 7n, wallMs: "1", index: 1 }] };
+  file.write(invalid);
+  assert.throws(open, /autopilot has an invalid field forks\.0\.wallMs/);
+  assert.deepEqual(file.read(), invalid);
 });

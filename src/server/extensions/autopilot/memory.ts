@@ -1,48 +1,62 @@
 // The file `member/autopilot`: the random id of a member without data, its last list, its forks,
 // the restore that its cluster began with, and the copies of members that it has seen.
-import { type Id64, id64Hex, zeroId } from "../../../base/index.ts";
+import * as v from "valibot";
+import { type Id64, id64Hex, type Immutable, zeroId } from "../../../base/index.ts";
 import { existsOn, parentDirectory } from "../../../io/host/index.ts";
 import { readIdentity, walExists, type WalIdentity } from "../../../io/wal/index.ts";
 import { RecordFile } from "../healing/index.ts";
 import type { Membership } from "./copies.ts";
 import { type Lineage, lastForceMs } from "./lineage.ts";
 import type { AutopilotOptions } from "./options.ts";
-import type { Claim, Fork, InitialCluster, RecordedMember, Restore, Split } from "./report.ts";
+import {
+  type Claim,
+  claimSchema,
+  type Fork,
+  forkSchema,
+  type InitialCluster,
+  initialClusterSchema,
+  recordedMemberSchema,
+  type Restore,
+  restoreSchema,
+  type Split,
+  splitSchema,
+} from "./report.ts";
 
-interface Content {
+const contentSchema = v.object({
   /** The member whose log this file belongs to. An older file lacks it. */
-  readonly owner?: WalIdentity | undefined;
+  owner: v.optional(v.object({ id: v.bigint(), clusterId: v.bigint() })),
   /** An id that has sent no Raft message yet. */
-  readonly id?: Id64 | undefined;
+  id: v.optional(v.bigint()),
   /** Kept until the cluster serves, so that a crash cannot leave a bootstrap half done. */
-  readonly founding?: InitialCluster | undefined;
+  founding: v.optional(initialClusterSchema),
   /** The names of the last list. */
-  readonly names?: readonly string[];
-  readonly dropped?: readonly string[];
+  names: v.optional(v.array(v.string())),
+  dropped: v.optional(v.array(v.string())),
   /** The member was removed, and its files are being set aside. */
-  readonly isLeaving?: boolean;
+  isLeaving: v.optional(v.boolean()),
   /** True if the last start had --force-new-cluster, whether it used the flag or ignored it. */
-  readonly isForceSpent?: boolean;
-  readonly forks?: readonly Fork[];
-  readonly restore?: Restore | undefined;
+  isForceSpent: v.optional(v.boolean()),
+  forks: v.optional(v.array(forkSchema)),
+  restore: v.optional(restoreSchema),
   /** How many members there were when this one last served. */
-  readonly memberCount?: number;
+  memberCount: v.optional(v.number()),
   /** A forced start has begun, and its fork is not recorded yet. */
-  readonly isForcing?: boolean;
-  readonly split?: Split | undefined;
+  isForcing: v.optional(v.boolean()),
+  split: v.optional(splitSchema),
   /**
    * True if the cluster is known to have had every write in `member/removed`, so those files may be
    * deleted.
    */
-  readonly isKeptRedundant?: boolean | undefined;
+  isKeptRedundant: v.optional(v.boolean()),
   /** The recorded addresses of the members, so that a copy can ask them before it opens its files. */
-  readonly members?: readonly RecordedMember[];
-  readonly copies?: readonly Claim[];
+  members: v.optional(v.array(recordedMemberSchema)),
+  copies: v.optional(v.array(claimSchema)),
   /** This disk is a copy, and was started while its original ran. */
-  readonly isCopy?: boolean;
+  isCopy: v.optional(v.boolean()),
   /** With `isCopy`: the other members found that out, so reaching itself at its address does not clear it. */
-  readonly isRefused?: boolean;
-}
+  isRefused: v.optional(v.boolean()),
+});
+type Content = Immutable<v.InferOutput<typeof contentSchema>>;
 
 const fileName = "autopilot";
 const keptName = "removed";
@@ -52,6 +66,17 @@ const forksMax = 64;
 
 type Location = Pick<AutopilotOptions, "disk" | "directory">;
 
+/** A missing or damaged file is empty. Unknown fields are preserved. */
+function readContent(file: RecordFile<unknown>): Content {
+  const content = file.read() ?? {};
+  if (v.is(contentSchema, content)) return content;
+  // Its checksum is right, so ignoring the file could forget a fork.
+  const [issue] = v.safeParse(contentSchema, content).issues!;
+  throw new Error(
+    `${file.path} has an invalid field ${v.getDotPath(issue)}. Start the release that wrote it`,
+  );
+}
+
 /** Writes the file of a restored member that has not started yet. */
 export function recordRestore(location: Location, owner: WalIdentity, restore: Restore): void {
   new RecordFile<Content>(location, fileName).write({ owner, restore });
@@ -59,14 +84,14 @@ export function recordRestore(location: Location, owner: WalIdentity, restore: R
 
 /** Reads what the file says about the data of the cluster `clusterId`. The member may be stopped. */
 export function readLineage(location: Location, clusterId: Id64): Omit<Lineage, "peerUrls"> {
-  const content = new RecordFile<Content>(location, fileName).read();
-  const own = content?.owner?.clusterId === clusterId ? content : {};
+  const content = readContent(new RecordFile(location, fileName));
+  const own = content.owner?.clusterId === clusterId ? content : {};
   return { clusterId: id64Hex(clusterId), restore: own.restore, forcedMs: lastForceMs(own.forks) };
 }
 
 /** The cluster that the file belongs to. This needs no readable log. */
 export const recordedClusterId = (location: Location): Id64 | undefined =>
-  new RecordFile<Content>(location, fileName).read()?.owner?.clusterId;
+  readContent(new RecordFile(location, fileName)).owner?.clusterId;
 
 export function randomId(options: Pick<AutopilotOptions, "random">): Id64 {
   const bytes = new Uint8Array(8);
@@ -159,7 +184,7 @@ export class Memory {
    * file records a fork or split of this cluster, which must not be forgotten.
    */
   #readOwn(): Content {
-    const content = this.#file.read() ?? {};
+    const content = readContent(this.#file);
     const logged = this.#logOwner();
     const { id = content.id, clusterId } = content.owner ?? {};
     if (logged === undefined || id === undefined) return content;
