@@ -21,7 +21,7 @@ import {
 } from "../member/settings.ts";
 import type { Plan } from "../plan.ts";
 
-/** "other" stands for Go's etcd and for Quorate 0.6.0: they leave the file, and erase the stamp. */
+/** "other" stands for Go's etcd, which leaves the file, and erases the stamp. */
 export type Program = "recording" | "flag off" | "other";
 
 export type Files = ReadonlyMap<string, SparseBytes>;

@@ -159,7 +159,7 @@ export class Copies {
 
   /**
    * Copies and empty machines start in any order, as one staging cluster. At first the copies cannot
-   * reach their originals. So they run, as those of release 0.6 do, and tell the empty machines the
+   * reach their originals. So they run, and tell the empty machines the
    * originals' addresses.
    */
   #growStaging(): void {

@@ -95,14 +95,14 @@ const databaseMutants = mutantsOf("seeds", [
   ],
   [
     "raft-before-start",
-    "as in 0.6.0, a member accepts Raft messages while it still makes the checks of its start",
+    "a member accepts Raft messages while it still makes the checks of its start",
     "server/member/cluster/peers.ts",
     "if (!this.hasBegun || ",
     "if (",
   ],
   [
     "compaction-keeps-first-database",
-    "as in 0.6.0, compactions use the database of the start after a snapshot has replaced it",
+    "compactions use the database of the start after a snapshot has replaced it",
     "server/member/upkeep/compaction-setup.ts",
     'const backend = (): MemberState["backend"] => owner.backend;',
     "const first = owner.backend;\n  const backend = () => first;",

@@ -135,7 +135,7 @@ for (const snapshotCount of sampleOr([5], [5, 10_000])) {
     await found(cluster, "3.6.18", 1);
     const member = cluster.members[0]!;
     await cluster.stop([member]);
-    // Like Quorate 0.5.0, etcd 3.7 takes the directory over and keeps its log.
+    // etcd 3.7 takes the directory over and keeps its log.
     member.server.program = undefined;
     await member.server.restart("--snapshot-count=10000");
     await untilTrue(

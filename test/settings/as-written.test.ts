@@ -43,7 +43,7 @@ const withProfiles = {
   "a.yml": "a: 1\n---\nspring.profiles: dev\nb: 2\n---\nspring.profiles: prod\na: 3",
 };
 
-test("--as-written stores what 0.6.0 stored, and advises no deletion", async () => {
+test("--as-written stores each file as it is, and advises no deletion", async () => {
   const condition = "spring.config.activate.on-profile";
   const cases: [Texts, Texts][] = [
     [spellings("a"), { "db/host": "a", "db.host": "a" }],

@@ -15,7 +15,7 @@ function grant(cluster: QuietCluster, TTL: number): void {
   );
 }
 
-/** Go's etcd and Quorate 0.3.0 confirm renewals until raft steps down. */
+/** Go's etcd confirms renewals until raft steps down. */
 const confirmsAsEtcd = ({ lessor }: EtcdMember): boolean => lessor.isPrimary;
 
 for (const members of [3, 5]) {

@@ -13,7 +13,7 @@ interface KeyChange {
 export interface FoundAuthors {
   /** One for each change, in order. */
   readonly authors: readonly Author[];
-  /** Why no member can name any author. Quorate before 0.7.0 counts as "not-quorate" too. */
+  /** Why no member can name any author. */
   readonly unavailable?: "auth-off" | "not-recorded" | "not-quorate";
 }
 

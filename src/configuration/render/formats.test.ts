@@ -120,7 +120,7 @@ test("an item that replaces a stored list is reported, and an empty section has 
   assert.throws(() => json({ db: "" }, { "db/host": "h" }), /empty section, delete it/);
 });
 
-test("files keep the bytes that version 0.6.0 wrote, so that an upgrade reloads nothing", () => {
+test("files keep their bytes, so that an upgrade reloads nothing", () => {
   const layers = [
     { "db/port": "1", "a[0]": "x", "a[2]": "y", l: '["a"]', "m/x": "${A_0}", z: "1.10" },
     { "db.port": "2", "db.user": "u", "a[0]": "z", "l[0]": "b", "b/c/d": "true" },

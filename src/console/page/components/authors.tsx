@@ -27,7 +27,7 @@ const sameTimeMs = 2000;
 const reasons = {
   "auth-off": "Changes have no author, because authentication is off.",
   "not-recorded": "Changes have no author, because the members are set not to record authors.",
-  "not-quorate": "Changes have no author, because only Quorate 0.7.0 and later records authors.",
+  "not-quorate": "Changes have no author, because only Quorate records authors.",
 };
 
 /** After a restore, the same key and revision can belong to a different change. */

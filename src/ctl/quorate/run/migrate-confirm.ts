@@ -13,7 +13,7 @@ export const confirm = (call: Call): Promise<number | void> =>
     if (obstacles.length > 0) {
       throw new ExitError(1, `${obstacles.join(", and ")}. The cluster version was not changed`);
     }
-    // Go's etcd and earlier releases respond with the unchanged version, so another member may be
+    // Go's etcd responds with the unchanged version, so another member may be
     // needed.
     for (const { member, endpoint } of members) {
       if (member.isLearner) continue;

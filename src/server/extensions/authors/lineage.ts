@@ -3,8 +3,8 @@
 // Their contents cannot prove it, because another user can write the same keys and values at the same
 // revisions. So a member draws a random id for each run, that is, for each period in which it applies
 // entries to one database without a restart. A run sees exactly one history. The file and every commit of
-// the database say which run's history they have, and up to which revision. Go's etcd and earlier versions
-// of Quorate erase that stamp with their first commit, and a snapshot for a client does not have it.
+// the database say which run's history they have, and up to which revision. Go's etcd
+// erases that stamp with its first commit, and a snapshot for a client does not have it.
 //
 // A crash can leave either the file or the database in the previous run. Both therefore name that run too,
 // and neither has to wait for the other.

@@ -27,7 +27,7 @@ export interface CopyView {
   readonly removed: readonly RecordedMember[];
 }
 
-/** The sender of a request. Only members with the autopilot of release 0.7 or later name their run. */
+/** The sender of a request. Only members with the autopilot name their run. */
 export interface Sender extends Claim {
   readonly runId: Id64 | undefined;
   /** The sender knows that it is a copy. */

@@ -135,7 +135,7 @@ export class RevisionTimes {
       const { spans, anchors } = this.#file.read();
       const timeline = new RevisionTimeline(spans);
       this.#anchors = confirmedAnchors(anchors, this.#deps.recordSum);
-      // A file of an earlier version has no anchors, and is kept.
+      // An older file has no anchors, and is kept.
       if (anchors.length > 0) timeline.forgetAfter(this.#anchors.at(-1)?.revision ?? emptyRevision);
       return timeline;
     } catch (error) {
