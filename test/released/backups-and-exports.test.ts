@@ -38,7 +38,8 @@ async function checkHistory(server: ServerProcess, release: Release): Promise<vo
   const wanted = hashOf(release.text("hashkv.json"));
   const hash = await ctl(server, "endpoint", "hashkv", `--rev=${wanted.revision}`, "-w", "json");
   assert.deepEqual(hashOf(hash), wanted);
-  assert.equal(await quorate("history", "key/1", ...at(server)), release.text("key-1.history"));
+  const history = await quorate("history", "key/1", "--show-secrets", ...at(server));
+  assert.equal(history, release.text("key-1.history"));
 }
 
 const accessOf = async (server: ServerProcess): Promise<string> =>
@@ -123,7 +124,13 @@ for (const release of openedReleases) {
 for (const release of releasesSince("0.7.0")) {
   test(`a directory of ${release.commit} keeps the authors of its changes`, async () => {
     await using server = await startOn(release.path("authors.tar.gz"));
-    const history = await quorate("history", "key", "--user=ann:pw", ...at(server));
+    const history = await quorate(
+      "history",
+      "key",
+      "--user=ann:pw",
+      "--show-secrets",
+      ...at(server),
+    );
     assert.match(history, /by ann/);
     assert.equal(history, release.text("authors.history"));
   });
