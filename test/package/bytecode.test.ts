@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
-import { cpSync, readdirSync, rmSync } from "node:fs";
+import { cpSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { bytecodeFlags } from "../../tools/package/image.mjs";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { projectRoot } from "../project-root.ts";
 import { untilTrue } from "../until.ts";
@@ -52,3 +53,20 @@ for (const [command, { script, ...how }] of Object.entries(commands)) {
     assert.deepEqual(missing, [], "tools/package/bytecode.ts leaves out scripts of the start");
   });
 }
+
+test("the image's bytecode is the same in each build, and is taken without its flags", (context) => {
+  const folder = newFolder();
+  context.after(() => rmSync(folder, { recursive: true }));
+  cpSync(join(projectRoot, "dist"), join(folder, "dist"), { recursive: true });
+  const cache = join(folder, "dist/bytecode");
+  const store = (...flags: string[]): Buffer => {
+    run(process.execPath, [...flags, join(projectRoot, "tools/package/bytecode.ts")], {
+      cwd: folder,
+    });
+    return Buffer.concat(readdirSync(cache).map((name) => readFileSync(join(cache, name))));
+  };
+  const first = store(...bytecodeFlags);
+  assert.ok(store().equals(first), "rejected bytecode was replaced");
+  rmSync(cache, { recursive: true });
+  assert.ok(store(...bytecodeFlags).equals(first), "two builds differ");
+});

@@ -83,11 +83,20 @@ function fillTree(tree, files, programs) {
   writeFileSync(join(tree, "etc/group"), `root:x:0:\n${user.name}:x:${user.id}:\n`);
 }
 
+/**
+ * V8 orders some tables by seeded hashes, and its bytecode also depends on when it collects garbage. So
+ * the seed is fixed, and no collection is needed. Most other flags would make a server reject the result.
+ */
+export const bytecodeFlags = [
+  "--random-seed=1",
+  "--min-semi-space-size=256",
+  "--max-semi-space-size=256",
+];
+
 /** A container's first start finds no cache, and with a read-only root none does. */
 function storeBytecode(folder, system) {
   const node = join(folder, "runtime/node_modules", nodePackages[system], nodeFile(system));
-  // V8 orders some tables by seeded hashes. With a fixed seed, every build gives the same bytes.
-  const args = ["--random-seed=1", join(root, "tools/package/bytecode.ts")];
+  const args = [...bytecodeFlags, join(root, "tools/package/bytecode.ts")];
   execFileSync(node, args, { cwd: folder, env: { LD_LIBRARY_PATH: join(folder, "lib") } });
 }
 

@@ -1,0 +1,2 @@
+// What the tests use of image.mjs.
+export const bytecodeFlags: readonly string[];
