@@ -1,35 +1,9 @@
 // Files that are lists of records: our own export, the JSON of etcdctl, and the export of Consul.
 import { id64FromHex } from "../../base/index.ts";
-import { textOf } from "../../values/index.ts";
+import { checkNotConsul, checkNotEtcdctl } from "./encoded-records.ts";
 import { type ImportFile, quoted } from "./import-file.ts";
+import { KeyRecord, plainName, type RecordFormat } from "./key-record.ts";
 import type { Mapping, Tree } from "./syntax-tree.ts";
-
-export type RecordFormat = "list" | "etcdctl" | "consul";
-
-const knownFields: Readonly<Record<RecordFormat, readonly string[]>> = {
-  list: ["key", "value", "base64", "lease"],
-  etcdctl: ["key", "value", "create_revision", "mod_revision", "version", "lease"],
-  // The last four fields come from Consul's HTTP API.
-  consul: [
-    "key",
-    "value",
-    "flags",
-    "namespace",
-    "partition",
-    "lockindex",
-    "createindex",
-    "modifyindex",
-    "session",
-  ],
-};
-
-const examples: Readonly<Record<RecordFormat, string>> = {
-  list: '{"key":"app/color","value":"green"}',
-  etcdctl: '{"key":"YQ==","create_revision":2,"mod_revision":2,"version":1,"value":"MQ=="}',
-  consul: '{"key":"a","flags":0,"value":"MQ=="}',
-};
-
-const plainName = (name: string): string => name.trim().toLowerCase();
 
 const fieldOf = (tree: Tree | undefined, wanted: string): Tree | undefined =>
   tree?.kind === "map" ? tree.entries.find(([name]) => plainName(name) === wanted)?.[1] : undefined;
@@ -38,7 +12,7 @@ export const isRecord = (tree: Tree | undefined): boolean =>
   fieldOf(tree, "key") !== undefined && fieldOf(tree, "value") !== undefined;
 
 /** A response to a Range request, as `etcdctl get -w json` and the JSON gateway print it. */
-const isRangeAnswer = (tree: Tree): boolean =>
+const isRangeResponse = (tree: Tree): boolean =>
   fieldOf(tree, "kvs")?.kind === "list" ||
   fieldOf(fieldOf(tree, "header"), "cluster_id") !== undefined;
 
@@ -46,7 +20,7 @@ const isRangeAnswer = (tree: Tree): boolean =>
 export function recordFormatOf(trees: readonly Tree[], isJson: boolean): RecordFormat | undefined {
   const [first] = trees;
   if (first === undefined) return "list";
-  if (isRangeAnswer(first)) return "etcdctl";
+  if (isRangeResponse(first)) return "etcdctl";
   const record = first.kind === "list" ? first.items[0] : first;
   const has = (name: string): boolean => fieldOf(record, name) !== undefined;
   const isRecords =
@@ -64,45 +38,47 @@ export function readRecords(
   { isGuessed, isJson }: { isGuessed: boolean; isJson: boolean },
 ): void {
   const records = trees
-    .flatMap((tree) =>
-      format === "etcdctl" && tree.kind === "map" && isRangeAnswer(tree)
-        ? kvsOf(file, tree)
-        : [tree],
-    )
-    .flatMap((tree) => (tree.kind === "list" ? tree.items : [tree]))
-    .map((tree) => new KeyRecord(file, tree, format, trees.length === 1 && tree === trees[0]));
-  if (isGuessed && isJson && format === "list" && trees[0]?.kind === "list")
-    checkNotConsul(file, records);
+    .flatMap((tree) => recordTreesOf(file, tree, format))
+    .map((tree) => {
+      const isAlone = trees.length === 1 && tree === trees[0];
+      return new KeyRecord(file, tree, { format, isAlone });
+    });
+  const isGuessedList = isGuessed && format === "list";
+  if (isGuessedList && isJson && trees[0]?.kind === "list") checkNotConsul(file, records);
   for (const record of records) readers[format](file, record);
-  const [first] = records;
-  if (first === undefined || !isGuessed) return;
-  if (format === "etcdctl" && records.every((record) => !record.has("value")))
-    file.refuse(
-      first.line,
-      "no key has a value, so this may be the output of --keys-only. " +
-        "Choose the format etcdctl to import the keys with empty values",
-    );
-  if (format === "list" && looksEncoded(records))
-    file.refuse(
-      first.line,
-      "all keys and values look like base64. Choose the format etcdctl to decode them, " +
-        "or the format list to import them as written",
-    );
+  if (isGuessedList) checkNotEtcdctl(file, records);
+  if (isGuessed && format === "etcdctl") checkHasValues(file, records);
 }
 
-function kvsOf(file: ImportFile, answer: Mapping): Tree[] {
-  for (const [name, value] of answer.entries) {
+/** A tree is one record, a list of them, or a response that contains such a list. */
+function recordTreesOf(file: ImportFile, tree: Tree, format: RecordFormat): readonly Tree[] {
+  const isResponse = format === "etcdctl" && tree.kind === "map" && isRangeResponse(tree);
+  const content = isResponse ? kvsOf(file, tree) : tree;
+  if (content === undefined) return [];
+  return content.kind === "list" ? content.items : [content];
+}
+
+function checkHasValues(file: ImportFile, records: readonly KeyRecord[]): void {
+  if (records.length === 0 || records.some((record) => record.has("value"))) return;
+  file.refuse(
+    records[0]!.line,
+    "no key has a value, so this may be the output of --keys-only. " +
+      "Choose the format etcdctl to import the keys with empty values",
+  );
+}
+
+function kvsOf(file: ImportFile, response: Mapping): Tree | undefined {
+  for (const [name, value] of response.entries) {
     if (!["header", "kvs", "count", "more"].includes(plainName(name)))
       file.refuse(
         value.line,
         `unknown field ${quoted(name)}. Expected the output of etcdctl get -w json`,
       );
   }
-  const more = fieldOf(answer, "more");
+  const more = fieldOf(response, "more");
   if (more?.kind === "scalar" && more.text === "true")
     file.note(more.line, "loss", "this dump was truncated by a limit; the cluster had more keys");
-  const kvs = fieldOf(answer, "kvs");
-  return kvs === undefined ? [] : [kvs];
+  return fieldOf(response, "kvs");
 }
 
 const readers: Readonly<Record<RecordFormat, (file: ImportFile, record: KeyRecord) => void>> = {
@@ -134,112 +110,3 @@ const readers: Readonly<Record<RecordFormat, (file: ImportFile, record: KeyRecor
     file.add(record.line, record.text("key"), record.has("value") ? record.base64("value") : "");
   },
 };
-
-function fromBase64(text: string): Buffer | undefined {
-  const bytes = Buffer.from(text, "base64");
-  return bytes.toString("base64").replaceAll("=", "") === text.replaceAll(/[\s=]/g, "")
-    ? bytes
-    : undefined;
-}
-
-/** True for what `jq '.kvs[] | {key, value}'` leaves of etcdctl's JSON. */
-const looksEncoded = (records: readonly KeyRecord[]): boolean =>
-  records.every((record) => {
-    const [key, value] = [record.text("key"), record.text("value")];
-    if (record.has("base64") || key.length % 4 !== 0 || value.length % 4 !== 0) return false;
-    const decoded = fromBase64(key);
-    return (
-      decoded !== undefined &&
-      /^[\w/.:@ -]+$/.test(textOf(decoded) ?? "") &&
-      fromBase64(value) !== undefined
-    );
-  });
-
-/**
- * A file for `consul kv import` needs no flags. Only its encoded values then distinguish it from a
- * plain list.
- */
-function checkNotConsul(file: ImportFile, records: readonly KeyRecord[]): void {
-  const filled = records.filter((record) => record.has("value"));
-  if (records.some((record) => record.has("base64")) || looksEncoded(filled)) return;
-  const values = filled.map((record) => record.text("value"));
-  if (values.some((value) => value.length % 4 !== 0 || fromBase64(value) === undefined)) return;
-  const texts = values.filter((value) =>
-    /^[\P{C}\t\r\n]+$/u.test(textOf(fromBase64(value)!) ?? ""),
-  );
-  const advice =
-    "all values look like base64. Use --format consul to decode them, " +
-    "or --format list to import them as written";
-  // A short word may decode to text by chance, and a secret is often meant to stay encoded.
-  if (texts.some((value) => value.length > 4 || value.endsWith("=")))
-    file.refuse(records[0]!.line, advice);
-  if (texts.length > 0 || values.some((value) => value.length > 16 || value.endsWith("=")))
-    file.note(records[0]!.line, "syntax", advice);
-}
-
-/** One record, whose fields are all known to its format. */
-class KeyRecord {
-  readonly line: number;
-  readonly #file: ImportFile;
-  readonly #expected: string;
-  readonly #fields = new Map<string, Tree>();
-
-  /**
-   * `isAlone` marks a file's only record. Errors then suggest the nested format, which it may really be.
-   */
-  constructor(file: ImportFile, tree: Tree, format: RecordFormat, isAlone: boolean) {
-    this.line = tree.line;
-    this.#file = file;
-    const other =
-      isAlone && tree.kind === "map"
-        ? ". For names and their values, choose the format nested"
-        : "";
-    this.#expected = `. Expected records such as ${examples[format]}${other}`;
-    if (tree.kind !== "map")
-      this.refuse(
-        `${tree.kind === "list" ? "a list" : "this text"} is not a key with a value${this.#expected}`,
-      );
-    const unknown = tree.entries
-      .map(([name]) => name)
-      .filter((name) => !knownFields[format].includes(plainName(name)));
-    if (unknown.length > 0)
-      this.refuse(`unknown field ${unknown.slice(0, 5).map(quoted).join(", ")}${this.#expected}`);
-    for (const [name, value] of tree.entries) {
-      if (this.#fields.has(plainName(name))) this.refuse(`the field ${quoted(name)} appears twice`);
-      this.#fields.set(plainName(name), value);
-    }
-  }
-
-  refuse(why: string): never {
-    return this.#file.refuse(this.line, why);
-  }
-
-  /** JSON's null counts as absent. */
-  has(name: string): boolean {
-    const field = this.#fields.get(name);
-    return (
-      field !== undefined &&
-      !(field.kind === "scalar" && field.style === "literal" && field.text === "null")
-    );
-  }
-
-  text(name: string): string {
-    const field = this.#fields.get(name);
-    if (field?.kind === "scalar" && this.has(name)) return field.text;
-    return this.refuse(
-      `the ${name} is ${field === undefined ? "missing" : "not a string"}${this.#expected}`,
-    );
-  }
-
-  base64(name: string): Uint8Array {
-    return fromBase64(this.text(name)) ?? this.refuse(`the ${name} is not base64`);
-  }
-
-  list(name: string): string[] {
-    if (!this.has(name)) return [];
-    const field = this.#fields.get(name)!;
-    return (field.kind === "list" ? field.items : [field]).map((item) =>
-      item.kind === "scalar" ? item.text : "",
-    );
-  }
-}
