@@ -14,7 +14,7 @@ const environmentsMax = 20;
 const prefixesMax = 16;
 const textLengthMax = 1000;
 
-export const renderFormats = ["env", "properties", "json", "yaml", "raw"] as const;
+export const renderFormats = ["env", "plain-env", "properties", "json", "yaml", "raw"] as const;
 
 export interface Environment {
   readonly name: string;

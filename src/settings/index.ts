@@ -116,6 +116,7 @@ export {
   textLengthMax,
 } from "./request.ts";
 export {
+  hasVariables,
   nameInFormat,
   type Naming,
   refuse,

@@ -24,9 +24,12 @@ export interface Naming {
   readonly nameOf: NameOf;
 }
 
+/** Says whether a format writes settings as environment variables. */
+export const hasVariables = (format: string): boolean => format === "env" || format === "plain-env";
+
 /** Returns the function that names the settings of a format. Overrides compare these names. */
 export const nameInFormat = (options: { format: string; keepsCase: boolean }): NameOf =>
-  options.format === "env"
+  hasVariables(options.format)
     ? (property) => variableNameOf(property, options)
     : (property) => property;
 

@@ -161,9 +161,9 @@ async function changedRoles({ root, write, state }: Office, person: Person): Pro
 }
 
 async function interruptedRename({ root, write, state }: Office, person: Person): Promise<void> {
-  await write(
-    Object.fromEntries(Array.from({ length: 100 }, (_, at) => [`staging/${100 + at}`, "mine"])),
-  );
+  // These values do not fit into one transaction.
+  const mine = "m".repeat(20_000);
+  for (let at = 100; at < 200; at++) await write({ [`staging/${at}`]: mine });
   const args = { selection: { prefix: "staging/" }, target: "prod/" };
   const plan = await person.review("rename", args);
   {
@@ -172,7 +172,7 @@ async function interruptedRename({ root, write, state }: Office, person: Person)
     );
     await assert.rejects(plan.confirm(), /prod\/190.*not yet changed/);
   }
-  assert.equal(Object.values(await state()).filter((value) => value === "mine").length, 100);
+  assert.equal(Object.values(await state()).filter((value) => value === mine).length, 100);
   await (await person.review("rename", args)).confirm();
   assert.deepEqual([await root.count(args.selection), await root.count(selection)], [0, 100]);
 }

@@ -2,6 +2,9 @@
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { test } from "node:test";
+import { parseEnv } from "node:util";
+import { parse } from "dotenv";
+import { expand } from "dotenv-expand";
 import { samplesOf } from "../../src/configuration/render/rendered.fixture.ts";
 import { pythonParsers, whyNoPytest } from "../client/recipe-tools.ts";
 import { scaled } from "../scale.ts";
@@ -28,7 +31,7 @@ print(len(samples))`;
 for (const [format, module, load] of [
   ["yaml", "yaml", "yaml.safe_load(text)"],
   ["json", "json", "json.loads(text)"],
-  ["env", "dotenv", "dotenv.dotenv_values(stream=io.StringIO(text, None), interpolate=False)"],
+  ["env", "dotenv", "dotenv.dotenv_values(stream=io.StringIO(text, None))"],
 ] as const) {
   test(`Python's ${module} reads the stored values`, { skip: whyNoPytest() }, () => {
     const samples = samplesOf(format, scaled(1000));
@@ -46,11 +49,19 @@ test("a shell that sources a .env file expands nothing", () => {
   const samples = samplesOf("env", scaled(1000));
   const input = samples.map(({ text }) => `A=\n${text}printf '%s\\0' "$A"\n`).join("");
   assert.deepEqual(
-    execFileSync("sh", { ...options, input })
+    execFileSync("bash", { ...options, input })
       .split("\0")
       .slice(0, -1),
-    samples.map(({ keys }) => (keys["A"] ?? "").replaceAll("\r", "\\r")),
+    samples.map(({ keys }) => keys["A"] ?? ""),
   );
+});
+
+test("dotenv-expand and Node read the stored values", () => {
+  for (const { keys, text } of samplesOf("env", scaled(2000))) {
+    const { parsed } = expand({ parsed: parse(text), processEnv: {} });
+    assert.deepEqual({ ...parsed }, keys, JSON.stringify(text));
+    assert.deepEqual({ ...parseEnv(text) }, keys, JSON.stringify(text));
+  }
 });
 
 const java = `

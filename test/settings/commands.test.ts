@@ -56,15 +56,6 @@ test("a second import deletes nothing, and says what is left over", async (conte
     assert.match(said, /JSON or YAML.*: "e\/db", "e\/log\/a", "e\/log\/b"$/m);
   });
 
-  await context.test("render refuses a $ on request, and points to raw for TOML", async () => {
-    await etcd.put("c/password", "pa$word");
-    const flags = ["c/", "--refuse-expansion", "-o"];
-    assert.match(await refusalOf(where, "render", ...flags, space.path(".env")), /"c\/password"/);
-    assert.equal(space.read(".env"), undefined);
-    assert.match(await refusalOf(where, "render", ...flags, space.path("a.json")), /format env/);
-    assert.match(await refusalOf(where, "render", "c/", "-o", space.path("a.toml")), /TOML.*raw/);
-  });
-
   await context.test("a user who may not read the whole prefix can still import", async () => {
     await space.run(`etcdctl user add root:pw; etcdctl user add ann:pw; etcdctl role add app
       etcdctl role grant-permission app readwrite --prefix d/app/
@@ -93,4 +84,24 @@ test("an import names the values that it overwrites, and they can be restored", 
   await quorate(where, "revert", "f/pool", `--to=${note.exec(said)![1]}`);
   assert.equal((await quorate(where, "render", "f/pool", "--format=raw")).out, "50");
   assert.doesNotMatch(await importing(text, "--if-absent"), /overwrote/);
+});
+
+test("render refuses a $ and PATH by default, and points to raw for TOML", async () => {
+  await using server = await ServerProcess.start({ kind: backingKind });
+  await using space = new Workspace(server.endpoint);
+  const where = { endpoints: [server.endpoint] };
+  await using etcd = connect({ ...where, timeoutMs: waitMsMax });
+  await etcd.put("c/password", "pa$word");
+  await etcd.put("c/path", "/x");
+  const render = ["render", "c/", "-o", space.path(".env")];
+  assert.match(await refusalOf(where, ...render), /"c\/path".*--allow-runtime PATH/);
+  render.push("--allow-runtime=PATH");
+  assert.match(await refusalOf(where, ...render), /"c\/password".*--refuse-expansion=false/);
+  assert.equal(space.read(".env"), undefined);
+  assert.equal((await quorate(where, ...render, "--refuse-expansion=false")).status, 0);
+  assert.equal(space.read(".env"), "PASSWORD='pa$word'\nPATH=/x\n");
+  assert.equal((await quorate(where, ...render, "--format=plain-env")).status, 0);
+  assert.equal(space.read(".env"), "PASSWORD=pa$word\nPATH=/x\n");
+  assert.match(await refusalOf(where, ...render, "--format=json"), /format env/);
+  assert.match(await refusalOf(where, "render", "c/", "-o", space.path("a.toml")), /TOML.*raw/);
 });

@@ -91,6 +91,7 @@ export async function deliver(delivery: Delivery): Promise<Delivered> {
     prefixes.add(prefix);
   }
   const flags = [`--format=${format}`, `--optional=${[...prefixes].join()}`];
+  if (format === "env") flags.push("--refuse-expansion=false");
   if (printed.includes("--keep-case")) flags.push("--keep-case");
   const { status, out, err } = await quorate(etcd, "render", ...prefixes, ...flags);
   return {

@@ -50,7 +50,7 @@ def load(paths):
 print(json.dumps([[load(paths) for paths in pair] for pair in json.load(sys.stdin)]))`;
 
 /** Render says this for every reference, so it cannot excuse a wrong result. */
-const routine = /python-dotenv expands|dotenv-expand/;
+const routine = /python-dotenv expands/;
 
 /** The variables that an import of these files says may expand differently. */
 function warnedByImport(files: readonly [string, string][]): string[] {

@@ -2,6 +2,8 @@
 // reasons for a refusal, are those of the renderer.
 import { latin1FromBytes, OperationError } from "../../base/index.ts";
 import {
+  propertyOf,
+  variableNameOf,
   combineLayers,
   type Definition,
   type Environment,
@@ -75,6 +77,11 @@ function refusalOf(
       separator,
       keepsCase: keepCase,
       refusesExpansion: refuseExpansion,
+      // Only a machine knows which runtime variables it permits. So only writing one counts against it.
+      allowedRuntime: layers
+        .flatMap((layer) => entriesOf(layer, separator))
+        .filter(({ modRevision }) => modRevision > 0)
+        .map(({ path }) => variableNameOf(propertyOf(path), { keepsCase: keepCase })),
     });
     return undefined;
   } catch (error) {

@@ -89,3 +89,16 @@ test("an environment that the user may not read is named, and its values are unk
     ["prod", "db.pool: not-readable -> not-readable"],
   ]);
 });
+
+test("writing a runtime variable is a refusal, but one that is already stored is not", async () => {
+  await declare(etcd, "jvm", {
+    format: "env",
+    environments: [{ name: "prod", prefixes: ["jvm/"] }],
+  });
+  const at = await store(etcd, { "jvm/JAVA_OPTS": "-Xmx1g" });
+  const known = await readApplications(etcd);
+  const refusalOf = async (key: string) =>
+    (await readEffects(etcd, known, changesOf({ [key]: "x" }), { at }))[0]?.refusal;
+  assert.equal(await refusalOf("jvm/port"), undefined);
+  assert.match((await refusalOf("jvm/path"))!, /would set PATH,/);
+});

@@ -1,5 +1,5 @@
 // Decides which settings a definition's `differ` covers.
-import { type Definition, pathOf, propertyOf } from "../../settings/index.ts";
+import { hasVariables, type Definition, pathOf, propertyOf } from "../../settings/index.ts";
 import { namingOf } from "./naming.ts";
 
 /** Limits the work for one name, which can have any length. */
@@ -14,7 +14,7 @@ function namesOf(definition: Definition, property: string): string[] {
 /** In a variable's name, two underscores separate levels, and `HOSTS__1` is an item, as for the schema. */
 function propertyOfKey({ format, separator }: Definition, keyName: string): string {
   const property = propertyOf(pathOf(keyName, separator));
-  if (format !== "env") return property;
+  if (!hasVariables(format)) return property;
   return property.replaceAll(/__(\d+)(?=__|\.|$)/g, "[$1]").replaceAll("__", ".");
 }
 

@@ -1,5 +1,5 @@
-// Writes the part of the .env syntax that Node's dotenv, python-dotenv and our import all read alike.
-// A shell that sources the file expands nothing in it.
+// Writes variables to a file. The format `env` is the part of the .env syntax that dotenv, dotenv-expand,
+// python-dotenv, Node and a shell all read alike. `plain-env` is for kubectl and docker run, which keep quotes.
 import { OperationError } from "../../connection/index.ts";
 import {
   type Layer,
@@ -8,6 +8,7 @@ import {
   referencesIn,
   refuse,
 } from "../../settings/index.ts";
+import { isRuntimeVariable } from "./runtime-variables.ts";
 import {
   allowedVariables,
   expansion,
@@ -16,29 +17,63 @@ import {
   type VariableOptions,
 } from "./variables.ts";
 
-export function renderEnv(
-  layers: readonly Layer[],
-  options: VariableOptions & { readonly refusesExpansion?: boolean },
-): { content: Uint8Array; notes: string[] } {
+export interface EnvOptions extends VariableOptions {
+  /** The runtime variables, such as PATH, that may be written. A name in `allowed` may be too. */
+  readonly allowedRuntime?: readonly string[];
+  /** A .env file gets no value that a reader could expand or run. Default: true. */
+  readonly refusesExpansion?: boolean;
+}
+
+interface Rendered {
+  readonly content: Uint8Array;
+  readonly notes: string[];
+}
+
+/** Go's bufio.Scanner ends at a longer line, and kubectl does not notice. */
+const plainLineBytesMax = 64 * 1024;
+
+function variablesToWrite(layers: readonly Layer[], options: EnvOptions) {
+  const { allowed, allowedRuntime = [] } = options;
   const { variables, notes } = allowedVariables(layers, options);
   if (variables.length === 0 && layers.some((layer) => layer.length > 0))
     throw new OperationError(
-      `no key matches --allow ${options.allowed.join(",")}, so the file would be empty`,
+      `no key matches --allow ${allowed.join(",")}, so the file would be empty`,
     );
+  const runtime = variables.filter(
+    ({ name }) => isRuntimeVariable(name) && ![...allowed, ...allowedRuntime].includes(name),
+  );
+  if (runtime.length === 0) return { variables, notes };
+  const names = runtime.map(({ name }) => name).join(",");
+  throw new OperationError(
+    `${quotedKeys(runtime)} would set ${names}, which can make a program run other code. ` +
+      `If that is intended, render with --allow-runtime ${names}`,
+  );
+}
+
+export function renderEnv(layers: readonly Layer[], options: EnvOptions): Rendered {
+  const { variables, notes } = variablesToWrite(layers, options);
   const expandable = variables.filter(({ value }) => expansion.test(value));
-  if (expandable.length > 0 && options.refusesExpansion === true)
+  if (expandable.length > 0 && options.refusesExpansion !== false)
     throw new OperationError(
-      `--refuse-expansion forbids a $ that some .env readers would expand or run, as in ${quotedKeys(expandable)}. ` +
-        `See ${expansionSection}`,
-    );
-  for (const variable of expandable)
-    notes.push(
-      `${quotedKeys([variable])} contains a $ that Next.js or dotenv-expand would expand despite the quotes, ` +
-        `and dotenv-expand runs $(...) as a command. For these readers and quorate run, see ${expansionSection}`,
+      `some .env readers would expand or run a $ in ${quotedKeys(expandable)}. If yours does not, or should, ` +
+        `pass --refuse-expansion=false, or set the application's refuseExpansion to false. See ${expansionSection}`,
     );
   const ordered = orderedByReferences(variables);
   const lines = ordered.map((variable) => `${variable.name}=${quotedValue(variable)}\n`);
   return { content: Buffer.from(lines.join("")), notes: [...notes, ...referenceNotes(ordered)] };
+}
+
+export function renderPlainEnv(layers: readonly Layer[], options: EnvOptions): Rendered {
+  const { variables, notes } = variablesToWrite(layers, options);
+  const lines = variables.map((variable) => {
+    const line = `${variable.name}=${variable.value}\n`;
+    if (/[\r\n]/.test(variable.value))
+      refuse(variable, "has a line break, which the format plain-env cannot represent");
+    if (Buffer.byteLength(line) > plainLineBytesMax)
+      refuse(variable, "needs a line of more than 64 KiB, which kubectl and docker cannot read");
+    return line;
+  });
+  return { content: Buffer.from(lines.join("")), notes };
 }
 
 /** The notes do not quote the name in a reference, which may be part of a password. */
@@ -79,9 +114,14 @@ function quotedValue(variable: Variable): string {
       variable,
       "has a byte order mark after a line break, which a .env file cannot represent",
     );
+  if (value.includes("\r"))
+    refuse(
+      variable,
+      "has a carriage return, which .env readers disagree about. Store it with LF line endings, or use quorate run",
+    );
   // Even in single quotes, some parsers treat a backslash before a backslash or a quote as an escape.
-  if (!/['\r]|\\(?:\\|$)/.test(value)) return `'${value}'`;
-  if (!/["\\$`]/.test(value)) return `"${value.replaceAll("\r", "\\r")}"`;
+  if (!/'|\\(?:\\|$)/.test(value)) return `'${value}'`;
+  if (!/["\\$`]/.test(value)) return `"${value}"`;
   return refuse(
     variable,
     "has a value whose quotes or backslashes .env parsers would read differently. " +

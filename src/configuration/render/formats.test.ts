@@ -53,6 +53,9 @@ test("an indexed list is replaced as a whole, and brackets protect a slash", () 
   assert.equal(rendered("properties", [{ "cors/[/api]/age": "1" }]).text, "cors[/api].age=1\n");
 });
 
+const expanding = (layers: Parameters<typeof rendered>[1], envPrefix = "") =>
+  rendered("env", layers, { refusesExpansion: false, envPrefix });
+
 test("collisions and impossible values are refused by key", () => {
   assert.throws(
     () => rendered("env", [{ "a/b": "1", "a-b": "2" }]),
@@ -66,8 +69,8 @@ test("collisions and impossible values are refused by key", () => {
   assert.throws(() => rendered("yaml", [{ a: Uint8Array.of(255) }]), /"0\/a" .* not UTF-8/);
   for (const name of ["1a", "a=b", "a\nb", "ß"])
     assert.throws(() => rendered("env", [{ [name]: "1" }]), /not a variable name/);
-  for (const a of ["\0", "'$(id)"]) assert.throws(() => rendered("env", [{ a }]), /"0\/a" has/);
-  assert.equal(rendered("env", [{ a: "it's", b: "C:\\x $y" }]).text, `A="it's"\nB='C:\\x $y'\n`);
+  for (const a of ["\0", "'$(id)", "x\r\ny"]) assert.throws(() => expanding([{ a }]), /"0\/a" has/);
+  assert.equal(expanding([{ a: "it's", b: "C:\\x $y" }]).text, `A="it's"\nB='C:\\x $y'\n`);
 });
 
 test("a key that is not allowed is reported, and cannot block the others", () => {
@@ -126,7 +129,7 @@ test("files keep their bytes, so that an upgrade reloads nothing", () => {
     { "db.port": "2", "db.user": "u", "a[0]": "z", "l[0]": "b", "b/c/d": "true" },
   ];
   assert.equal(
-    rendered("env", layers).text,
+    expanding(layers).text,
     "A_0=z\nB_C_D=true\nDB_PORT=2\nDB_USER=u\nL_0=b\nM_X='${A_0}'\nZ=1.10\n",
   );
   assert.equal(
@@ -160,19 +163,16 @@ test("a value that has lost its type by accident is reported, and ordinary text 
 });
 
 test("a variable is written before those that refer to it", () => {
-  const { text, notes } = rendered("env", [{ A: "${C:-x}", B: "1", C: "${D}", D: "1" }]);
+  const { text, notes } = expanding([{ A: "${C:-x}", B: "1", C: "${D}", D: "1" }]);
   assert.equal(text, "D=1\nC='${D}'\nA='${C:-x}'\nB=1\n");
   assert.doesNotMatch(notes, /missing|later prefix/);
-  const cycle = rendered("env", [{ A: "${C:-x}", B: "${A}${D}", C: "${B}", D: "1" }]);
+  const cycle = expanding([{ A: "${C:-x}", B: "${A}${D}", C: "${B}", D: "1" }]);
   assert.deepEqual(cycle.text.match(/^\w/gm), ["D", "A", "B", "C"]);
   assert.match(cycle.notes, /cycle.*: "0\/A"$/);
-  assert.match(
-    rendered("env", [{ A: "${B}", B: "1" }], { envPrefix: "X_" }).notes,
-    /missing.*: "0\/A"$/,
-  );
-  assert.match(rendered("env", [{ A: "${B}" }, { B: "1" }]).notes, /later prefix: "0\/A"$/);
+  assert.match(expanding([{ A: "${B}", B: "1" }], "X_").notes, /missing.*: "0\/A"$/);
+  assert.match(expanding([{ A: "${B}" }, { B: "1" }]).notes, /later prefix: "0\/A"$/);
   const chain = Array.from({ length: 20_000 }, (_, at) => [`V${at}`, `\${V${at + 1}}`] as const);
-  assert.ok(rendered("env", [Object.fromEntries(chain)]).text.startsWith("V19999="));
+  assert.ok(expanding([Object.fromEntries(chain)]).text.startsWith("V19999="));
 });
 
 test("run names each value whose $ a .env reader would have changed", () => {
@@ -192,21 +192,37 @@ test("run names each value whose $ a .env reader would have changed", () => {
   }
 });
 
-test("a value that some .env readers would change is reported, or refused on request", () => {
-  const strict = { refusesExpansion: true };
+test("a value that some .env readers would change is refused, unless that is turned off", () => {
   for (const a of ["pa$word", "$2a$10$abcDEF", "x$(echo y)z", "${B}", "a\\$"]) {
-    assert.match(
-      rendered("env", [{ a }]).notes,
-      /"0\/a" contains a \$ .*Next.js.*quorate run, see "Readers that/,
-    );
-    assert.throws(
-      () => rendered("env", [{ a }], strict),
-      /--refuse-expansion .*"0\/a".*See "Readers that/,
-    );
+    assert.throws(() => rendered("env", [{ a }]), /"0\/a".*--refuse-expansion=false.*See "Readers/);
+    assert.equal(rendered("env", [{ a }], { refusesExpansion: false }).text, `A='${a}'\n`);
+    assert.deepEqual(rendered("plain-env", [{ a }]), { text: `A=${a}\n`, notes: "" });
   }
   for (const a of ["^a+$", "5 $ each", "$.path"])
-    assert.deepEqual(rendered("env", [{ a }], strict), { text: `A='${a}'\n`, notes: "" });
-  assert.equal(rendered("env", [{ a: "1", b: "$x" }], { ...strict, allowed: ["A"] }).text, "A=1\n");
+    assert.deepEqual(rendered("env", [{ a }]), { text: `A='${a}'\n`, notes: "" });
+  assert.equal(rendered("env", [{ a: "1", b: "$x" }], { allowed: ["A"] }).text, "A=1\n");
+});
+
+test("a runtime variable needs a permission, which filters nothing", () => {
+  const keys = { env: "prod", "ld/sdk-key": "k", node_env: "production" };
+  const text = "ENV=prod\nLD_SDK_KEY=k\nNODE_ENV=production\n";
+  for (const format of ["env", "plain-env"] as const) {
+    assert.equal(rendered(format, [keys]).text, text);
+    const layers = [{ ...keys, "node/options": "--inspect", path: "/x" }];
+    assert.throws(() => rendered(format, layers), /--allow-runtime NODE_OPTIONS,PATH$/);
+    assert.throws(() => rendered(format, layers, { allowedRuntime: ["PATH"] }), /NODE_OPTIONS$/);
+    assert.equal(
+      rendered(format, layers, { allowedRuntime: ["PATH", "NODE_OPTIONS"] }).text,
+      `${text}NODE_OPTIONS=--inspect\nPATH=/x\n`,
+    );
+    assert.equal(rendered(format, layers, { allowed: ["PATH"] }).text, "PATH=/x\n");
+    assert.match(rendered(format, layers, { envPrefix: "APP_" }).text, /^APP_PATH=/m);
+  }
+});
+
+test("plain-env refuses what its readers would cut short", () => {
+  for (const a of ["x\ny", "x\r", "x".repeat(65_534)])
+    assert.throws(() => rendered("plain-env", [{ a }]), /"0\/a" (?:has a line break|needs a line)/);
 });
 
 test("spring.config.import is written, with a warning", () => {

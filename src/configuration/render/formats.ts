@@ -15,20 +15,17 @@ import {
   valueText,
   whyText,
 } from "../../settings/index.ts";
-import { renderEnv } from "./env.ts";
+import { type EnvOptions, renderEnv, renderPlainEnv } from "./env.ts";
 import { propertiesText } from "./properties.ts";
-import type { VariableOptions } from "./variables.ts";
 import { yamlText } from "./yaml.ts";
 
 export { renderFormats };
 type RenderFormat = (typeof renderFormats)[number];
 
-export interface RenderOptions extends VariableOptions {
+export interface RenderOptions extends EnvOptions {
   readonly format: RenderFormat;
   /** JSON and YAML get no numbers, booleans or lists. */
   readonly isAllStrings: boolean;
-  /** A .env file gets no value that a reader could expand or run. */
-  readonly refusesExpansion?: boolean;
 }
 
 interface Rendered {
@@ -49,6 +46,7 @@ export function renderLayers(layers: readonly Layer[], options: RenderOptions): 
   const { format, separator } = options;
   if (format === "raw") return renderRaw(layers);
   if (format === "env") return renderEnv(layers, options);
+  if (format === "plain-env") return renderPlainEnv(layers, options);
   const combined = settingsOf(layers, { separator, nameOf: nameInFormat(options) });
   const { settings } = combined;
   const notes = [...combined.notes, ...settings.flatMap(springNotes)];

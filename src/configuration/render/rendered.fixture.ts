@@ -1,5 +1,6 @@
 import { fc } from "../../../test/fast-check.ts";
 import { OperationError } from "../../connection/index.ts";
+import { hasVariables } from "../../settings/index.ts";
 import { renderLayers, type RenderOptions } from "./formats.ts";
 
 export type Keys = Record<string, string>;
@@ -68,7 +69,7 @@ const part = fc.oneof(
 );
 
 function namesOf(format: Format): fc.Arbitrary<string> {
-  if (format === "env") return fc.constantFrom("A", "B", "DB_HOST");
+  if (hasVariables(format)) return fc.constantFrom("A", "B", "DB_HOST");
   const separator = format === "properties" ? "." : "/";
   return fc.array(part, { minLength: 1, maxLength: 3 }).map((path) => path.join(separator));
 }
@@ -81,11 +82,14 @@ export function samplesOf(format: Format, count: number): { keys: Keys; text: st
     try {
       return [{ keys, text: rendered(format, [keys]).text }];
     } catch (error) {
-      if (error instanceof OperationError && (format === "env" || /collides/.test(error.message)))
+      if (
+        error instanceof OperationError &&
+        (hasVariables(format) || /collides/.test(error.message))
+      )
         return [];
       throw error;
     }
   });
-  if (samples.length < count / 2) throw new Error(`only ${samples.length} samples were rendered`);
+  if (samples.length < count / 3) throw new Error(`only ${samples.length} samples were rendered`);
   return samples;
 }

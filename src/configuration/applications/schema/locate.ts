@@ -1,5 +1,5 @@
 // Finds a setting's place in the schema.
-import type { Definition, Fields } from "../../../settings/index.ts";
+import { type Definition, type Fields, hasVariables } from "../../../settings/index.ts";
 import { namingOf, nameOfPath } from "../naming.ts";
 import type { Schema } from "./parse.ts";
 import {
@@ -48,7 +48,7 @@ const rootOf = (schema: Schema): Place => ({
 
 /** Variables and properties have no nesting, so a name does not show where its parts end. */
 export const isFlat = ({ format }: Definition): boolean =>
-  format === "env" || format === "properties";
+  hasVariables(format) || format === "properties";
 
 function follow(root: Place, path: readonly string[]): Location {
   let place = root;
@@ -86,7 +86,7 @@ class FlatSearch {
 
   constructor(definition: Definition) {
     this.#definition = definition;
-    this.#joint = definition.format === "env" ? "_" : ".";
+    this.#joint = hasVariables(definition.format) ? "_" : ".";
   }
 
   wordsOf(name: string): string[] {

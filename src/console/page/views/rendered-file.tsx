@@ -7,7 +7,7 @@ import { useCall, useSettled } from "../loading.ts";
 import { changeSettings, setting } from "../route.ts";
 import { LongText } from "./key-panel.tsx";
 
-const formats: readonly FileFormat[] = ["yaml", "json", "properties", "env"];
+const formats: readonly FileFormat[] = ["yaml", "json", "properties", "env", "plain-env"];
 
 /** The address has one base prefix on each line. A line feed in a prefix is written as an escape. */
 function BasePrefixes({ bases }: { bases: readonly string[] }) {

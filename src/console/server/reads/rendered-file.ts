@@ -11,7 +11,7 @@ import { looksSecret, type WriteOnlyRule } from "../../../configuration/secrets/
 import { lacksSeparator } from "../../../settings/index.ts";
 import { escapeBytes, render, textOf, unescaped } from "../../../values/index.ts";
 
-const fileFormats = ["yaml", "json", "properties", "env"] as const;
+const fileFormats = ["yaml", "json", "properties", "env", "plain-env"] as const;
 export type FileFormat = (typeof fileFormats)[number];
 
 const shownCharactersMax = 1_000_000;

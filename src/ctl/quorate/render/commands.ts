@@ -20,11 +20,18 @@ With --format raw the arguments are keys, and the file is the value of the last 
   suggestFor: ["template"],
   flags: [
     string("output", "the file to write; standard output by default", { shorthand: "o" }),
-    string("format", "env, properties, json, yaml or raw; by default the extension of --output", {
-      completions: ["env", "properties", "json", "yaml", "raw"],
-    }),
+    string(
+      "format",
+      "env, plain-env, properties, json, yaml or raw; by default the extension of --output",
+      {
+        completions: ["env", "plain-env", "properties", "json", "yaml", "raw"],
+      },
+    ),
     bool("strings", "write every value of JSON or YAML as a string"),
-    bool("refuse-expansion", "refuse a value with a $ that some .env readers would expand or run"),
+    bool("refuse-expansion", "refuse a value with a $ that some .env readers would expand or run", {
+      default: true,
+    }),
+    strings("allow-runtime", "runtime variables that may be set too, such as PATH or NODE_OPTIONS"),
     string(
       "mode",
       "the permissions of the file; by default it keeps its own, and a new one gets 0600",

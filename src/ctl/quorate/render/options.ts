@@ -10,7 +10,7 @@ import {
 } from "../../../configuration/render/index.ts";
 import { choiceOf } from "../arguments.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { lacksSeparator, type Source, whyNotGroup } from "../../../settings/index.ts";
+import { hasVariables, lacksSeparator, type Source, whyNotGroup } from "../../../settings/index.ts";
 
 export function wrongUsage(message: string): never {
   throw new ExitError(128, message);
@@ -57,7 +57,7 @@ export function renderOptionsOf(call: Call): RenderOptions {
     choiceOf(call, "format", renderFormats) ??
     formatOfFile(basename(output)) ??
     wrongUsage(
-      "choose a --format: env, properties, json, yaml or raw. " +
+      "choose a --format: env, plain-env, properties, json, yaml or raw. " +
         "For any other kind of file, such as TOML, store the file as one value and use raw",
     );
   const refuseFlags = (names: readonly string[], needed: string): void => {
@@ -70,8 +70,12 @@ export function renderOptionsOf(call: Call): RenderOptions {
     refuseFlags(["canary"], "--watch and --report");
   const groupProblem = flags.isChanged("canary") && whyNotGroup(flags.string("canary"), "--canary");
   if (groupProblem) wrongUsage(groupProblem);
-  if (format !== "env")
-    refuseFlags(["allow", "env-prefix", "keep-case", "refuse-expansion"], "the format env");
+  if (format !== "env") refuseFlags(["refuse-expansion"], "the format env");
+  if (!hasVariables(format))
+    refuseFlags(
+      ["allow", "allow-runtime", "env-prefix", "keep-case"],
+      "the format env or plain-env",
+    );
   if (flags.isChanged("mode") && !/^0?[0-7]{3}$/.test(flags.string("mode")))
     wrongUsage("--mode must be octal permissions, such as 0640");
   if (flags.durationMs("settle") < 0) wrongUsage("--settle cannot be negative");
@@ -80,6 +84,7 @@ export function renderOptionsOf(call: Call): RenderOptions {
     ...variableOptionsOf(call),
     format,
     isAllStrings: flags.bool("strings"),
+    allowedRuntime: flags.strings("allow-runtime").map((name) => name.trim()),
     refusesExpansion: flags.bool("refuse-expansion"),
   };
 }

@@ -159,7 +159,7 @@ const fields: readonly Field[] = [
   {
     name: "format",
     label: "Format that the machines get",
-    input: ["json", "yaml", "properties", "env", "raw"],
+    input: ["json", "yaml", "properties", "env", "plain-env", "raw"],
   },
   { name: "environments", label: "Environments", Input: EnvironmentsInput },
 ];
