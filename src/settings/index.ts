@@ -48,6 +48,7 @@ export {
   tooLargeError,
 } from "./layers.ts";
 export {
+  indexesOf,
   conditionKindOf,
   configImportNotes,
   type Entry,
@@ -92,7 +93,7 @@ export {
   type StoredReport,
   whyCannotReport,
 } from "./report.ts";
-export { whyInvalid, whyOutside } from "./request-check.ts";
+export { isEnvironmentSchemaKey, whyInvalid, whyOutside } from "./request-check.ts";
 export {
   commonTarget,
   decisionKeyOf,

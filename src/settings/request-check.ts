@@ -7,6 +7,10 @@ import type { ChangeRequest, Invalid } from "./request.ts";
 const isOwnKey = (key: Uint8Array): boolean =>
   latin1FromBytes(key.subarray(0, ownPrefix.length)) === ownPrefix;
 
+/** A request may publish an environment's schema. Its reviewer checks that it is the target's. */
+export const isEnvironmentSchemaKey = (key: Uint8Array): boolean =>
+  /^_quorate\/applications\/[^/]+\/environments\/[^/]+\/schema$/.test(latin1FromBytes(key));
+
 /** Says why these keys cannot be the keys of a request with this target. */
 export function whyOutside(
   keys: readonly { readonly key: Uint8Array }[],
@@ -14,9 +18,10 @@ export function whyOutside(
 ): string | undefined {
   if (keys.length === 0) return "it changes no key";
   if (keys.some(({ key }) => key.length === 0)) return "it has an empty key";
-  const own = keys.filter(({ key }) => isOwnKey(key));
+  const settings = keys.filter(({ key }) => !isEnvironmentSchemaKey(key));
+  const own = settings.filter(({ key }) => isOwnKey(key));
   if (own.length > 0) return `it changes Quorate's own keys: ${keyList(own)}`;
-  const outside = keys.filter(({ key }) => !hasPrefix(key, target));
+  const outside = settings.filter(({ key }) => !hasPrefix(key, target));
   if (outside.length > 0)
     return `it changes keys outside its target ${escapeBytes(target)}: ${keyList(outside)}`;
   const names = new Set(keys.map(({ key }) => latin1FromBytes(key)));

@@ -32,6 +32,12 @@ const newKey = (key: string, text: string) => ({
 });
 
 /** Such as `prod db/pool 10 -> 20`. */
+/** The key of each finding of a kind, or its text if it has none. */
+const found = (plan: Awaited<ReturnType<typeof preview>>, kind: string): string[] =>
+  plan
+    .effects!.findings.filter((group) => group.kind === kind)
+    .flatMap(({ items }) => items.map(({ key, text }) => key ?? text));
+
 function altered({ effects }: Answer<"preview">): string[] {
   return effects!.environments.flatMap(({ name, altered: list }) =>
     list.map((each) => {
@@ -105,8 +111,8 @@ async function checksEveryAction({ releaser, plain, root, write, state }: Scene)
     await write({ "staging/shop/db/pool": "ten", [key]: null });
     await root.delete({ prefix: "_quorate/decisions/" });
     const plan = await preview(releaser, action, args);
-    const { failed, overrideToken } = plan.effects!.check!;
-    assert.deepEqual([plan.isRefused, failed.items.map((each) => each.key)], [true, [key]], action);
+    const { overrideToken } = plan.effects!;
+    assert.deepEqual([plan.isRefused, found(plan, "misfit")], [true, [key]], action);
     assert.ok(altered(plan).includes("prod db/pool 10 -> ten"), action);
     await assert.rejects(
       confirm(releaser, action, args),
@@ -132,8 +138,9 @@ async function checksEveryAction({ releaser, plain, root, write, state }: Scene)
       action,
     );
   }
-  // A user without the new grants works as if there were no applications.
-  assert.equal((await preview(plain, "put", newKey("prod/shop/level", "loud"))).effects, undefined);
+  // A user who may not read the applications is told that nothing was checked.
+  const unchecked = await preview(plain, "put", newKey("prod/shop/level", "loud"));
+  assert.match(found(unchecked, "unchecked")[0]!, /you may not read all of/);
   await confirm(plain, "put", newKey("prod/shop/level", "loud"));
 }
 
@@ -143,7 +150,7 @@ async function neverBlocksGoingBack({ releaser, write, state }: Scene): Promise<
     const to = await write({ [key]: "ten" });
     const args = { selection: { key }, to, revision: await write({ [key]: null }) };
     const plan = await preview(releaser, action, args);
-    assert.deepEqual([plan.isRefused, plan.effects!.check!.failed.count], [false, 1], action);
+    assert.deepEqual([plan.isRefused, found(plan, "misfit").length], [false, 1], action);
     await confirm(releaser, action, args);
     assert.equal((await state())[key], "ten", action);
   }
@@ -163,7 +170,7 @@ async function checksAtApproval({ developer, releaser, write, state }: Scene): P
   await write({ [schemaKey]: schemaWith({ poolMax: 40 }) });
   await assert.rejects(reviewed.confirm(), /must be an integer from 1 to 40/);
   const tokenOf = async () =>
-    (await preview(releaser, "approveRequest", args)).effects!.check!.overrideToken;
+    (await preview(releaser, "approveRequest", args)).effects!.overrideToken;
   const overridden = await releaser.review("approveRequest", {
     ...args,
     override: await tokenOf(),
@@ -200,20 +207,19 @@ async function showsEffects({ releaser, tester, write, created }: Scene): Promis
     "prod/shop/level": "warn",
   });
   assert.deepEqual(altered(await preview(releaser, "put", newKey("prod/shop/hosts[0]", "c"))), [
-    "prod hosts[1] b -> absent",
     "prod hosts[0] a -> c",
   ]);
   const deletion = await preview(releaser, "remove", { selection: { prefix: "prod/shop/l" } });
   assert.deepEqual(altered(deletion), ["prod level warn -> info"]);
   const required = await preview(releaser, "remove", { selection: { key: "prod/shop/db/host" } });
-  assert.deepEqual([required.isRefused, required.effects!.check!.missing.count], [false, 1]);
-  const [collision] = (await preview(tester, "put", newKey("staging/shop/db.host", "x"))).effects!
-    .environments;
-  assert.match(collision!.refusal!, /collides/);
-  assert.ok(collision!.isRefusalNew);
+  assert.deepEqual([required.isRefused, found(required, "missing").length], [true, 1]);
+  const collision = await preview(tester, "put", newKey("staging/shop/db.host", "x"));
+  assert.equal(collision.isRefused, true);
+  assert.match(found(collision, "undeliverable")[0]!, /collides/);
   await write({ [schemaKey]: "{" });
-  const { check } = (await preview(tester, "put", newKey("staging/shop/db/pool", "5"))).effects!;
-  assert.deepEqual([check!.passedCount, check!.unchecked.count], [0, 1]);
+  const unchecked = await preview(tester, "put", newKey("staging/shop/db/pool", "5"));
+  assert.equal(unchecked.effects!.passedCount, 0);
+  assert.ok(found(unchecked, "unchecked").includes("staging/shop/db/pool"));
 }
 
 async function hidesWriteOnly({ releaser, root, write, created }: Scene): Promise<void> {
@@ -274,12 +280,11 @@ async function promotesSafely({ releaser, developer, write, state }: Scene): Pro
     reason: "Slow provider",
   });
   const compare = () => call(developer, "environments", { ...prefixes, start: 0 });
-  const marks = async () =>
-    (await compare()).items.map((each) => [each.key, each.differsOnPurpose, each.isTargetNewer]);
+  const marks = async () => (await compare()).items.map((each) => [each.key, each.obstacle]);
   assert.deepEqual(await marks(), [
-    ["db/host", true, false],
-    ["merchant", false, false],
-    ["timeoutMs", false, true],
+    ["db/host", "on-purpose"],
+    ["merchant", "secret"],
+    ["timeoutMs", "newer-target"],
   ]);
   const reasons = await call(developer, "changeReasons", {
     changes: (await compare()).lastChanges,
@@ -292,7 +297,7 @@ async function promotesSafely({ releaser, developer, write, state }: Scene): Pro
     ...prefixes,
     names: ["db/host", "timeoutMs"],
   });
-  assert.match(plan.newerTargets!, /for prod\/shop\/timeoutMs\./);
+  assert.deepEqual(found(plan, "newer-target"), ["prod/shop/timeoutMs"]);
   const marking = { name: "shop", setting: "timeoutMs", differs: true };
   await assert.rejects(
     confirm(developer, "markDifference", marking),
@@ -304,7 +309,7 @@ async function promotesSafely({ releaser, developer, write, state }: Scene): Pro
   await confirm(releaser, "markDifference", marking);
   await confirm(releaser, "markDifference", { name: "shop", setting: "db.host", differs: false });
   assert.deepEqual(
-    (await marks()).map(([, isMarked]) => isMarked),
+    (await marks()).map(([, obstacle]) => obstacle === "on-purpose"),
     [false, false, true],
   );
   assert.match((await state())[definitionKey]!, /"owner"/);

@@ -60,7 +60,7 @@ for (const kind of ["quorate", "etcd"] as const) {
     const { url, etcd, compare, preview, promote, state } = cluster;
     await etcd.put("staging/leader", "a", { ttlSeconds: 600 });
     const { counts, items } = await compare();
-    assert.deepEqual(counts, { same: 1, different: 4, leased: 1 });
+    assert.deepEqual(counts, { same: 1, different: 4, leased: 1, unknown: 0 });
     assert.deepEqual(
       items.map((edit) => `${edit.key} ${edit.kind}`),
       ["added created", "changed changed", "own changed", "removed deleted"],
@@ -82,7 +82,7 @@ for (const kind of ["quorate", "etcd"] as const) {
     );
     await assert.rejects(
       promote({ names: ["added", "typo"] }),
-      /neither staging\/typo nor prod\/typo/,
+      /neither the source nor the target has a key typo/,
     );
     await assert.rejects(compare({ target: "staging/eu/" }), /begins with the other/);
     assert.deepEqual(await state(), production);
@@ -133,12 +133,14 @@ test("quorate diff compares two prefixes, and quorate promote names the undo", a
     "two misspelt prefixes are not the same",
   );
   assert.match((await quorate("promote", "staging/", "prod/")).stderr, /specify the keys/);
-  const dry = await quorate("promote", "staging/", "prod/", "--all", "--dry-run");
+  // The target's keys were written last, so they must be named.
+  const all = ["promote", "staging/", "prod/", "--all", "changed", "own"];
+  const dry = await quorate(...all, "--dry-run");
   const at = /--at (\d+)/.exec(dry.stderr)![1]!;
   await etcd.put("prod/own", "prod");
-  assert.equal((await quorate("promote", "staging/", "prod/", "--all", `--at=${at}`)).code, 1);
+  assert.equal((await quorate(...all, `--at=${at}`)).code, 1);
   assert.deepEqual(await state(), production);
-  const { stderr } = await quorate("promote", "staging/", "prod/", "--all");
+  const { stderr } = await quorate(...all);
   assert.match(stderr, /prod\/removed is kept/);
   assert.deepEqual(await state(), { ...staging, removed: "r" });
   assert.equal((await quorate(.../quorate (undo \d+ \S+)/.exec(stderr)![1]!.split(" "))).code, 0);
@@ -150,7 +152,6 @@ test("a misspelt source prefix promotes nothing, and a deletion needs --delete",
   const { quorate, state } = cluster;
   const mistakes = [
     ["stagin/", "prod/", "changed"],
-    ["staging", "prod/", "changed"],
     ["stagin/", "prod/", "--all"],
     ["staging/", "prod/", "changed", "removed"],
   ];

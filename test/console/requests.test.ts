@@ -303,7 +303,7 @@ async function namesEqualKeys({ root, write }: Team): Promise<void> {
   const words = [userFlag("developer"), ...promote, "--request", "--reason=load", "a"];
   assert.match(
     (await quorate(root, ...words, "port")).err,
-    /leaves out .*: prod\/port\n1 key requested/,
+    /leaves out .*: prod\/port\n[^]*1 key requested/,
   );
   assert.match((await quorate(root, ...words)).err, /^1 key requested/);
 }

@@ -24,3 +24,9 @@ export async function serverWith(t: TestContext, keys: Record<string, string>): 
   for (const [key, value] of Object.entries(keys)) await etcd.put(key, value);
   return etcd;
 }
+
+/** The keys without the prefix, and their values. */
+export async function keysBelow(etcd: Etcd, prefix: string): Promise<Record<string, string>> {
+  const pairs = await etcd.list({ prefix }).all();
+  return Object.fromEntries(pairs.map(({ key, text }) => [key.slice(prefix.length), text]));
+}

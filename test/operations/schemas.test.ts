@@ -34,7 +34,8 @@ const schema = JSON.stringify({
   required: ["pool"],
 });
 const promotion = ["promote", "staging/shop/", "prod/shop/"];
-const poolWarning = "warning: schema of shop: prod/shop/pool must be an integer of at least 1\n";
+const poolProblem =
+  "problem: the schema of shop says that prod/shop/pool must be an integer of at least 1\n";
 
 const importOf = (yaml: string, prefix = "prod/shop/"): string[] => [
   "import",
@@ -59,7 +60,7 @@ const poolOf = async (etcd: Etcd): Promise<string | undefined> =>
   (await etcd.get("prod/shop/pool"))?.text;
 
 for (const kind of kinds) {
-  test(`the commands warn, refuse only with --validate, and are silent without a readable schema (${kind})`, async (t) => {
+  test(`the commands refuse a misfit, say what they could not check, and need a schema only with --validate (${kind})`, async (t) => {
     const { endpoint } = await startCounterpart(t, { kind }, [cheapPasswords]);
     const etcd = clientOf(t, endpoint);
     await etcd.put("staging/shop/pool", "ten");
@@ -82,13 +83,8 @@ for (const kind of kinds) {
     assert.deepEqual(await previews(), plain);
     await assertRefused(/found no schema for prod\/shop\/pool\n/);
     await etcd.put(schemaKey, schema);
-    for (const [at, warned] of (await previews()).entries()) {
-      assert.ok(warned.includes(poolWarning), warned);
-      assert.equal(warned.replace(poolWarning, ""), plain[at]);
-    }
-    await assertRefused(
-      /nothing was (promoted|imported), because the schema rejects prod\/shop\/pool/,
-    );
+    for (const refused of await previews())
+      assert.ok(refused.startsWith("1 ") && refused.includes(poolProblem), refused);
 
     await etcd.auth.addRole("ci");
     for (const prefix of ["staging/", "prod/"])
@@ -97,16 +93,22 @@ for (const kind of kinds) {
     await etcd.auth.grantRole("ci", "ci");
     const root = clientOf(t, endpoint, await enableAuth(etcd));
     const login = "--user=ci:pw";
-    assert.deepEqual(await previews(login), plain);
+    for (const said of await previews(login))
+      assert.match(
+        said,
+        /^0 [^]*warning: the change was not checked for any application, because you may not read/,
+      );
     await assertRefused(/You may not read all of _quorate\/applications\//, login);
     await root.auth.allow("ci", "read", definitionKey);
-    assert.deepEqual(await previews(login), plain);
+    for (const said of await previews(login))
+      assert.match(said, /^0 [^]*you may not read the schema/);
     await assertRefused(/needs permission to read _quorate\/applications\/shop\/schema/, login);
     // The user may still not read the prefix common/.
     await root.auth.allow("ci", "read", schemaKey);
-    await assertRefused(/the schema rejects/, login, "--dry-run");
+    await assertRefused(/must be an integer/, login, "--dry-run");
     assert.equal(await poolOf(root), undefined);
-    assert.ok((await quorate(etcd, ...commands[0]!, login)).err.includes(poolWarning));
+    const overridden = await quorate(etcd, ...commands[0]!, login, "--override-check");
+    assert.match(overridden.err, /^overridden: the schema of shop says/);
     assert.equal(await poolOf(root), "ten");
     await outputOf(etcd, ...importOf("pool: 5"), "--validate", login);
     assert.equal(await poolOf(root), "5");
@@ -119,10 +121,10 @@ test("--validate accepts what the schema leaves open, but not a check that could
   await etcd.put(schemaKey, schema);
   const open = await quorate(etcd, ...importOf("pool: ${POOL}\nother: 1"), "--validate");
   assert.equal(open.status, 0, open.err);
-  assert.match(open.err, /not checked .* because its value contains .*: prod\/shop\/pool\n/);
+  assert.match(open.err, /prod\/shop\/pool was not checked .* because its value contains/);
   assert.match(
     open.err,
-    /not checked .* because the schema has no rule for it: prod\/shop\/other\n/,
+    /prod\/shop\/other was not checked .* because the schema has no rule for it\n/,
   );
   const slow = await refusalOf(etcd, ...importOf(`name: ${"a".repeat(60)}!`), "--validate");
   assert.match(slow, /ran out of time for prod\/shop\/name/);
@@ -133,10 +135,10 @@ test("--validate accepts what the schema leaves open, but not a check that could
   );
   assert.match(outside, /found no schema for prod\/x\n/);
   const deletion = await quorate(etcd, ...promotion, "pool", "--delete", "--validate");
-  assert.equal(deletion.status, 0, deletion.err);
-  assert.match(deletion.err, /pool is required, and would be missing in prod/);
+  assert.equal(deletion.status, 1, deletion.err);
+  assert.match(deletion.err, /requires pool, which would be missing in prod/);
 
-  await etcd.put("staging/shop/other", "1");
+  await etcd.put("staging/shop/other", "2");
   await outputOf(etcd, "promote", "staging/", "prod/", "--all", "--validate");
   await etcd.put(schemaKey, '{"type":"int"}');
   assert.match(await refusalOf(etcd, ...promotion, "--all", "--validate"), /found no schema/);
@@ -162,26 +164,13 @@ async function assertPublishes(
   const environment = [`PATH=${path}`, `ETCDCTL_ENDPOINTS=${etcd.endpoints.join()}`, ...variables];
   const timeouts = ["COMMAND", "DIAL"].map((name) => `ETCDCTL_${name}_TIMEOUT=${waitMsMax}ms`);
   await outputIn(folder, [...environment, ...timeouts, "sh", "-c", recipe.body]);
-  assert.ok((await refusalOf(etcd, ...importOf("pool: ten"), "--validate")).includes(poolWarning));
+  assert.ok((await refusalOf(etcd, ...importOf("pool: ten"), "--validate")).includes(poolProblem));
+  await etcd.put("prod/shop/other", "1");
   await outputOf(etcd, ...importOf("pool: 5"), "--validate");
   const deletion = await quorate(etcd, ...promotion, "pool", "--delete", "--validate");
   assert.equal(deletion.status, 0, deletion.err);
   assert.doesNotMatch(deletion.err, /warning/);
 }
-
-test("promote --all warns of a setting that differs on purpose, and refuses it with --validate", async (t) => {
-  const etcd = await emptyServer(t);
-  await etcd.put(definitionKey, definition);
-  await etcd.put("staging/shop/db/host", "db.staging");
-  const problem = "--all includes settings that differ on purpose: prod/shop/db/host\n";
-  const { status, err } = await quorate(etcd, ...promotion, "--all", "--dry-run");
-  assert.equal(status, 0, err);
-  assert.ok(err.includes(`warning: ${problem}`), err);
-  await etcd.put(schemaKey, schema);
-  assert.ok((await refusalOf(etcd, ...promotion, "--all", "--validate")).includes(problem));
-  assert.equal(await etcd.get("prod/shop/db/host"), undefined);
-  await outputOf(etcd, ...promotion, "db/host", "--validate");
-});
 
 test("the guide's commands publish a schema from Zod", async (t) => {
   symlinkSync(join(projectRoot, "node_modules"), join(folder, "node_modules"));

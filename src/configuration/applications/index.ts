@@ -33,6 +33,7 @@ export { type AlteredSetting, type EnvironmentEffect, readEffects } from "./effe
 export {
   decisionsPrefixOf,
   environmentSchemaKeyOf,
+  layerPrefixesOf,
   ownPrefixOf,
   requestsPrefixOf,
   schemaPrefixOf,

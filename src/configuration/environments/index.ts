@@ -1,4 +1,13 @@
-// configuration/environments: compares two prefixes, such as `staging/` and `prod/`, and promotes keys from one
-// to the other in a single guarded transaction.
-export { type Environments, type KeyComparison, compareEnvironments } from "./compare.ts";
-export { applyPromotion, changeOf, planPromotion } from "./promote.ts";
+// configuration/environments: compares two prefixes, such as `staging/` and `prod/`, or two environments of an
+// application. `configuration/review` turns a comparison into a promotion.
+export type { Comparison, Side } from "./comparison.ts";
+export { checkSeparators } from "./prefixes.ts";
+export {
+  compare,
+  environmentOf,
+  prefixesOfRoute,
+  type Route,
+  routeBetween,
+  unreadSecretsOf,
+} from "./route.ts";
+export { checkRead } from "./settings.ts";

@@ -12,7 +12,6 @@ import {
 } from "../history/index.ts";
 import {
   type ChangeRequest,
-  commonTarget,
   type Decision,
   decisionKeyOf,
   encodeDecision,
@@ -39,6 +38,8 @@ export interface RequestFacts {
   readonly current: readonly Change["current"][];
   /** A decision is known to exist for this ID. */
   readonly isDecided: boolean;
+  /** Its keys that are the schema of another environment than the target's. */
+  readonly foreignSchemas?: readonly { readonly key: Uint8Array }[];
 }
 
 export interface Review extends RequestFacts {
@@ -58,14 +59,14 @@ export function whyUnrecordable(changes: readonly Change[]): string | undefined 
     return `it changes ${changes.length} keys, and at most ${keysMax} fit into one transaction with their record`;
   if (whyTooLarge(changes) !== undefined)
     return "it has more than 1.5 MiB of keys with their new or replaced values";
-  return whyOutside(changes, commonTarget(changes));
+  return whyOutside(changes, new Uint8Array());
 }
 
 const alreadyDecided =
   "a request with this ID was already decided. Withdraw it, and make a new one";
 
 export function reviewOf(facts: RequestFacts): Review {
-  const { id, request, current, isDecided } = facts;
+  const { id, request, current, isDecided, foreignSchemas = [] } = facts;
   const invalid = whyInvalid(id, request);
   if ("problem" in request || invalid !== undefined)
     return { ...facts, changes: [], refusal: invalid, isOutdated: false };
@@ -74,7 +75,11 @@ export function reviewOf(facts: RequestFacts): Review {
     current: current[at],
     wanted: value && { value, lease: 0n },
   }));
-  const refusal = isDecided ? alreadyDecided : whyUnrecordable(changes);
+  const foreign =
+    foreignSchemas.length > 0
+      ? `it changes the schema of another environment: ${keyList(foreignSchemas)}`
+      : undefined;
+  const refusal = isDecided ? alreadyDecided : (foreign ?? whyUnrecordable(changes));
   const changed = request.changes.filter(
     ({ replaces }, at) => replaces !== (current[at]?.modRevision ?? 0),
   );

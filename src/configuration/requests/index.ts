@@ -34,6 +34,12 @@ export {
   requestKeyOf,
   targetOf,
 } from "../../settings/index.ts";
-export { type ListPosition, newestRecords, readRequest, writersOf } from "./read.ts";
+export {
+  findEqualRequest,
+  type ListPosition,
+  newestRecords,
+  readRequest,
+  writersOf,
+} from "./read.ts";
 export { isUndone } from "./undone.ts";
 export { decisionLines, requestLine, type ReasonLine } from "./wording.ts";

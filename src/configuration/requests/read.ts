@@ -1,5 +1,5 @@
 // Reads requests, and pages of requests or decisions.
-import { compareBytes } from "../../base/index.ts";
+import { compareBytes, equalBytes, latin1FromBytes } from "../../base/index.ts";
 import { type Etcd, isPermissionDenied, type Pair } from "../../client/index.ts";
 import {
   type Change,
@@ -8,9 +8,22 @@ import {
   type RangeSet,
   readAuthors,
   withPairs,
+  writeOf,
 } from "../history/index.ts";
-import { decisionKeyOf, parseRequest, requestKeyOf, whyInvalid } from "../../settings/index.ts";
+import {
+  applicationsPrefix,
+  type ChangeRequest,
+  commonTarget,
+  decisionKeyOf,
+  isEnvironmentSchemaKey,
+  parseRequest,
+  requestKeyOf,
+  requestsPrefix,
+  targetOf,
+  whyInvalid,
+} from "../../settings/index.ts";
 import type { RequestFacts } from "./decide.ts";
+import { ownPrefixOf, readApplication } from "../applications/index.ts";
 
 export interface ReadOptions {
   readonly signal?: AbortSignal | undefined;
@@ -54,7 +67,61 @@ export async function readRequest(
     if (!isPermissionDenied(error)) throw error;
   });
   const [author] = await writersOf(etcd, [{ key, revision }], { signal });
-  return { id, revision, request, author, current, isDecided: decision !== undefined };
+  const foreignSchemas =
+    "changes" in request ? await foreignSchemasOf(etcd, id, request.changes) : [];
+  return {
+    id,
+    revision,
+    request,
+    author,
+    current,
+    isDecided: decision !== undefined,
+    foreignSchemas,
+  };
+}
+
+/** Whoever may request changes for staging must not slip production's schema into one. */
+async function foreignSchemasOf(
+  etcd: Etcd,
+  id: Uint8Array,
+  changes: readonly { readonly key: Uint8Array }[],
+): Promise<{ readonly key: Uint8Array }[]> {
+  const [schema, ...others] = changes.filter(({ key }) => isEnvironmentSchemaKey(key));
+  if (schema === undefined) return [];
+  const [name = "", , environmentName] = Buffer.from(schema.key)
+    .toString()
+    .slice(applicationsPrefix.length)
+    .split("/");
+  const application = await readApplication(etcd, name);
+  const environments =
+    application && "definition" in application ? application.definition.environments : [];
+  const environment = environments.find((each) => each.name === environmentName);
+  const own = environment && commonTarget([{ key: Buffer.from(ownPrefixOf(environment)) }]);
+  return own !== undefined && equalBytes(own, targetOf(id)) ? others : [schema, ...others];
+}
+
+/** Finds an open request for exactly these changes, so that a job that runs twice does not open a second. */
+export async function findEqualRequest(
+  etcd: Etcd,
+  target: Uint8Array,
+  changes: readonly Change[],
+): Promise<{ id: Uint8Array; revision: number } | undefined> {
+  const wanted = new Map(changes.map((change) => [latin1FromBytes(change.key), writeOf(change)]));
+  const isWanted = ({ key, value, replaces }: ChangeRequest["changes"][number]): boolean => {
+    const write = wanted.get(latin1FromBytes(key));
+    if (write?.replaces !== replaces) return false;
+    return value && write.value ? equalBytes(value, write.value) : value === write.value;
+  };
+  for await (const { keyBytes, bytes, modRevision } of etcd.list({
+    prefix: requestKeyOf(target),
+  })) {
+    const id = keyBytes.subarray(requestsPrefix.length);
+    const request = parseRequest(bytes);
+    if ("problem" in request || whyInvalid(id, request) !== undefined) continue;
+    if (request.changes.length === changes.length && request.changes.every(isWanted))
+      return { id, revision: modRevision };
+  }
+  return undefined;
 }
 
 const pageLength = 20;

@@ -2,5 +2,5 @@
 // An application declares its secrets, and the rest are guessed from their names and contents.
 export { secretsAmongSettings } from "./among-settings.ts";
 export { mask, maskedDifference, maskedDocument, maskedText, secrecyOfAll } from "./masking.ts";
-export { combinedRule, readRules, type Rules } from "./rules.ts";
+export { combinedRule, declaredRule, readRules, type Rules, withWrittenSchemas } from "./rules.ts";
 export { looksSecret, noWriteOnlyRule, type WriteOnlyRule } from "./secrecy.ts";

@@ -1,8 +1,9 @@
 // Combines what all known applications declare into one rule for hiding values.
 import type { Etcd } from "../../client/index.ts";
-import { parseObject } from "../../settings/index.ts";
+import { applicationsPrefix, type Definition, parseObject } from "../../settings/index.ts";
 import {
   type Application,
+  type KeyChange,
   prefixesOf,
   type WriteOnlyRule,
   writeOnlyRuleOf,
@@ -16,6 +17,12 @@ interface Rule {
 
 /** The rules of the schemas and of the prefixes for secrets, by their keys and revisions. */
 export type Rules = ReadonlyMap<string, Rule>;
+
+function ruleOf(definition: Definition, schema: Uint8Array): Rule {
+  const isJson = !("problem" in parseObject(schema));
+  const rule = isJson ? writeOnlyRuleOf(definition, schema) : "unknown";
+  return { prefixes: prefixesOf(definition), rule };
+}
 
 /**
  * Reads only the schemas that `known` does not have in their present version. The schema of one environment
@@ -39,9 +46,7 @@ export async function readRules(
       }
       const pair = await etcd.get(key, { signal });
       if (pair === undefined) continue;
-      const isJson = !("problem" in parseObject(pair.bytes));
-      const rule = isJson ? writeOnlyRuleOf(definition, pair.bytes) : "unknown";
-      rules.set(id, { prefixes: prefixesOf(definition), rule });
+      rules.set(id, ruleOf(definition, pair.bytes));
     }
   }
   return rules;
@@ -65,3 +70,20 @@ export const combinedRule = (rules: Rules): WriteOnlyRule => anyOf([...rules.val
 /** The rule for storing: it is true only for a key that is known to be declared as a secret. */
 export const declaredRule = (rules: Rules): WriteOnlyRule =>
   anyOf([...rules.values()].filter(({ rule }) => rule !== "unknown"));
+
+/** Adds the schemas that these changes publish. */
+export function withWrittenSchemas(
+  rules: Rules,
+  applications: readonly Application[],
+  changes: readonly KeyChange[],
+): Rules {
+  const all = new Map(rules);
+  for (const { key, wanted } of changes) {
+    const text = Buffer.from(key).toString();
+    if (wanted === undefined || !text.startsWith(applicationsPrefix) || !text.endsWith("/schema"))
+      continue;
+    const owner = applications.find(({ name }) => text.startsWith(`${applicationsPrefix}${name}/`));
+    if (owner !== undefined) all.set(text, ruleOf(owner.definition, wanted.value));
+  }
+  return all;
+}

@@ -4,6 +4,8 @@ import { type Etcd, EtcdError, isCompacted } from "../../client/index.ts";
 import { type Call, ExitError } from "../../io/command-line/index.ts";
 import { hintFor, readSettings, type Settings } from "../etcdctl/cluster/index.ts";
 import { connectWith, OperationError } from "../../connection/index.ts";
+import { RefusedWrite } from "../../configuration/history/index.ts";
+import { Refusal } from "./exit-codes.ts";
 
 /** Runs `work` with a client. A failure prints one line, with advice where possible. */
 export async function withEtcd(
@@ -28,6 +30,7 @@ export async function withEtcd(
       );
     });
   } catch (error) {
+    if (error instanceof RefusedWrite) throw new Refusal(error.message);
     if (error instanceof OperationError) throw new ExitError(1, error.message);
     if (!(error instanceof EtcdError)) throw error;
     throw new ExitError(1, escapeForTerminal(error.message), hintFor(call, error));

@@ -11,3 +11,21 @@ export const valueFlags = [
   bool("full", "do not truncate long values"),
   bool("show-secrets", "print the values of secrets, which are otherwise hidden"),
 ];
+
+export const overrideCheck = bool(
+  "override-check",
+  "go ahead although a value does not fit the schema, or machines would refuse the settings",
+);
+
+/** The flags of every command whose changes are reviewed. */
+export const reviewFlags = [
+  overrideCheck,
+  bool("validate", "write nothing unless a usable schema covers every changed setting"),
+  flags.strings("secret", "names to store as secrets; a trailing * matches those that look secret"),
+  flags.strings("not-secret", "names that only look secret; a trailing * matches a prefix"),
+];
+
+export const reasonFlags = [
+  flags.string("reason", "record why the change is made or requested"),
+  bool("request", "ask for approval instead of writing; needs --reason"),
+];

@@ -1,5 +1,5 @@
 // The JSON that the commands print with `--json` or `-w json`.
-import type { Pair } from "../../client/index.ts";
+import type { Side } from "../../configuration/environments/index.ts";
 import {
   type Change,
   isLeaseReason,
@@ -35,17 +35,18 @@ function stateJson(
 /** Two versions, each without its key. An absent one is null. */
 export function versionsJson(
   call: ValueCall,
-  before: Pair | undefined,
-  after: Pair | undefined,
+  before: Side | undefined,
+  after: Side | undefined,
 ): { before: object | null; after: object | null } {
   const isSecret = isHidden(call, versionsOf(before, after));
-  const versionJson = (pair: Pair | undefined): object | null =>
+  const versionJson = (pair: Side | undefined): object | null =>
     pair === undefined
       ? null
       : {
           ...stateJson({ value: pair.bytes, lease: pair.lease }, { isSecret }),
           modRevision: pair.modRevision,
           version: pair.version,
+          type: pair.type,
         };
   return { before: versionJson(before), after: versionJson(after) };
 }

@@ -2,7 +2,7 @@
 import { storeFlagSpecs } from "../backup/index.ts";
 import { atLeast, between, type CommandSpec, exactly, flags } from "../../io/command-line/index.ts";
 import type { ImportFormat } from "../../configuration/transfer/index.ts";
-import { dryRun, json, valueFlags } from "./flags.ts";
+import { dryRun, json, reasonFlags, reviewFlags, valueFlags } from "./flags.ts";
 import { app } from "./app/commands.ts";
 import { render, run } from "./render/commands.ts";
 
@@ -47,13 +47,16 @@ const history: CommandSpec = {
   run: async (call) => (await import("./run/history.ts")).history(call),
 };
 
+const appFlag = string("app", "name two environments of this application instead of two prefixes");
+
 const diff: CommandSpec = {
   use: "diff [options] <prefix> [other prefix]",
-  short: "Show what differs between two revisions, or between two prefixes",
+  short: "Show what differs between two revisions, two prefixes or two environments",
   flags: [
     string("from", "the older revision or time"),
     string("to", "the newer revision or time; now by default"),
     string("at", "the revision or time at which two prefixes are compared; now by default"),
+    appFlag,
     ...valueFlags,
     json,
   ],
@@ -62,32 +65,25 @@ const diff: CommandSpec = {
   run: async (call) => (await import("./run/diff.ts")).diff(call),
 };
 
-const validate = bool(
-  "validate",
-  "write nothing if a changed setting does not fit its application's schema, or has no readable schema",
-);
-
 const promote: CommandSpec = {
-  use: "promote [options] <source prefix> <target prefix> [name]...",
+  use: "promote [options] <source> <target> [name]...",
   short: "Copy chosen keys from one environment to another, in one transaction",
   flags: [
-    bool("all", "promote every source key that differs; nothing is deleted"),
+    bool("all", "promote what differs, except secrets and settings that differ on purpose"),
     bool("delete", "delete the named keys that exist only in the target"),
-    string("reason", "record why the change is made or requested"),
-    bool(
-      "request",
-      "ask for approval in the console instead of changing the target; needs --reason",
-    ),
+    appFlag,
+    ...reasonFlags,
     string(
       "at",
       "take the source as it was at this revision or time, and refuse if the target has changed since",
     ),
-    validate,
+    ...reviewFlags,
     dryRun,
     ...valueFlags,
     json,
   ],
   arguments: atLeast(2),
+  usageExitCode: 128,
   run: async (call) => (await import("./run/environments.ts")).promote(call),
 };
 
@@ -240,7 +236,7 @@ A directory is imported with one value for each file.`,
     ),
     bool("if-absent", "do not overwrite existing keys"),
     bool("force", "has no effect: an import overwrites existing keys by default"),
-    validate,
+    ...reviewFlags,
     ...writeFlags.filter(({ name }) => name !== "force"),
   ],
   arguments: atLeast(1),

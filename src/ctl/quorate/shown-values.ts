@@ -1,14 +1,17 @@
 // How the commands print stored values. Every review, difference and history goes through this file, so
 // none of them shows a secret without --show-secrets.
-import type { Etcd, Pair } from "../../client/index.ts";
-import { readApplications } from "../../configuration/applications/index.ts";
+import type { Etcd } from "../../client/index.ts";
+import {
+  type ChangeReview,
+  readReviewContext,
+  type ReviewContext,
+} from "../../configuration/review/index.ts";
 import { type Change, readPermissions } from "../../configuration/history/index.ts";
 import {
   combinedRule,
   mask,
   maskedDifference,
   maskedDocument,
-  readRules,
   secrecyOfAll,
   type WriteOnlyRule,
 } from "../../configuration/secrets/index.ts";
@@ -22,22 +25,32 @@ import {
 } from "../../values/index.ts";
 import type { Settings } from "../etcdctl/cluster/index.ts";
 import { withEtcd } from "./cluster.ts";
+import type { Side } from "../../configuration/environments/index.ts";
 
 /** The call of a command that prints values. */
 export interface ValueCall extends Call {
   readonly secrets: "shown" | { readonly isWriteOnly: WriteOnlyRule };
+  /** Empty if the connection has no user name. */
+  readonly user: string;
+  /** Reads the applications once. */
+  readonly reviewContext: () => Promise<ReviewContext>;
 }
 
-async function secretsOf(
-  call: Call,
-  etcd: Etcd,
-  settings: Settings,
-): Promise<ValueCall["secrets"]> {
-  if (call.flags.bool("show-secrets")) return "shown";
-  const permissions = await readPermissions(etcd, await userNameOf(settings));
-  const { applications } = await readApplications(etcd, { permissions });
-  return { isWriteOnly: combinedRule(await readRules(etcd, applications)) };
+async function valueCallOf(call: Call, etcd: Etcd, settings: Settings): Promise<ValueCall> {
+  const user = await userNameOf(settings);
+  let context: Promise<ReviewContext> | undefined;
+  const reviewContext = (): Promise<ReviewContext> =>
+    (context ??= readPermissions(etcd, user).then((permissions) =>
+      readReviewContext(etcd, permissions),
+    ));
+  if (call.flags.bool("show-secrets")) return { ...call, user, reviewContext, secrets: "shown" };
+  const isWriteOnly = combinedRule((await reviewContext()).rules);
+  return { ...call, user, reviewContext, secrets: { isWriteOnly } };
 }
+
+/** A change may publish a schema that declares more secrets. */
+export const hidingFor = (call: ValueCall, { isWriteOnly }: ChangeReview): ValueCall =>
+  call.secrets === "shown" ? call : { ...call, secrets: { isWriteOnly } };
 
 /** Like `withEtcd`, for a command that prints values. */
 export const withValues = (
@@ -45,7 +58,7 @@ export const withValues = (
   work: (call: ValueCall, etcd: Etcd, settings: Settings) => Promise<number | void>,
 ): Promise<number | void> =>
   withEtcd(call, async (etcd, settings) =>
-    work({ ...call, secrets: await secretsOf(call, etcd, settings) }, etcd, settings),
+    work(await valueCallOf(call, etcd, settings), etcd, settings),
   );
 
 /** Two versions of a value. An undefined one is absent. */
@@ -56,7 +69,7 @@ export interface Versions {
   readonly after?: Uint8Array | undefined;
 }
 
-export const versionsOf = (before: Pair | undefined, after: Pair | undefined): Versions => ({
+export const versionsOf = (before: Side | undefined, after: Side | undefined): Versions => ({
   keys: [before, after].flatMap((pair) => (pair === undefined ? [] : [pair.keyBytes])),
   before: before?.bytes,
   after: after?.bytes,

@@ -213,10 +213,10 @@ function useTypeCheck(preview: Loaded<Answer<"preview">>, isCurrent: boolean, ru
 const losesType = (plan: Answer<"preview"> | undefined): boolean =>
   plan?.typeWarnings?.some(({ isMinor }) => !isMinor) === true;
 
-const stopsRender = (plan: Answer<"preview"> | undefined): boolean =>
-  plan?.effects?.environments.some(({ isRefusalNew }) => isRefusalNew) === true;
+const hasFindings = (plan: Answer<"preview">): boolean =>
+  plan.effects?.findings.some(({ kind }) => kind !== "unchecked") === true;
 
-const isRisky = (plan: Answer<"preview">): boolean => losesType(plan) || stopsRender(plan);
+const isRisky = (plan: Answer<"preview">): boolean => losesType(plan) || hasFindings(plan);
 
 const isBlocked = (plan: Answer<"preview"> | undefined): boolean =>
   plan?.isRefused === true || (plan?.conflict ?? whyForbidden(plan)) !== undefined;
@@ -249,10 +249,8 @@ function labelOf(
 ): string {
   const label = values["isRequest"] === true ? "Request" : verb;
   // On a small screen, the button may be in view while the warning is not.
-  const isOverride = plan?.effects?.check?.overrideToken !== undefined;
-  return (respell && losesType(plan)) || stopsRender(plan) || isOverride
-    ? `${label} anyway`
-    : label;
+  const isOverride = plan?.effects?.overrideToken !== undefined;
+  return (respell && losesType(plan)) || isOverride ? `${label} anyway` : label;
 }
 
 function OpenDialog(props: ActionRequest) {

@@ -5,13 +5,7 @@ import type { Answer, Arguments } from "../api.ts";
 import { useCall } from "../loading.ts";
 import { CopyCommand, counted, More, Pending } from "./basics.tsx";
 import { DiffLines, EditTitle } from "./edits.tsx";
-import {
-  EffectiveChanges,
-  Equalized,
-  hasSecretEffects,
-  Refusals,
-  SchemaCheck,
-} from "./effects.tsx";
+import { EffectiveChanges, Findings, hasSecretEffects } from "./effects.tsx";
 import type { Values } from "./fields.tsx";
 import { ChoiceMenu, HelpText } from "./setting-help.tsx";
 
@@ -199,9 +193,10 @@ function Help({ plan: { help }, values, onChange, respell }: PlanProps) {
 }
 
 function Override({ plan, values, onChange }: PlanProps) {
-  const token = plan.effects?.check?.overrideToken;
-  if (token === undefined)
+  const token = plan.effects?.overrideToken;
+  if (plan.restores === true)
     return <p>You can still go ahead, because this brings back earlier values.</p>;
+  if (token === undefined) return null;
   const isOverridden = values["override"] === token;
   return (
     <div>
@@ -259,11 +254,9 @@ export function PlanView(props: PlanProps) {
   return (
     <>
       <Help {...props} />
-      <SchemaCheck effects={plan.effects}>
+      <Findings effects={plan.effects}>
         <Override {...props} />
-      </SchemaCheck>
-      <Refusals effects={plan.effects} />
-      <Equalized effects={plan.effects} />
+      </Findings>
       {deletedCount > 0 && (
         <p class="notice bad">
           {effect} delete {counted(deletedCount, "key")}.
@@ -275,7 +268,6 @@ export function PlanView(props: PlanProps) {
       {warnings.map((warning) => (
         <p class={minorWarnings.includes(warning) ? "muted" : "notice warn"}>{warning}</p>
       ))}
-      {plan.newerTargets && <p class="notice warn">{plan.newerTargets}</p>}
       <TypeWarnings {...props} />
       {leftOut && (
         <More label={`Show the ${counted(leftOut.length, "key")} left out`}>

@@ -70,64 +70,58 @@ export function Reached({ effects }: { effects: Effects | undefined }) {
   );
 }
 
-const sentence = (clause: string): string => clause.replace(/[^?]$/, "$&.");
-
 interface CheckProps {
   readonly effects: Effects | undefined;
-  /** Shown below the failures. */
+  /** Shown below the failed checks. */
   readonly children?: ComponentChildren;
 }
 
-export function SchemaCheck({ effects, children }: CheckProps) {
-  if (effects?.check === undefined) return null;
-  const { failed, unchecked, missing, passedCount } = effects.check;
-  const isShared = new Set(effects.environments.map(({ application }) => application)).size > 1;
-  const subject = (application: string) => isShared && <bdi>{application}: </bdi>;
+type Group = Effects["findings"][number];
+
+const quietKinds: readonly Group["kind"][] = ["unchecked", "still-undeliverable"];
+/** These are failures even where they do not block, as in an undo. */
+const failureKinds: readonly Group["kind"][] = ["misfit", "undeliverable"];
+
+const isFailure = ({ kind, blocks }: Group): boolean => blocks || failureKinds.includes(kind);
+
+const FindingList = ({ group: { items, count } }: { group: Group }) => (
+  <Listed
+    count={count}
+    items={items.map(({ text }) => (
+      <p class="finding">{text}</p>
+    ))}
+  />
+);
+
+/** The findings of the review. */
+export function Findings({ effects, children }: CheckProps) {
+  if (effects === undefined) return null;
+  const { findings, passedCount } = effects;
+  const failures = findings.filter(isFailure);
+  const hasMisfit = failures.some(({ kind }) => kind === "misfit");
   return (
     <>
-      {failed.count > 0 && (
+      {failures.length > 0 && (
         <div class="notice bad edits needs-review" role="alert">
-          <b>This does not fit the schema.</b>
-          <Listed
-            count={failed.count}
-            items={failed.items.map(({ application, key, reason }) => (
-              <p>
-                {subject(application)}
-                <KeyName name={key} /> {sentence(reason)}
-              </p>
-            ))}
-          />
+          {hasMisfit && <b>This does not fit the schema.</b>}
+          {failures.map((group) => (
+            <FindingList group={group} />
+          ))}
           {children}
         </div>
       )}
-      {missing.count > 0 && (
-        <div class="notice warn edits">
-          <Listed
-            count={missing.count}
-            items={missing.items.map(({ application, environment, name }) => (
-              <p>
-                {subject(application)}
-                <KeyName name={name} /> is required, and will be missing in <bdi>{environment}</bdi>
-                .
-              </p>
-            ))}
-          />
-        </div>
-      )}
-      {unchecked.count > 0 && (
-        <div class="muted edits">
-          <Listed
-            count={unchecked.count}
-            items={unchecked.items.map(({ application, key, reason }) => (
-              <p>
-                {subject(application)}
-                <KeyName name={key} /> was not checked, because {sentence(reason)}
-              </p>
-            ))}
-          />
-        </div>
-      )}
-      {passedCount > 0 && failed.count === 0 && (
+      {findings
+        .filter((group) => !isFailure(group))
+        .map((group) => (
+          <div
+            class={
+              quietKinds.includes(group.kind) ? "muted edits" : "notice warn edits needs-review"
+            }
+          >
+            <FindingList group={group} />
+          </div>
+        ))}
+      {passedCount > 0 && !hasMisfit && (
         <p class="dot good">
           {counted(passedCount, "value")} {passedCount === 1 ? "fits" : "fit"} the schema.
         </p>
@@ -135,32 +129,6 @@ export function SchemaCheck({ effects, children }: CheckProps) {
     </>
   );
 }
-
-export const Equalized = ({ effects }: { effects: Effects | undefined }) => (
-  <Listed
-    items={(effects?.environments ?? []).flatMap(({ name: target, equalized }) =>
-      equalized.map(({ name, environment }) => (
-        <p class="notice warn">
-          <KeyName name={name} /> differs on purpose, but <b>{target}</b> will get the same value as{" "}
-          <b>{environment}</b>.
-        </p>
-      )),
-    )}
-  />
-);
-
-export const Refusals = ({ effects }: { effects: Effects | undefined }) => (
-  <Listed
-    items={(effects?.environments ?? [])
-      .filter(({ isRefusalNew }) => isRefusalNew)
-      .map(({ application, name, refusal }) => (
-        <p class="notice bad needs-review" role="alert">
-          After this change, <code>render</code> refuses to write the file of{" "}
-          <bdi>{application}</bdi> in <b>{name}</b>: {refusal}.
-        </p>
-      ))}
-  />
-);
 
 function Side({ side }: { side: Altered["before"] }) {
   if (side.state === "set") return <ShortValue value={side.value} />;
@@ -195,7 +163,7 @@ const AlteredSetting = ({ setting }: { setting: Altered }) => (
 );
 
 function EnvironmentEffect({ effect }: { effect: Environment }) {
-  const { altered, alteredCount, overridden, overriddenCount, unread, refusal } = effect;
+  const { altered, alteredCount, overridden, overriddenCount, isFullyKnown } = effect;
   return (
     <div class="edits effect" role="group" aria-label={`${effect.application} in ${effect.name}`}>
       <h4>
@@ -215,18 +183,10 @@ function EnvironmentEffect({ effect }: { effect: Environment }) {
           </p>
         ))}
       />
-      {alteredCount + overriddenCount + unread.length === 0 && (
+      {alteredCount + overriddenCount === 0 && isFullyKnown && (
         <p class="muted">No value changes here.</p>
       )}
-      {unread.map(({ prefix, why }) => (
-        <p class="muted">
-          The effect is not fully known, because <KeyName name={prefix} />{" "}
-          {why === "denied" ? "is not readable for you" : "is too large"}.
-        </p>
-      ))}
-      {refusal !== undefined && !effect.isRefusalNew && (
-        <p class="muted">No file is written here, before or after this change: {refusal}.</p>
-      )}
+      {!isFullyKnown && <p class="muted">The effect is not fully known.</p>}
       {effect.endsRefusal && <p class="dot good">The file can be rendered again.</p>}
     </div>
   );

@@ -14,7 +14,7 @@ import { Revealable } from "../components/secrets.tsx";
 import { WaitingMark } from "../components/waiting.tsx";
 
 type Page = Answer<"environments">;
-type Item = Page["items"][number];
+export type Item = Page["items"][number];
 
 export function Environments() {
   const { source, target } = useSettled({ source: setting("source"), target: setting("target") });
@@ -41,9 +41,6 @@ export function Environments() {
         </label>
       </div>
       {isEnabled ? <Pending {...loaded} /> : <p class="card empty">Enter two prefixes.</p>}
-      {isEnabled && source.endsWith("/") !== target.endsWith("/") && (
-        <p class="notice warn">Only one of the prefixes ends with a slash.</p>
-      )}
       {page && (
         <div class="stack" aria-busy={loaded.isLoading}>
           <Comparison key={JSON.stringify([page.source, page.target])} page={page} />
@@ -53,10 +50,14 @@ export function Environments() {
   );
 }
 
-function summaryOf({ counts: { same, different, leased } }: Page): string {
-  if (same + different + leased === 0) return "Neither prefix contains any keys.";
+function summaryOf({ counts: { same, different, leased }, unreadSecrets }: Page): string {
+  const secrets =
+    unreadSecrets.length === 0
+      ? ""
+      : " The secrets are not compared, because you may not read them.";
+  if (same + different + leased === 0) return `Neither side contains any keys.${secrets}`;
   const leftOut = leased === 0 ? "" : ` Left out: ${counted(leased, "key")} with a lease.`;
-  return `${counted(different, "key")} different, ${same} the same.${leftOut}`;
+  return `${counted(different, "key")} different, ${same} the same.${leftOut}${secrets}`;
 }
 
 /**
@@ -65,12 +66,9 @@ function summaryOf({ counts: { same, different, leased } }: Page): string {
  */
 function useChoice({ at, items }: Page): [readonly Item[], (chosen: readonly Item[]) => void] {
   const [choice, setChoice] = useState({ at, chosen: [] as readonly Item[] });
-  const isShown = ({ key, versions, differsOnPurpose }: Item): boolean =>
+  const isShown = ({ key, versions, obstacle }: Item): boolean =>
     items.some(
-      (item) =>
-        item.key === key &&
-        item.versions === versions &&
-        item.differsOnPurpose === differsOnPurpose,
+      (item) => item.key === key && item.versions === versions && item.obstacle === obstacle,
     );
   return [
     choice.at === at ? choice.chosen : choice.chosen.filter(isShown),
@@ -92,9 +90,13 @@ function LeftOut(props: { items: readonly Item[]; why: string; noun: string; onA
   );
 }
 
-function MissingPermission({ page: { target, items, grantsToRequest } }: { page: Page }) {
-  const keys = [target, ...items.map(({ key }) => target + key)];
-  if (mayWriteSome({ prefix: target }) || keys.some(mayWriteOrRequest)) return null;
+function MissingPermission({
+  page: { target, targetPrefix, items, grantsToRequest },
+}: {
+  page: Page;
+}) {
+  const keys = [targetPrefix, ...items.map(({ targetKey }) => targetKey)];
+  if (mayWriteSome({ prefix: targetPrefix }) || keys.some(mayWriteOrRequest)) return null;
   return (
     <span class="muted">
       You do not have permission to change {target}.
@@ -109,8 +111,9 @@ function BulkRemarks(props: Omit<ListProps, "start"> & { copied: readonly Item[]
   const { items } = page;
   const names = chosen.map(({ key }) => key);
   const leftOut = copied.filter(({ key }) => !names.includes(key));
-  const secrets = leftOut.filter(({ isSecret }) => isSecret);
-  const older = leftOut.filter(({ isSecret, isTargetNewer }) => isTargetNewer && !isSecret);
+  const secrets = leftOut.filter(({ obstacle }) => obstacle === "secret");
+  const older = leftOut.filter(({ obstacle }) => obstacle === "newer-target");
+  const inherited = leftOut.filter(({ obstacle }) => obstacle === "inherited");
   return (
     <>
       {items.length < page.counts.different && (
@@ -131,36 +134,39 @@ function BulkRemarks(props: Omit<ListProps, "start"> & { copied: readonly Item[]
         noun="older value"
         onAdd={() => onChoice([...chosen, ...older])}
       />
+      <LeftOut
+        items={inherited}
+        why="the source only inherits the value"
+        noun="inherited value"
+        onAdd={() => onChoice([...chosen, ...inherited])}
+      />
     </>
   );
 }
 
-/** Secrets usually differ on purpose, and a newer target may be a fix. */
-const isSafeInBulk = ({ isSecret, isTargetNewer }: Item): boolean => !isSecret && !isTargetNewer;
-
 /** `ItemAction` adds a button to each difference. */
 export function Comparison({ page, ItemAction }: Pick<ListProps, "page" | "ItemAction">) {
-  const { source, target, items, at } = page;
+  const { application, source, target, items, at } = page;
   const [chosen, choose] = useChoice(page);
   const names = chosen.map(({ key }) => key);
   const [revision, setRevision] = useState<number>();
-  const mayPromote = names.every((name) => mayWrite({ key: target + name }));
+  const mayPromote = chosen.every(({ targetKey }) => mayWrite({ key: targetKey }));
   // A deletion, or a setting that differs on purpose, is promoted only if somebody ticks that very key.
   const copied = items.filter(
-    ({ kind, key, differsOnPurpose }) =>
-      kind !== "deleted" && !differsOnPurpose && mayWriteOrRequest(target + key),
+    ({ kind, targetKey, obstacle }) =>
+      kind !== "deleted" && obstacle !== "on-purpose" && mayWriteOrRequest(targetKey),
   );
   const [hasSelectedAll, setSelectedAll] = useState(false);
   const toggleAll = (): void => {
     setSelectedAll(names.length === 0);
-    choose(names.length > 0 ? [] : copied.filter(isSafeInBulk));
+    choose(names.length > 0 ? [] : copied.filter(({ obstacle }) => obstacle === undefined));
   };
   return (
     <>
       {revision !== undefined && (
         <Released
           verb="Promoted"
-          prefix={target}
+          prefix={page.targetPrefix}
           revision={revision}
           onUndone={() => setRevision(undefined)}
         />
@@ -175,7 +181,7 @@ export function Comparison({ page, ItemAction }: Pick<ListProps, "page" | "ItemA
         {names.length > 0 && (
           <Action
             action="promoteKeys"
-            args={{ source, target, names, at }}
+            args={{ application, source, target, names, at }}
             title={`Promote from ${source} to ${target}`}
             class="primary"
             onDone={(_values, last) => {
@@ -240,37 +246,35 @@ function LastChanges(props: { page: Page; edit: Item; showLastChange: ShowLastCh
 
 function Difference(props: ListProps & { edit: Item; showLastChange: ShowLastChange }) {
   const { edit, page, chosen, onChoice } = props;
-  const { key, kind, sides } = edit;
+  const { key, kind, sides, targetKey, obstacle } = edit;
+  const differsOnPurpose = obstacle === "on-purpose";
   const kinds = {
     created: ["good", `only in ${page.source}`],
     changed: ["accent", "differs"],
     deleted: ["bad", `only in ${page.target}`],
   };
   const [tone, text] =
-    edit.differsOnPurpose && kind === "changed" ? ["neutral", "differs on purpose"] : kinds[kind];
+    differsOnPurpose && kind === "changed" ? ["neutral", "differs on purpose"] : kinds[kind];
   const isChosen = chosen.some((item) => item.key === key);
   const toggle = (): void =>
     onChoice(isChosen ? chosen.filter((item) => item.key !== key) : [...chosen, edit]);
-  const existing = (kind === "created" ? page.source : page.target) + key;
+  const existing = (sides.before ?? sides.after)!.key;
   return (
     <article class="card edits" aria-label={key}>
       <div class="row">
         <label class="option">
-          {mayWriteOrRequest(page.target + key) && (
+          {!edit.isFixed && mayWriteOrRequest(targetKey) && (
             <input type="checkbox" data-stop checked={isChosen} onChange={toggle} />
           )}
           <KeyName name={key || "(the prefix itself)"} />
         </label>
         <span class={`badge ${tone}`}>{text}</span>
-        {edit.differsOnPurpose && kind !== "changed" && (
-          <span class="badge neutral">on purpose</span>
-        )}
-        {edit.isTargetNewer && !edit.differsOnPurpose && (
-          <span class="badge warn">newer in {page.target}</span>
-        )}
-        <WaitingMark name={page.target + key} />
+        {differsOnPurpose && kind !== "changed" && <span class="badge neutral">on purpose</span>}
+        {obstacle === "newer-target" && <span class="badge warn">newer in {page.target}</span>}
+        <WaitingMark name={targetKey} />
         <small class="grow">
           {kind === "deleted" && isChosen && "Promoting this key deletes it."}
+          {edit.isFixed && `It cannot be promoted, because ${page.target} inherits it.`}
         </small>
         {props.ItemAction && <props.ItemAction item={edit} />}
         <a href={linkTo("keys", { key: existing })}>Open</a>
@@ -311,7 +315,7 @@ function Differences(props: ListProps) {
 }
 
 function NextPage(props: ListProps) {
-  const { source, target, at } = props.page;
-  const next = useCall("environments", { source, target, at, start: props.start });
+  const { application, source, target, at } = props.page;
+  const next = useCall("environments", { application, source, target, at, start: props.start });
   return next.data ? <Differences {...props} page={next.data} /> : <Pending {...next} />;
 }

@@ -9,14 +9,7 @@ import { Canaries } from "../components/canary.tsx";
 import { CanaryList } from "../components/canary-list.tsx";
 import { DeliveryLink } from "../components/delivery.tsx";
 import { EditTitle, SideBySide } from "../components/edits.tsx";
-import {
-  EffectiveChanges,
-  Equalized,
-  hasSecretEffects,
-  Reached,
-  Refusals,
-  SchemaCheck,
-} from "../components/effects.tsx";
+import { EffectiveChanges, Findings, hasSecretEffects, Reached } from "../components/effects.tsx";
 import { Lingering } from "../components/lingering.tsx";
 import { optionalReasonField, reasonField } from "../components/reason-field.tsx";
 import { Reasons } from "../components/reasons.tsx";
@@ -168,9 +161,7 @@ function OneRequest({ id }: { id: string }) {
     <div class="stack" aria-busy={loaded.isLoading}>
       <Reached effects={open?.effects} />
       <SummaryCard summary={summary} />
-      <SchemaCheck effects={open?.effects} />
-      <Refusals effects={open?.effects} />
-      <Equalized effects={open?.effects} />
+      <Findings effects={open?.effects} />
       {revision !== undefined && !isUndone && (
         <Released
           verb="Applied"

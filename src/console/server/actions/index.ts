@@ -5,9 +5,8 @@ import { isCompacted } from "../../../client/index.ts";
 import { changedKeysError, keyList } from "../../../configuration/history/index.ts";
 import { unescaped } from "../../../values/index.ts";
 import { arg, type ArgumentsOf, checked, type Handler, type Parsed } from "../arguments.ts";
-import { checkOf, failedCheckError, reachOf } from "../applications/check.ts";
-import { checkEffects, effectsOf } from "../applications/effects.ts";
-import { writeOnlyRuleOf } from "../applications/known.ts";
+import { completedPlan, reviewOfPlan } from "../applications/check.ts";
+import { checkEffects, effectsOf, refusalOf } from "../applications/effects.ts";
 import type { Context } from "../context.ts";
 import { commandsFor } from "../recipes.ts";
 import { looksSecret, noWriteOnlyRule } from "../../../configuration/secrets/index.ts";
@@ -27,6 +26,7 @@ import { checkFingerprint } from "./review.ts";
 import { rowActions } from "./save-rows.ts";
 import { transferActions } from "./transfer.ts";
 import type { TypeWarning } from "./type-warnings.ts";
+import { blockersOf } from "../../../configuration/review/index.ts";
 
 const actions = {
   ...keyActions,
@@ -80,37 +80,40 @@ async function planOf(context: Context, { action, args }: Request): Promise<Plan
   }
 }
 
-/** Every preview and every run passes through here, so no change to a key misses its schema. */
+/** Every preview and every run passes through here, so no change to a key misses the review. */
 async function checkedPlanOf(context: Context, request: Request) {
   const { action, args } = request;
-  const plain = await planOf(context, request);
-  const reach = await reachOf(context, plain);
-  const check = reach && (await checkOf(context, reach, plain));
-  const token = check?.overrideToken;
-  const confirmation = { overridesSchema: token !== undefined && args["override"] === token };
+  const asked = await planOf(context, request);
+  const review = await reviewOfPlan(context, asked, args);
+  const plain = review === undefined ? asked : completedPlan(context, asked, review, args);
+  const token = review?.overrideToken;
+  const overrides = token !== undefined && args["override"] === token;
+  const confirmation = { overridesSchema: overrides };
   const plan = Object.hasOwn(requestActions, action)
     ? plain
-    : withReason(context, plain, args, confirmation);
-  return {
-    plan,
-    reach,
-    check,
-    confirmation,
-    lacksOverride: token !== undefined && !confirmation.overridesSchema,
-  };
+    : withReason(context, plain, args, { confirmation, known: review?.known });
+  const [blocker] = blockersOf(review?.findings ?? [], { overrides });
+  return { plan, review, confirmation, blocker };
 }
-
-/** A plan without keys must work without a quorum, which reading the schemas would need. */
-const ruleFor = async (context: Context, { writes }: Pick<Plan, "writes">) =>
-  writes === undefined ? noWriteOnlyRule : writeOnlyRuleOf(context);
 
 const changedSinceReview = async ({ changedKeys }: Pick<Plan, "changedKeys">, { args }: Request) =>
   args.at === undefined || changedKeys === undefined ? [] : changedKeys();
 
 export const preview = checked(requestShape, async (context, request) => {
-  const { reach, check, lacksOverride, ...made } = await checkedPlanOf(context, request);
-  const { run: _run, writes, recipe, edits, changedKeys, hasSecrets, ...plan } = made.plan;
-  const isWriteOnly = await ruleFor(context, made.plan);
+  const { review, blocker, ...made } = await checkedPlanOf(context, request);
+  const {
+    run: _run,
+    replan: _replan,
+    proposal: _proposal,
+    writes,
+    recipe,
+    edits,
+    changedKeys,
+    hasSecrets,
+    ...plan
+  } = made.plan;
+  // A plan without keys has no review. It must work without a quorum, which reading the schemas would need.
+  const isWriteOnly = review?.isWriteOnly ?? noWriteOnlyRule;
   const changed = await changedSinceReview({ changedKeys }, request);
   const size = (plan.count ?? 1) === 1 ? "full" : "brief";
   const showsSecrets = request.args["showsSecrets"] === true;
@@ -127,12 +130,12 @@ export const preview = checked(requestShape, async (context, request) => {
     !showsSecrets && looksSecret(unescaped(key), Buffer.from(spelling), isWriteOnly);
   return {
     ...plan,
-    effects: reach && writes && (await effectsOf(context, reach, { writes, check, showsSecrets })),
+    effects: review && writes && effectsOf(review, { writes, showsSecrets }),
     isRefused:
       plan.isRefused === true ||
       plan.forbidden !== undefined ||
       changed.length > 0 ||
-      lacksOverride,
+      blocker !== undefined,
     outdated:
       changed.length > 0
         ? `This comparison is out of date: ${keyList(changed)} changed after it was made.`
@@ -159,11 +162,11 @@ const previewMoreShape = v.object({
 export const previewMore = checked(
   previewMoreShape,
   async (context, { start, isWhole, ...request }) => {
-    const plan = await planOf(context, request);
+    const { plan, review } = await checkedPlanOf(context, request);
     checkFingerprint(plan, request.fingerprint);
     const end = start + (isWhole ? 1 : laterPageKeys);
     const showsSecrets = request.args["showsSecrets"] === true;
-    const isWriteOnly = await ruleFor(context, plan);
+    const isWriteOnly = review?.isWriteOnly ?? noWriteOnlyRule;
     const size = isWhole ? "whole" : "brief";
     return (await plan.edits?.({ start, end, size, showsSecrets, isWriteOnly })) ?? [];
   },
@@ -172,16 +175,13 @@ export const previewMore = checked(
 export const run = checked(
   requestShape,
   async function* (context, request): AsyncGenerator<Progress> {
-    const { plan, reach, check, confirmation, lacksOverride } = await checkedPlanOf(
-      context,
-      request,
-    );
+    const { plan, review, confirmation, blocker } = await checkedPlanOf(context, request);
     const changed = await changedSinceReview(plan, request);
     if (changed.length > 0) throw changedKeysError(changed);
     checkFingerprint(plan, request.fingerprint);
     if (plan.forbidden !== undefined) throw new Error(plan.forbidden);
-    if (lacksOverride) throw failedCheckError(check!);
-    if (plan.allowsBusyKeys !== true) await checkEffects(context, reach, request.effects);
+    if (blocker !== undefined) throw refusalOf(blocker);
+    if (plan.allowsBusyKeys !== true) checkEffects(review, request.effects);
     const running = plan.run(confirmation);
     if (running instanceof Promise) await running;
     else yield* running;

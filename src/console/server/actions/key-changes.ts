@@ -6,6 +6,7 @@ import {
   type ApplyOptions,
   type Change,
   checkLimits,
+  commit,
   fitsOneTransaction,
   flatOperationsMax,
   hiddenHistory,
@@ -25,6 +26,8 @@ import {
   reportNotes,
   splitText,
   unwritable,
+  whyTooLarge,
+  writeOf,
 } from "../../../configuration/history/index.ts";
 import { escapeBytes } from "../../../values/index.ts";
 import { arg, type Parsed } from "../arguments.ts";
@@ -153,6 +156,34 @@ export const recipeOf = (changes: readonly Change[]): Plan["recipe"] =>
     })),
   );
 
+/** The fields of a recordable plan that writes these changes, which the review has completed, at once. */
+export function transactionOf(
+  { etcd }: Context,
+  { recordable, writes, conflict, isRefused, warnings = [] }: Plan,
+  changes: readonly Change[],
+): Partial<Plan> {
+  const permissions = recordable?.permissions;
+  const tooLarge = whyTooLarge(changes);
+  const refusals = tooLarge === undefined ? warnings : [...warnings, `The console ${tooLarge}.`];
+  const isBlocked = isRefused === true || tooLarge !== undefined;
+  const sourceOf = writes !== undefined && "changes" in writes ? writes.sourceOf : undefined;
+  const hasRecipe = !isBlocked && conflict === undefined && changes.length <= flatOperationsMax;
+  return {
+    ...describeChanges(changes, permissions, sourceOf),
+    recordable: { changes, permissions },
+    isRefused: isBlocked,
+    warnings: refusals,
+    recipe: hasRecipe ? recipeOf(changes) : undefined,
+    async *run() {
+      // The changes are guarded by the current revisions, which the user has seen only if there is no conflict.
+      if (conflict !== undefined) throw new Error(`Nothing was written. ${conflict.message}`);
+      if (isBlocked) throw new Error(refusals.join(" "));
+      if (changes.length > 0)
+        yield { revision: await commit(etcd, { writes: changes.map(writeOf) }) };
+    },
+  };
+}
+
 const changedKeysOf = async ({ etcd }: Context, plan: KeyPlan) => [
   ...(await keysWrittenSince(etcd, plan.changes, plan.revision)),
   ...(await keysDifferentSince(etcd, plan.unchangedKeys, plan.revision)),
@@ -233,6 +264,12 @@ export async function actionPlanOf(
     leftOut: leftOut.length > namedKeysMax ? leftOut.map(({ key }) => escapeBytes(key)) : undefined,
     recipe: split === undefined && isSmall && changes.length > 0 ? recipeOf(changes) : undefined,
     run: () => applyWithProgress(context, plan, skips ? "skip" : onConflict),
+    replan: (completed) => ({
+      ...describeChanges(completed, permissions, sourceOf),
+      recipe: undefined,
+      run: () =>
+        applyWithProgress(context, { ...plan, changes: completed }, skips ? "skip" : onConflict),
+    }),
   };
 }
 
@@ -253,6 +290,7 @@ async function* applyWithProgress(
   const pause = () => new Promise<void>((resolve) => void clock.after(progressMs, resolve));
   while ((await Promise.race([applying, pause()])) === undefined) yield { doneCount };
   const report = await applying;
+  if (report.isComplete && report.revisions.length === 1) yield { revision: report.revisions[0]! };
   if (report.isComplete) return;
   const summary = `${report.done.length} of ${keyCount(plan.changes.length)} changed.`;
   yield { report: { summary, notes: reportNotes(report) } };

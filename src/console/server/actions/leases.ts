@@ -59,7 +59,7 @@ const revokeLease = checked(leaseShape, async ({ etcd }, args): Promise<Plan> =>
       count: keys.length,
       deletedCount: keys.length,
       edits,
-      writes: { changes: keys.map((key) => ({ key, wanted: undefined })) },
+      writes: { changes: keys.map((key) => ({ key, current: undefined, wanted: undefined })) },
     }),
     recipe: {
       etcdctl: ["lease", "revoke", id],

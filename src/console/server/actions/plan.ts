@@ -1,9 +1,10 @@
-import type { KeyChange, SettingHelp } from "../../../configuration/applications/index.ts";
+import type { SettingHelp } from "../../../configuration/applications/index.ts";
 import type { Change, Permissions, RangeSet } from "../../../configuration/history/index.ts";
 import type { Recipe } from "../../../values/index.ts";
 import type { Edit, EditOptions } from "../reads/edit.ts";
 import type { WriteOnlyRule } from "../../../configuration/secrets/index.ts";
 import type { TypeWarning } from "./type-warnings.ts";
+import type { Proposal } from "../../../configuration/review/index.ts";
 
 /** A part of a plan's list of keys: from position `start` up to, but not including, `end`. */
 export interface EditPage extends EditOptions {
@@ -14,14 +15,14 @@ export interface EditPage extends EditOptions {
 /** The keys that a plan changes. `sourceOf` returns the key from which a changed key gets its value. */
 export type Writes =
   | {
-      readonly changes: readonly KeyChange[];
+      readonly changes: readonly Change[];
       readonly sourceOf?: ((key: Uint8Array) => Uint8Array) | undefined;
     }
   | { readonly deleted: RangeSet };
 
 /** What the user has confirmed, apart from the action's own arguments. */
 export interface Confirmation {
-  /** A value does not fit its schema, and the user wants to write it anyway. */
+  /** A check of the review has failed, and the user wants to write anyway. */
   readonly overridesSchema: boolean;
 }
 
@@ -45,6 +46,10 @@ export interface Plan {
   readonly edits?: (page: EditPage) => readonly Edit[] | Promise<readonly Edit[]>;
   /** Every plan with `edits` has this, so that the applications that read its keys are shown and checked. */
   readonly writes?: Writes;
+  /** What the review gets instead of `writes`. */
+  readonly proposal?: Proposal;
+  /** Returns the fields for the changes that the review has completed. A recordable plan needs none. */
+  readonly replan?: (changes: readonly Change[]) => Partial<Plan>;
   /** The action brings back earlier values, so a schema never blocks it. */
   readonly restores?: boolean;
   /** The action stores a request or a decision, which records an override of a schema. */
@@ -57,8 +62,6 @@ export interface Plan {
   readonly warnings?: readonly string[];
   /** Those of the warnings that are routine for this user. The page shows them quietly. */
   readonly minorWarnings?: readonly string[];
-  /** Says which keys of a promotion were written in the target after they were in the source. */
-  readonly newerTargets?: string | undefined;
   /** What a schema says about the one key that the user is editing. */
   readonly help?: SettingHelp | undefined;
   readonly typeWarnings?: readonly TypeWarning[] | undefined;

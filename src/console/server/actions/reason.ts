@@ -15,6 +15,8 @@ import { escapeBytes } from "../../../values/index.ts";
 import type { Context } from "../context.ts";
 import { userOf } from "../permissions.ts";
 import type { Confirmation, Plan, Progress } from "./plan.ts";
+import { filingOf } from "../../../configuration/review/index.ts";
+import type { Known } from "../applications/known.ts";
 
 export const statementOf = async (
   context: Context,
@@ -28,16 +30,16 @@ export const statementOf = async (
 });
 
 export const requestPrompt = (target: Uint8Array): string =>
-  "Nothing changes until somebody approves the request. It shows the new values, including secrets, to the " +
+  "Nothing changes until somebody approves the request. It shows all new values to the " +
   `readers of ${escapeBytes(target) || "all keys"} and to anybody else who may read ${escapeBytes(requestKeyOf(target))}. ` +
   "They stay in the history and in backups, even if it is rejected.";
 
 function whyNot(
   step: "request" | "reason",
   { changes, permissions }: NonNullable<Plan["recordable"]>,
+  target: Uint8Array,
 ): string | undefined {
   if (changes.length === 0) return undefined;
-  const target = commonTarget(changes);
   const missing = missingGrants(step, target, permissions);
   // A grant on the common target would be wider than any of the keys needs.
   const shouldSplit = changes
@@ -65,13 +67,20 @@ export function withReason(
   context: Context,
   { recordable, ...plan }: Plan,
   args: Readonly<Record<string, unknown>>,
-  confirmation: Confirmation,
+  {
+    confirmation,
+    known,
+  }: { readonly confirmation: Confirmation; readonly known: Known | undefined },
 ): Plan {
+  const targetFor = (step: "request" | "reason"): Uint8Array =>
+    filingOf({ known: known!, permissions: recordable!.permissions }, recordable!.changes, step);
+  const whyNotAs = (step: "request" | "reason"): string | undefined =>
+    whyNot(step, recordable!, targetFor(step));
   const isRequest = args["isRequest"] === true;
   const reason = typeof args["reason"] === "string" ? args["reason"].trim() : "";
   // An override must always be possible, so it is recorded only if nothing stands in the way.
   const recordsOverride =
-    isRequest || (recordable !== undefined && whyNot("reason", recordable) === undefined);
+    isRequest || (recordable !== undefined && whyNotAs("reason") === undefined);
   const isRecorded =
     isRequest || reason !== "" || (confirmation.overridesSchema && recordsOverride);
   if (recordable === undefined) {
@@ -82,14 +91,14 @@ export function withReason(
     };
   }
   const { changes, permissions } = recordable;
-  const target = commonTarget(changes);
+  const target = targetFor(isRequest ? "request" : "reason");
   const offers = {
-    reason: missingGrants("reason", target, permissions) === undefined,
-    request: missingGrants("request", target, permissions) === undefined,
+    reason: missingGrants("reason", targetFor("reason"), permissions) === undefined,
+    request: missingGrants("request", targetFor("request"), permissions) === undefined,
     write: unwritable(changes, permissions).length === 0,
   };
   if (!isRecorded) {
-    const hint = offers.write ? undefined : whyNot("request", recordable);
+    const hint = offers.write ? undefined : whyNotAs("request");
     return { ...plan, offers, recordsOverride, ...(hint && { prompt: hint }) };
   }
   async function* run(): AsyncGenerator<Progress> {
@@ -98,12 +107,12 @@ export function withReason(
       throw new Error(`Nothing was written. ${plan.conflict.message}`);
     if (plan.isRefused === true) throw new Error(plan.warnings?.join(" "));
     const statement = await statementOf(context, reason, confirmation);
-    const id = newId(changes, { time: statement.time, uuid: randomUUID() });
+    const id = newId([{ key: target }], { time: statement.time, uuid: randomUUID() });
     const planWrites = isRequest ? planRequest : planReasonedChange;
     const revision = await commit(context.etcd, planWrites(id, changes, statement));
     yield isRequest ? { request: escapeBytes(id) } : { revision };
   }
   const recorded = { ...plan, offers, recordsOverride, isRequest, recipe: undefined, run };
-  if (!isRequest) return { ...recorded, forbidden: plan.forbidden ?? whyNot("reason", recordable) };
-  return { ...recorded, forbidden: whyNot("request", recordable), prompt: requestPrompt(target) };
+  if (!isRequest) return { ...recorded, forbidden: plan.forbidden ?? whyNotAs("reason") };
+  return { ...recorded, forbidden: whyNotAs("request"), prompt: requestPrompt(target) };
 }

@@ -114,7 +114,8 @@ async function withdrawRequest(context: Context, args: RequestArguments): Promis
 
 async function renewRequest(context: Context, args: RequestArguments): Promise<Plan> {
   const { review, forbidden } = await reviewed(context, args);
-  const { changes, merged, unmerged } = await renewalOf(context, review);
+  const { merged, unmerged, ...renewal } = await renewalOf(context, review);
+  const changes = renewal.changes.filter(({ current, wanted }) => current ?? wanted);
   const isNamed = firstRequesterNote(review, await userOf(context)) !== "";
   const warnings = [
     `You become the requester${isNamed ? ", and the reason will name the first one" : ""}.`,
@@ -133,12 +134,12 @@ async function renewRequest(context: Context, args: RequestArguments): Promise<P
     prompt: requestPrompt(targetOf(review.id)),
     warnings: [...warnings, ...jsonWarningsOf(changes)],
     async *run(confirmation) {
-      const renewal = planRenewal(
+      const transaction = planRenewal(
         review,
         changes,
         await statementOf(context, args.reason, confirmation),
       );
-      yield { revision: await commit(context.etcd, renewal) };
+      yield { revision: await commit(context.etcd, transaction) };
     },
   };
 }

@@ -201,9 +201,11 @@ async function importFile(context: Context, args: Import): Promise<Plan> {
     expiredLabel: "Include all keys with leases, even if they will never expire",
   });
   const [warning] = overwriteWarnings(plan);
+  const proposal = { kind: "import", changes: plan.changes } as const;
   const keep = { name: "ifAbsent", label: "Keep existing keys", warning };
   return {
     ...rest,
+    proposal,
     prompt: `The file was read as "${imported.format}"${encoding ? ` in ${encoding}` : ""}: ${keyCount(keys.length)}, ${plan.unchanged} unchanged.`,
     options: [...offers, ...(warning !== undefined || ifAbsent === true ? [keep] : []), ...options],
   };

@@ -1,95 +1,145 @@
-// Checks the keys of a plan against the schemas of the applications that read them.
+// Gives a plan to the review, and completes the plan with its result.
+import { type Check, prefixesOf } from "../../../configuration/applications/index.ts";
 import {
-  checkChanges,
-  type Check,
-  type KeyChange,
-  prefixesOf,
-  readersOf,
-} from "../../../configuration/applications/index.ts";
-import { intersect, listRanges, rangeOf, unionOf } from "../../../configuration/history/index.ts";
-import { escapeBytes } from "../../../values/index.ts";
-import type { Plan, Writes } from "../actions/plan.ts";
+  type Change,
+  intersect,
+  listRanges,
+  rangeOf,
+  type RangeSet,
+  unionOf,
+} from "../../../configuration/history/index.ts";
+import {
+  type ChangeReview,
+  isOverridable,
+  type Proposal,
+  reviewChanges,
+  type SecretAnswers,
+} from "../../../configuration/review/index.ts";
+import { transactionOf } from "../actions/key-changes.ts";
+import type { Plan, PlanOption } from "../actions/plan.ts";
 import { fingerprintOf } from "../actions/review.ts";
-import { type Context, currentRevision } from "../context.ts";
+import type { Context } from "../context.ts";
 import { type Known, knownApplications } from "./known.ts";
 
 const deletedKeysMax = 200_000;
 
-/** The changes of a plan that some known environment reads. */
-export interface Reach {
+export interface PlanReview extends ChangeReview {
   readonly known: Known;
-  /** Undefined if there are too many. */
-  readonly changes: readonly KeyChange[] | undefined;
-  readonly at: number;
-}
-
-async function changesOf(
-  { etcd, signal }: Context,
-  writes: Writes,
-  { known, at }: { known: Known; at: number | undefined },
-): Promise<KeyChange[] | undefined> {
-  if ("changes" in writes)
-    return writes.changes.filter(({ key }) => readersOf(known.applications, key).length > 0);
-  const prefixes = known.applications.flatMap(({ definition }) => prefixesOf(definition));
-  const read = unionOf(prefixes.map((prefix) => rangeOf({ prefix })));
-  const ranges = writes.deleted.flatMap((range) => intersect(read, range));
-  const changes: KeyChange[] = [];
-  for await (const pair of listRanges(etcd, ranges, { revision: at, keysOnly: true, signal }))
-    if (changes.push({ key: Uint8Array.from(pair.keyBytes), wanted: undefined }) > deletedKeysMax)
-      return undefined;
-  return changes;
-}
-
-/** Undefined if the plan writes no keys, or if the user knows of no application. */
-export async function reachOf(
-  context: Context,
-  plan: Pick<Plan, "writes" | "at">,
-): Promise<Reach | undefined> {
-  if (plan.writes === undefined) return undefined;
-  const known = await knownApplications(context);
-  if (known.applications.length + known.invalid.length === 0) return undefined;
-  const changes = await changesOf(context, plan.writes, { known, at: plan.at });
-  const first = changes?.[0];
-  // A plan may come from an old comparison, but it takes effect on the settings as they are now.
-  const at = first === undefined ? 0 : await currentRevision(context, { from: first.key });
-  return { known, changes, at };
-}
-
-export interface PlanCheck extends Check {
+  /** A deletion has too many keys, so none of them was reviewed. */
+  readonly isTooLarge: boolean;
   /** The argument `override` must be this. It is undefined if the plan needs no override. */
   readonly overrideToken: string | undefined;
 }
 
-/** An override covers the values and schemas that the user saw. If either changes, they must decide again. */
-function overrideTokenOf({ schemas }: Check, changes: readonly KeyChange[]): string {
-  const versions = schemas.map(({ application, schema }) =>
-    JSON.stringify([application, "modRevision" in schema && schema.modRevision]),
+/** Returns the deleted keys that an application reads, or undefined if there are too many. */
+async function deletionsOf(
+  { etcd, signal }: Context,
+  deleted: RangeSet,
+  { known, at }: { known: Known; at: number | undefined },
+): Promise<Change[] | undefined> {
+  const prefixes = known.applications.flatMap(({ definition }) => prefixesOf(definition));
+  const read = unionOf(prefixes.map((prefix) => rangeOf({ prefix })));
+  const ranges = deleted.flatMap((range) => intersect(read, range));
+  const changes: Change[] = [];
+  for await (const pair of listRanges(etcd, ranges, { revision: at, keysOnly: true, signal })) {
+    const key = Uint8Array.from(pair.keyBytes);
+    if (changes.push({ key, current: undefined, wanted: undefined }) > deletedKeysMax)
+      return undefined;
+  }
+  return changes;
+}
+
+type Reviewed = Pick<Plan, "writes" | "at" | "proposal" | "recordable" | "restores">;
+
+async function proposalOf(
+  context: Context,
+  plan: Reviewed,
+  known: Known,
+): Promise<Proposal | undefined> {
+  const writes = plan.writes!;
+  if (plan.proposal !== undefined) return plan.proposal;
+  if ("deleted" in writes) {
+    const changes = await deletionsOf(context, writes.deleted, { known, at: plan.at });
+    return changes && { kind: "final", changes };
+  }
+  if (plan.restores === true) return { kind: "restore", changes: writes.changes };
+  return { kind: plan.recordable === undefined ? "final" : "edit", changes: writes.changes };
+}
+
+const versionsOf = ({ schemas }: Check): string[] =>
+  schemas.map(({ key, schema }) =>
+    JSON.stringify([key, "modRevision" in schema && schema.modRevision]),
   );
+
+/** An override covers the values, schemas and findings that the user saw. If any changes, they must decide again. */
+function overrideTokenOf({ check, changes, findings }: ChangeReview): string | undefined {
+  const failed = findings.filter(isOverridable);
+  if (failed.length === 0) return undefined;
   return fingerprintOf([
-    ...versions,
+    ...versionsOf(check),
+    ...failed.map(({ text }) => text),
     ...changes.flatMap(({ key, wanted }) => [key, wanted?.value ?? ""]),
   ]);
 }
 
-export async function checkOf(
-  { etcd, signal }: Context,
-  { known, changes = [], at }: Reach,
-  { restores }: Pick<Plan, "restores">,
-): Promise<PlanCheck | undefined> {
-  if (changes.length === 0) return undefined;
-  const check = await checkChanges(etcd, known, changes, {
-    at,
-    permissions: known.permissions,
-    signal,
-  });
-  const needsOverride = check.hasFailed && restores !== true;
-  return { ...check, overrideToken: needsOverride ? overrideTokenOf(check, changes) : undefined };
+type Arguments = Readonly<Record<string, unknown>>;
+
+/** The dialog asks once, about all new names that look secret. Two ticks are no answer. */
+function answersOf({ asSecrets, asSettings }: Arguments): SecretAnswers {
+  return (_, looksSecret) => {
+    if (!looksSecret || (asSecrets === true) === (asSettings === true)) return undefined;
+    return asSecrets === true ? "secret" : "plain";
+  };
 }
 
-export function failedCheckError({ keys }: Check): Error {
-  const first = keys.find(({ outcome }) => outcome === "failed")!;
-  const reason = "reason" in first ? first.reason.replace(/[^?]$/, "$&.") : "";
-  return new Error(
-    `Nothing was written, because the schema of ${first.application} says that ${escapeBytes(first.key)} ${reason} Change the value, or override the check.`,
+/** Undefined if the plan writes no keys. */
+export async function reviewOfPlan(
+  context: Context,
+  plan: Reviewed,
+  args: Arguments = {},
+): Promise<PlanReview | undefined> {
+  if (plan.writes === undefined) return undefined;
+  const { etcd, signal } = context;
+  const known = await knownApplications(context);
+  const proposal = await proposalOf(context, plan, known);
+  const review = await reviewChanges(
+    { etcd, signal, known, rules: known.rules, permissions: known.permissions },
+    proposal ?? { kind: "final", changes: [] },
+    { isRequest: args["isRequest"] === true, answers: answersOf(args) },
   );
+  return {
+    ...review,
+    known,
+    isTooLarge: proposal === undefined,
+    overrideToken: overrideTokenOf(review),
+  };
+}
+
+function secretOptions({ findings }: PlanReview, args: Arguments): PlanOption[] {
+  const isAsked =
+    findings.some(({ kind }) => kind === "looks-secret") ||
+    args["asSecrets"] === true ||
+    args["asSettings"] === true;
+  if (!isAsked) return [];
+  return [
+    { name: "asSecrets", label: "Store the names that look secret as secrets" },
+    { name: "asSettings", label: "Store them as settings, which developers can read" },
+  ];
+}
+
+/** Returns the plan that writes what the review has made of it. */
+export function completedPlan(
+  context: Context,
+  plan: Plan,
+  review: PlanReview,
+  args: Arguments,
+): Plan {
+  const { writes } = plan;
+  if (writes === undefined || "deleted" in writes) return plan;
+  const options = secretOptions(review, args);
+  const asking =
+    options.length === 0 ? plan : { ...plan, options: [...(plan.options ?? []), ...options] };
+  if (review.changes === writes.changes) return asking;
+  const replan = plan.replan ?? ((changes) => transactionOf(context, plan, changes));
+  return { ...asking, ...replan(review.changes) };
 }

@@ -1,22 +1,22 @@
 // What a preview says about applications: who reads the keys, what they will get, and what their schemas say.
-import { latin1FromBytes } from "../../../base/index.ts";
+import { groupBy, latin1FromBytes } from "../../../base/index.ts";
 import {
   type AlteredSetting,
   type Cell,
   type EnvironmentEffect,
-  readEffects,
 } from "../../../configuration/applications/index.ts";
 import { namedKeysMax } from "../../../configuration/history/index.ts";
 import { escapeBytes, escapeText, shortValue } from "../../../values/index.ts";
 import type { Writes } from "../actions/plan.ts";
 import { fingerprintOf } from "../actions/review.ts";
-import type { Context } from "../context.ts";
 import { secrecyOfAll, type WriteOnlyRule } from "../../../configuration/secrets/index.ts";
-import type { PlanCheck, Reach } from "./check.ts";
+import { type Finding, isOverridable } from "../../../configuration/review/index.ts";
+import type { PlanReview } from "./check.ts";
 
 /** For all environments of a preview together. The others are counted. */
 const alteredSettingsMax = 2000;
-const checkedKeysMax = 128;
+/** Of each kind. */
+const findingsMax = 128;
 
 interface Masking {
   readonly showsSecrets: boolean;
@@ -60,71 +60,39 @@ function environmentOf(effect: EnvironmentEffect, masking: Masking, listedMax: n
     isLast: environment.name === environments.at(-1)!.name,
     altered: sorted.slice(0, listedMax).map((each) => alteredOf(each, masking)),
     alteredCount: altered.length,
-    equalized: effect.equalized.slice(0, checkedKeysMax).map((each) => ({
-      name: escapeText(each.keyName),
-      environment: each.environment,
-    })),
     overridden: overridden
       .slice(0, namedKeysMax)
       .map(({ key, by }) => ({ key: escapeBytes(key), by: escapeBytes(by) })),
     overriddenCount: overridden.length,
-    refusal,
-    isRefusalNew: refusal !== undefined && refusal !== refusalBefore,
     endsRefusal: refusal === undefined && refusalBefore !== undefined && unread.length === 0,
-    unread: unread.map(({ prefix, why }) => ({ prefix: escapeText(prefix), why })),
+    isFullyKnown: unread.length === 0,
   };
 }
 
-function shownCheckOf({ keys, missing, overrideToken }: PlanCheck) {
-  const listOf = (outcome: "failed" | "not-checked") => {
-    const all = keys.filter((each) => each.outcome === outcome);
-    const items = all.slice(0, checkedKeysMax).map((each) => ({
-      key: escapeBytes(each.key),
-      application: each.application,
-      reason: "reason" in each ? each.reason : "",
-    }));
-    return { items, count: all.length };
-  };
-  return {
-    failed: listOf("failed"),
-    unchecked: listOf("not-checked"),
-    passedCount: keys.filter(({ outcome }) => outcome === "passed").length,
-    missing: {
-      items: missing.slice(0, checkedKeysMax).map(({ keyName, application, environment }) => ({
-        name: escapeText(keyName),
-        application,
-        environment,
-      })),
-      count: missing.length,
-    },
-    overrideToken,
-  };
+/** A text that begins with a key keeps its spelling. */
+const sentenceOf = ({ key, text }: Finding): string => {
+  const start =
+    key !== undefined && text.startsWith(escapeBytes(key)) ? text[0] : text[0]!.toUpperCase();
+  return start + text.slice(1).replace(/[^?]$/, "$&.");
+};
+
+/** Groups the findings by their kind, with those that block first. */
+function shownFindings(findings: readonly Finding[]) {
+  const groups = groupBy(findings, ({ kind, blocks }) => `${kind} ${blocks}`);
+  return [...groups.values()].map((group) => ({
+    kind: group[0]!.kind,
+    blocks: group[0]!.blocks,
+    count: group.length,
+    items: group.slice(0, findingsMax).map((each) => ({
+      key: each.key && escapeBytes(each.key),
+      text: sentenceOf(each),
+    })),
+  }));
 }
 
-function remarksOf({ known, changes }: Reach): string[] {
-  const remarks: string[] = [];
-  const invalid = known.invalid.slice(0, namedKeysMax).map(({ name }) => name);
-  if (changes === undefined)
-    remarks.push("There are too many keys to work out which environments this changes.");
-  if (invalid.length > 0)
-    remarks.push(
-      `Not checked for applications whose definition cannot be read: ${invalid.join(", ")}.`,
-    );
-  return remarks;
-}
-
-interface EffectOptions {
-  readonly writes: Writes;
-  readonly check: PlanCheck | undefined;
-  readonly showsSecrets: boolean;
-}
-
-async function environmentEffectsOf(
-  { etcd, signal }: Context,
-  { known, changes = [], at }: Reach,
-): Promise<EnvironmentEffect[]> {
-  if (changes.length === 0) return [];
-  return readEffects(etcd, known, changes, { at, permissions: known.permissions, signal });
+export function refusalOf(blocker: Finding): Error {
+  const advice = isOverridable(blocker) ? " Change that, or override the check." : "";
+  return new Error(`Nothing was written. ${sentenceOf(blocker)}${advice}`);
 }
 
 const partsOf = (cell: Cell) => [cell.state, cell.state === "set" ? cell.value : ""];
@@ -142,27 +110,25 @@ const fingerprintOfEffects = (effects: readonly EnvironmentEffect[]): string =>
   );
 
 /** The effects also depend on keys that the action does not write, such as an override or a definition. */
-export async function checkEffects(
-  context: Context,
-  reach: Reach | undefined,
-  reviewed: string | undefined,
-): Promise<void> {
-  if (reach === undefined || reviewed === undefined) return;
-  if (fingerprintOfEffects(await environmentEffectsOf(context, reach)) !== reviewed)
+export function checkEffects(review: PlanReview | undefined, reviewed: string | undefined): void {
+  if (review === undefined || reviewed === undefined) return;
+  if (fingerprintOfEffects(review.effects) !== reviewed)
     throw new Error(
       "Nothing was written, because what machines will get changed after the preview. Review the change again.",
     );
 }
 
-export async function effectsOf(context: Context, reach: Reach, options: EffectOptions) {
-  const { known, changes = [] } = reach;
-  const { writes, check, showsSecrets } = options;
-  const { isWriteOnly } = known;
+/** Undefined if there is nothing to say, because no application exists. */
+export function effectsOf(
+  review: PlanReview,
+  { writes, showsSecrets }: { readonly writes: Writes; readonly showsSecrets: boolean },
+) {
+  const { known, changes, effects, findings, isWriteOnly, check, isTooLarge } = review;
+  if (known.applications.length + findings.length === 0) return undefined;
   const sourceOf = "changes" in writes ? writes.sourceOf : undefined;
   const changed = new Set(changes.map(({ key }) => latin1FromBytes(key)));
   const sourcesOf = (key: Uint8Array): Uint8Array[] =>
     sourceOf !== undefined && changed.has(latin1FromBytes(key)) ? [sourceOf(key)] : [];
-  const effects = await environmentEffectsOf(context, reach);
   const listedMax = Math.ceil(alteredSettingsMax / effects.length);
   return {
     environments: effects.map((each) =>
@@ -171,9 +137,18 @@ export async function effectsOf(context: Context, reach: Reach, options: EffectO
     fingerprint: fingerprintOfEffects(effects),
     /** Applications that the user may not see may read the keys too. */
     mayBeMore: !known.isComplete && known.invalid.length === 0,
-    check: check && shownCheckOf(check),
-    remarks: remarksOf(reach),
+    findings: shownFindings(findings),
+    passedCount: check.keys.filter(({ outcome }) => outcome === "passed").length,
+    overrideToken: review.overrideToken,
+    remarks: [
+      ...(isTooLarge
+        ? ["There are too many keys to work out which environments this changes."]
+        : []),
+      ...known.invalid
+        .slice(0, namedKeysMax)
+        .map(({ name }) => `Not checked for ${name}, whose definition cannot be read.`),
+    ],
   };
 }
 
-export type Effects = Awaited<ReturnType<typeof effectsOf>>;
+export type Effects = NonNullable<ReturnType<typeof effectsOf>>;

@@ -1,22 +1,24 @@
-// What differs between two prefixes.
+// What differs between two prefixes, or between two environments of an application.
 import * as v from "valibot";
-import { concatBytes } from "../../../base/index.ts";
-import type { Pair } from "../../../client/index.ts";
-import { differsOnPurpose } from "../../../configuration/applications/index.ts";
 import {
-  compareEnvironments,
-  type Environments,
-  type KeyComparison,
+  checkSeparators,
+  compare,
+  type Comparison,
+  prefixesOfRoute,
+  type Route,
+  routeBetween,
+  type Side,
+  unreadSecretsOf,
 } from "../../../configuration/environments/index.ts";
 import { rangeOf } from "../../../configuration/history/index.ts";
 import { commonTarget, missingGrants } from "../../../configuration/requests/index.ts";
-import { escapeBytes, unescaped } from "../../../values/index.ts";
-import { arg, checked, type Parsed } from "../arguments.ts";
-import { knownApplications } from "../applications/known.ts";
-import { type Context, currentRevision } from "../context.ts";
-import { permissionsOf } from "../permissions.ts";
-import { type Edit, editOf } from "./edit.ts";
+import { obstacleOf } from "../../../configuration/review/index.ts";
 import { explainDenied } from "../../../connection/index.ts";
+import { escapeBytes, escapeText, unescaped } from "../../../values/index.ts";
+import { type Known, knownApplications } from "../applications/known.ts";
+import { arg, checked, type Parsed } from "../arguments.ts";
+import { type Context, currentRevision } from "../context.ts";
+import { type Edit, editOf } from "./edit.ts";
 import type { Sides } from "./reveal.ts";
 import { type StoredVersion, storedVersionOf } from "./stored-version.ts";
 import { withTimes } from "./times.ts";
@@ -27,82 +29,95 @@ export interface ComparedKey extends Edit {
   /** Changes whenever the key is written on either side. */
   readonly versions: string;
   readonly sides: Sides;
-  /** Both sides have the key, and the target's was written last. Promoting it may take back a fix. */
-  readonly isTargetNewer: boolean;
-  /** An application lists it in `differ`. */
-  readonly differsOnPurpose: boolean;
+  /** The key that a promotion writes. */
+  readonly targetKey: string;
+  /** Why it is promoted only if somebody ticks that very key. */
+  readonly obstacle: ReturnType<typeof obstacleOf>;
+  /** The source lacks it, and the target only inherits it. */
+  readonly isFixed: boolean;
 }
 
-export const prefixesShape = v.object({
+export const routeShape = v.object({
+  /** With an application, `source` and `target` name its environments. Otherwise they are prefixes. */
+  application: arg.optionalText,
   source: arg.text,
   target: arg.text,
   /** The revision of an earlier response. */
   at: arg.optionalNumber,
 });
-export type Prefixes = Parsed<typeof prefixesShape>;
+type AskedRoute = Parsed<typeof routeShape>;
 
-/** The user must be able to read both prefixes completely, because a hidden key would look deleted. */
-export async function readPrefixes(context: Context, asked: Prefixes) {
-  const prefixes: Environments = {
-    source: unescaped(asked.source),
-    target: unescaped(asked.target),
-  };
-  const revision =
-    asked.at ??
-    (await currentRevision(context, rangeOf({ prefix: prefixes.source })).catch(
-      explainDenied(`read all of ${escapeBytes(prefixes.source)}`),
-    ));
-  return { prefixes, options: { revision, signal: context.signal } };
+function routeOf({ applications }: Known, asked: AskedRoute): Route {
+  if (asked.application === undefined) {
+    const prefixes = { source: unescaped(asked.source), target: unescaped(asked.target) };
+    checkSeparators(prefixes);
+    return { kind: "prefixes", ...prefixes };
+  }
+  const application = applications.find(({ name }) => name === asked.application);
+  if (application === undefined) throw new Error("This application no longer exists.");
+  return routeBetween(application, asked);
 }
 
-const isTargetNewer = ({ source, target }: KeyComparison): boolean =>
-  source !== undefined && target !== undefined && target.modRevision > source.modRevision;
+/** The user must be able to read both sides completely, because a hidden key would look deleted. */
+export async function readRoute(context: Context, asked: AskedRoute) {
+  const known = await knownApplications(context);
+  const route = routeOf(known, asked);
+  const { source } = prefixesOfRoute(route);
+  const at =
+    asked.at ??
+    (await currentRevision(context, rangeOf({ prefix: source })).catch(
+      explainDenied(`read all of ${escapeBytes(source)}`),
+    ));
+  return { route, options: { at, permissions: known.permissions, signal: context.signal } };
+}
 
-const environmentsShape = v.object({ ...prefixesShape.entries, start: arg.number });
+function itemOf(compared: Comparison, known: Known, revision: number): ComparedKey {
+  const { name, source, target } = compared;
+  const sideOf = (side: Side | undefined) => side && { key: escapeBytes(side.keyBytes), revision };
+  return {
+    ...editOf((target ?? source)!.keyBytes, [target?.bytes, source?.bytes], {
+      size: "full",
+      sources: source && [source.keyBytes],
+      isWriteOnly: known.isWriteOnly,
+    }),
+    key: escapeBytes(name),
+    targetKey: escapeBytes(compared.targetKey),
+    sides: { before: sideOf(target), after: sideOf(source) },
+    versions: `${source?.modRevision ?? 0} ${target?.modRevision ?? 0}`,
+    obstacle: obstacleOf(compared, { known, isWriteOnly: known.isWriteOnly }),
+    isFixed: source === undefined && target?.isInherited === true,
+  };
+}
+
+const environmentsShape = v.object({ ...routeShape.entries, start: arg.number });
 
 /** Each item is what a promotion would do to the target, under the key's name without a prefix. */
 export const environments = checked(environmentsShape, async (context, asked) => {
-  const { prefixes, options } = await readPrefixes(context, asked);
+  const { route, options } = await readRoute(context, asked);
   const known = await knownApplications(context);
-  const counts = { same: 0, different: 0, leased: 0 };
-  const sideOf = (pair: Pair | undefined) =>
-    pair && { key: escapeBytes(pair.keyBytes), revision: options.revision };
+  const counts = { same: 0, different: 0, leased: 0, unknown: 0 };
   const items: ComparedKey[] = [];
   const listed: StoredVersion[] = [];
-  for await (const compared of compareEnvironments(context.etcd, prefixes, options)) {
-    const { name, source, target, result } = compared;
+  for await (const compared of compare(context.etcd, route, options)) {
+    const { source, target, result } = compared;
     const position = counts[result]++;
     if (result !== "different" || position < asked.start || items.length === listedKeysMax)
       continue;
-    const keys = {
-      source: concatBytes([prefixes.source, name]),
-      target: concatBytes([prefixes.target, name]),
-    };
-    listed.push(...[source, target].filter((pair) => pair !== undefined).map(storedVersionOf));
-    items.push({
-      ...editOf((target ?? source)!.keyBytes, [target?.bytes, source?.bytes], {
-        size: "full",
-        sources: source && [source.keyBytes],
-        isWriteOnly: known.isWriteOnly,
-      }),
-      key: escapeBytes(name),
-      sides: { before: sideOf(target), after: sideOf(source) },
-      versions: `${source?.modRevision ?? 0} ${target?.modRevision ?? 0}`,
-      isTargetNewer: isTargetNewer(compared),
-      differsOnPurpose: [keys.source, keys.target].some((key) =>
-        differsOnPurpose(known.applications, key),
-      ),
-    });
+    listed.push(...[source, target].filter((side) => side !== undefined).map(storedVersionOf));
+    items.push(itemOf(compared, known, options.at));
   }
-  const requestTarget = commonTarget([{ key: prefixes.target }]);
+  const { target } = prefixesOfRoute(route);
   return {
+    application: asked.application,
     source: asked.source,
     target: asked.target,
-    at: options.revision,
+    targetPrefix: escapeBytes(target),
+    at: options.at,
     counts,
     items,
+    unreadSecrets: unreadSecretsOf(route, known.permissions).map(escapeText),
     /** The last change of each side of the items. */
     lastChanges: await withTimes(context, listed),
-    grantsToRequest: missingGrants("request", requestTarget, await permissionsOf(context)),
+    grantsToRequest: missingGrants("request", commonTarget([{ key: target }]), known.permissions),
   };
 });

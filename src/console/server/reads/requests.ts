@@ -35,9 +35,8 @@ import { escapeBytes, unescaped } from "../../../values/index.ts";
 import { arg, checked } from "../arguments.ts";
 import { forbiddenText } from "../actions/key-changes.ts";
 import { fingerprintOf } from "../actions/review.ts";
-import { checkOf, reachOf } from "../applications/check.ts";
+import { reviewOfPlan } from "../applications/check.ts";
 import { effectsOf } from "../applications/effects.ts";
-import { writeOnlyRuleOf } from "../applications/known.ts";
 import { askedChangesMax } from "../authors.ts";
 import type { Context } from "../context.ts";
 import { grantedRanges, permissionsOf } from "../permissions.ts";
@@ -233,15 +232,6 @@ async function decidedRequest(
   };
 }
 
-async function effectsOfReview(context: Context, { changes }: Review, showsSecrets: boolean) {
-  const writes = { changes };
-  const reach = await reachOf(context, { writes });
-  return (
-    reach &&
-    effectsOf(context, reach, { writes, check: await checkOf(context, reach, {}), showsSecrets })
-  );
-}
-
 const changeRequestShape = v.object({ id: arg.text, showsSecrets: arg.flag });
 
 /** An open request with its differences from the current values, or else its decision. Null if there is neither. */
@@ -255,10 +245,12 @@ export const changeRequest = checked(changeRequestShape, async (context, asked) 
   const found = await readReview(context, id, permissions);
   if (found === undefined) return decidedRequest(context, id, permissions);
   const { review, digest, forbidden } = found;
+  const writes = { changes: review.changes };
+  const reviewed = (await reviewOfPlan(context, { writes }))!;
   const options = {
     size: "full",
     showsSecrets: asked.showsSecrets,
-    isWriteOnly: await writeOnlyRuleOf(context),
+    isWriteOnly: reviewed.isWriteOnly,
   } as const;
   const edits = review.changes.map(({ key, current, wanted }) =>
     editOf(key, [current?.value, wanted?.value], options),
@@ -269,7 +261,7 @@ export const changeRequest = checked(changeRequestShape, async (context, asked) 
     revision: review.revision,
     forbidden,
     edits,
-    effects: await effectsOfReview(context, review, asked.showsSecrets === true),
+    effects: effectsOf(reviewed, { writes, showsSecrets: asked.showsSecrets === true }),
     reason,
     isOutdated: review.isOutdated,
     isRefused: review.refusal !== undefined,

@@ -9,7 +9,9 @@ export interface StoredVersion extends ShownChange {
   readonly time?: RevisionTime | undefined;
 }
 
-export const storedVersionOf = (pair: Pair): StoredVersion => ({
+export const storedVersionOf = (
+  pair: Pick<Pair, "keyBytes" | "modRevision" | "bytes">,
+): StoredVersion => ({
   key: escapeBytes(pair.keyBytes),
   revision: pair.modRevision,
   digest: versionDigest(pair),

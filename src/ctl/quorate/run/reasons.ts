@@ -1,57 +1,21 @@
-// The options that record a reason or a request, and that print reasons.
-import { randomUUID } from "node:crypto";
+// Prints who asked for a change, who approved it, and why.
 import type { Etcd } from "../../../client/index.ts";
-import { type Call, ExitError } from "../../../io/command-line/index.ts";
+import type { Call } from "../../../io/command-line/index.ts";
 import { type ClusterAccess, explainDenied, userNameOf } from "../../../connection/index.ts";
 import {
-  type Change,
   decisionsPrefix,
   mayHideKeys,
   readableParts,
   readPermissions,
-  type Transaction,
 } from "../../../configuration/history/index.ts";
 import {
   decisionKeyOf,
   decisionLines,
   decisionsOfChanges,
   type ListPosition,
-  missingGrants,
-  newId,
-  planReasonedChange,
-  planRequest,
   type ReasonLine,
-  targetOf,
 } from "../../../configuration/requests/index.ts";
 import { escapeBytes } from "../../../values/index.ts";
-
-export function checkReasonFlags({ flags }: Call): void {
-  if (flags.string("reason").trim() !== "") return;
-  if (flags.bool("request")) throw new ExitError(128, "--request requires a --reason");
-  if (flags.isChanged("reason")) throw new ExitError(128, "--reason must not be empty");
-}
-
-/** Returns undefined if there is nothing to record. `request` is the ID of a request. */
-export async function planRecord(
-  { flags }: Call,
-  etcd: Etcd,
-  access: ClusterAccess,
-  changes: readonly Change[],
-): Promise<{ transaction: Transaction; request?: string } | undefined> {
-  const reason = flags.string("reason");
-  if (reason === "" || changes.length === 0) return undefined;
-  const statement = { by: await userNameOf(access), time: new Date().toISOString(), reason };
-  const id = newId(changes, { time: statement.time, uuid: randomUUID() });
-  const step = flags.bool("request") ? "request" : "reason";
-  const missing = missingGrants(step, targetOf(id), await readPermissions(etcd, statement.by));
-  if (missing !== undefined)
-    throw new ExitError(
-      1,
-      `permission denied: nothing was written, because --${step} needs ${missing}`,
-    );
-  if (step === "reason") return { transaction: planReasonedChange(id, changes, statement) };
-  return { transaction: planRequest(id, changes, statement), request: escapeBytes(id) };
-}
 
 type ReasonReader = (changes: readonly ListPosition[]) => Promise<(ReasonLine[] | undefined)[]>;
 

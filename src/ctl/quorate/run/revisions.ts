@@ -8,11 +8,7 @@ import { bytesJson, versionsJson } from "../json.ts";
 import { neededRevisionOf, pagesAt, revisionOf } from "../moments.ts";
 import { isJson, jsonLine } from "../../printing/index.ts";
 
-/**
- * Compares one prefix at two revisions. Like diff(1), it exits with 1 if something differs. The
- * form with two prefixes, which takes --at, is `diffPrefixes` in environments.ts. Exit code 128
- * means invalid arguments, as in etcdctl.
- */
+/** Compares one prefix at two revisions. */
 export const diffRevisions = (call: Call): Promise<number | void> =>
   withValues(call, async (call, etcd) => {
     const [prefix = ""] = call.arguments;

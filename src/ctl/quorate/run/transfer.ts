@@ -38,6 +38,7 @@ import { bytesJson } from "../json.ts";
 import { checkWritable, planOptionsOf, runPlan } from "../run-plan.ts";
 import { withValues } from "../shown-values.ts";
 import { userNameOf } from "../../../connection/index.ts";
+import { checkFindings, findingsJson, reviewOf } from "./review.ts";
 
 /** All files are read and checked before the first key is put. */
 export const importKeys = (call: Call): Promise<number | void> =>
@@ -54,15 +55,15 @@ export const importKeys = (call: Call): Promise<number | void> =>
     const ifAbsent = call.flags.bool("if-absent");
     if (ifAbsent && call.flags.bool("force"))
       throw new ExitError(128, "--if-absent and --force cannot be used together");
-    const plan = await planWrites(etcd, typedKeysOf(call, combined, allowedTypes), {
+    const planned = await planWrites(etcd, typedKeysOf(call, combined, allowedTypes), {
       ...planOptionsOf(call),
       ifAbsent,
     });
     const storedNotes = await storedKeyNotes(etcd, combined, { ...options, ifAbsent });
-    // Only two commands need the validator, so it is loaded late.
-    const { checkSchemas } = await import("./schema-check.ts");
     const targets = combined.keys.map(({ key }) => key);
-    await checkSchemas(call, etcd, settings, { verb: "imported", changes: plan.changes, targets });
+    const review = await reviewOf(call, { kind: "import", changes: planned.changes }, targets);
+    checkFindings(call, review, "imported");
+    const plan = { ...planned, changes: review.changes };
     const existing = plan.leftOut.filter(({ reason }) => reason === "exists").length;
     const leased = plan.leftOut.filter(({ reason }) => isLeaseReason(reason));
     const summaryOf = (count: number, verb: string, appeared = 0): string =>
@@ -81,7 +82,7 @@ export const importKeys = (call: Call): Promise<number | void> =>
       onConflict: ifAbsent ? "skip" : "overwrite",
       isQuiet: true,
       acceptsConflicts: true,
-      json: { omitted: combined.omitted.map(omittedJson) },
+      json: { omitted: combined.omitted.map(omittedJson), findings: findingsJson(review.findings) },
       summary: (report: Report) =>
         [
           ...overwriteNotes(plan, report),

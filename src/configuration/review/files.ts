@@ -1,0 +1,134 @@
+// Makes an environment's own settings equal to files. Files in git lack the secrets, so those are never pruned.
+import { latin1FromBytes } from "../../base/index.ts";
+import { type Environment, pathOf, settingKeysOf, surplusItems } from "../../settings/index.ts";
+import { escapeBytes, escapeText, textOf } from "../../values/index.ts";
+import {
+  type Application,
+  type KnownApplications,
+  ownPrefixOf,
+  type PrefixKey,
+  type PrefixReader,
+  readersOf,
+  settingNameOf,
+} from "../applications/index.ts";
+import { checkRead } from "../environments/index.ts";
+import type { Change, WantedKey } from "../history/index.ts";
+import { looksSecret, type WriteOnlyRule } from "../secrets/index.ts";
+import type { Draft, Finding } from "./finding.ts";
+import { stemOf } from "./lists.ts";
+
+export interface Files {
+  readonly application: Application;
+  readonly environment: Environment;
+  /** All settings of the files, below the environment's own prefix. */
+  readonly keys: readonly WantedKey[];
+  readonly prunes: boolean;
+}
+
+interface Knowledge {
+  readonly known: KnownApplications;
+  readonly isWriteOnly: WriteOnlyRule;
+}
+
+const currentOf = ({ value, lease, modRevision, type }: PrefixKey): Change["current"] => ({
+  value,
+  lease,
+  modRevision,
+  type,
+});
+
+async function readStored(reader: PrefixReader, { environment }: Files) {
+  const own = ownPrefixOf(environment);
+  const [settings, secrets = []] = await reader.read([
+    own,
+    ...(environment.secrets === undefined ? [] : [environment.secrets]),
+  ]);
+  if (typeof settings === "string") checkRead({ unread: [{ prefix: own, why: settings }] });
+  const keysOf = (content: typeof secrets) =>
+    typeof content === "string" ? [] : settingKeysOf(content);
+  return {
+    settings: keysOf(settings!),
+    secrets: keysOf(secrets),
+    hasUnreadSecrets: typeof secrets === "string",
+  };
+}
+
+function whyProtected(
+  { key, value }: PrefixKey,
+  { environment }: Files,
+  knowledge: Knowledge,
+): string | undefined {
+  if (looksSecret(key, value, knowledge.isWriteOnly)) return "it may be a secret";
+  const other = readersOf(knowledge.known.applications, key).find(
+    (each) => each.environment !== environment,
+  );
+  return other && `${other.application.name} in ${other.environment.name} reads it too`;
+}
+
+export async function draftOfFiles(
+  reader: PrefixReader,
+  files: Files,
+  knowledge: Knowledge,
+): Promise<Draft> {
+  const { definition } = files.application;
+  const namedBy = <Item>(item: Item, nameBytes: Uint8Array) => {
+    const keyName = textOf(nameBytes) ?? latin1FromBytes(nameBytes);
+    return {
+      item,
+      name: settingNameOf(definition, keyName),
+      path: pathOf(keyName, definition.separator),
+    };
+  };
+  const prefixBytes = Buffer.byteLength(ownPrefixOf(files.environment));
+  const wanted = files.keys.map((each) => namedBy(each, each.key.subarray(prefixBytes)));
+  const { settings, secrets, hasUnreadSecrets } = await readStored(reader, files);
+  const stored = settings.map((each) => namedBy(each, each.name));
+  // The files may spell a name in another way than its key does.
+  const byName = new Map(stored.map(({ name, item }) => [name, item]));
+  const byKey = new Map(settings.map((each) => [latin1FromBytes(each.key), each]));
+  const changes = wanted.map(({ name, item: { key, value, type, origin } }): Change => {
+    const now = byKey.get(latin1FromBytes(key)) ?? byName.get(name);
+    return {
+      key: now?.key ?? key,
+      current: now && currentOf(now),
+      wanted: value && { value, type, lease: 0n },
+      origin,
+    };
+  });
+  const findings: Finding[] = [];
+  const note = (kind: Finding["kind"], { key }: PrefixKey, rest: string): void =>
+    void findings.push({ kind, key, blocks: false, text: `${escapeBytes(key)} ${rest}` });
+  const remove = (item: PrefixKey): void =>
+    void changes.push({ key: item.key, current: currentOf(item), wanted: undefined });
+  const storedSecrets = secrets.map((each) => namedBy(each, each.name));
+  const secretStems = new Set(
+    wanted
+      .filter(({ item: { key, value } }) => value && looksSecret(key, value, knowledge.isWriteOnly))
+      .map(({ path }) => stemOf(path)),
+  );
+  const surplus = new Set(surplusItems(stored, wanted));
+  const written = new Set(changes.map(({ key }) => latin1FromBytes(key)));
+  for (const each of stored) {
+    const { item, path } = each;
+    // A key with a lease belongs to a running process.
+    if (written.has(latin1FromBytes(item.key)) || item.lease !== 0n) continue;
+    const protection = whyProtected(item, files, knowledge);
+    // Files that have a list's secrets also say where it ends.
+    if (surplus.has(each) && (protection === undefined || secretStems.has(stemOf(path)))) {
+      remove(item);
+      note("surplus-item", item, "is deleted, because its list becomes shorter");
+    } else if (protection !== undefined)
+      note("protected", item, `is not in the files, and is kept, because ${protection}`);
+    else if (files.prunes) remove(item);
+    else note("surplus", item, "is not in the files");
+  }
+  for (const { item } of surplusItems(storedSecrets, wanted)) {
+    remove(item);
+    note("surplus-item", item, "is deleted, because its list becomes shorter");
+  }
+  if (hasUnreadSecrets) {
+    const text = `the secrets were not compared, because you may not read ${escapeText(files.environment.secrets!)}`;
+    findings.push({ kind: "not-compared", blocks: false, text });
+  }
+  return { changes, findings };
+}

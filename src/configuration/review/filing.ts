@@ -1,0 +1,30 @@
+// Where a change's request or decision is filed.
+import { commonTarget } from "../../settings/index.ts";
+import { environmentSchemaKeyOf, ownPrefixOf } from "../applications/index.ts";
+import { missingGrants } from "../requests/index.ts";
+import type { ReviewContext } from "./context.ts";
+
+/**
+ * Returns the target: the own prefix of the environment to which all keys belong, or else their deepest
+ * folder. A user whose roles cover only that folder files the change there.
+ */
+export function filingOf(
+  { known, permissions }: Pick<ReviewContext, "known" | "permissions">,
+  keys: readonly { readonly key: Uint8Array }[],
+  step: "request" | "reason",
+): Uint8Array {
+  const texts = keys.map(({ key }) => Buffer.from(key).toString());
+  const targets = known.applications.flatMap(({ name, definition }) =>
+    definition.environments.flatMap((environment) => {
+      const own = ownPrefixOf(environment);
+      const schemaKey = environmentSchemaKeyOf(name, environment.name);
+      const belongs = (text: string): boolean =>
+        text === schemaKey || text.startsWith(own) || text.startsWith(environment.secrets ?? own);
+      return texts.every(belongs) ? [commonTarget([{ key: Buffer.from(own) }])] : [];
+    }),
+  );
+  const candidates = [...targets.toSorted((a, b) => b.length - a.length), commonTarget(keys)];
+  const isGranted = (target: Uint8Array): boolean =>
+    missingGrants(step, target, permissions) === undefined;
+  return candidates.find(isGranted) ?? candidates[0]!;
+}

@@ -1,0 +1,240 @@
+// Completes a change, and checks the result. It only reads, and its findings never contain a value.
+import { latin1FromBytes, unreachable } from "../../base/index.ts";
+import { commonTarget, definitionKeyOf, markOf, typeNames } from "../../settings/index.ts";
+import { escapeBytes } from "../../values/index.ts";
+import {
+  type Check,
+  checkChanges,
+  type EnvironmentEffect,
+  PrefixReader,
+  readAllowedTypes,
+  type ReadAtOptions,
+  readEffects,
+  withSchemaTypes,
+} from "../applications/index.ts";
+import { type Change, foldMarkChanges, withMarkChanges } from "../history/index.ts";
+import {
+  combinedRule,
+  type Rules,
+  withWrittenSchemas,
+  type WriteOnlyRule,
+} from "../secrets/index.ts";
+import { effectFindings, schemaFindings, storedMisfits, unknownReaderFindings } from "./checks.ts";
+import type { ReviewContext } from "./context.ts";
+import { draftOfFiles, type Files } from "./files.ts";
+import type { Draft, Finding } from "./finding.ts";
+import { withCopiedItems } from "./lists.ts";
+import { draftOfPromotion, type Promotion } from "./promotion.ts";
+import {
+  misplacedSecrets,
+  requestedSecrets,
+  type SecretAnswers,
+  withSecretsPlaced,
+} from "./secret-placement.ts";
+import { readWrittenEnvironments } from "./written-environments.ts";
+
+export type Proposal =
+  /** `changes` is the environment's new schema, if there is one. */
+  | { readonly kind: "files"; readonly files: Files; readonly changes: readonly Change[] }
+  | { readonly kind: "promotion"; readonly promotion: Promotion }
+  /** An edit changes single items of a list, and an import gives whole lists. */
+  | { readonly kind: "edit" | "import"; readonly changes: readonly Change[] }
+  /** These are only checked. A restore brings back earlier values, and is never blocked. */
+  | { readonly kind: "final" | "restore"; readonly changes: readonly Change[] };
+
+interface ReviewOptions {
+  /** The changes will be requested instead of written. */
+  readonly isRequest?: boolean;
+  readonly answers?: SecretAnswers | undefined;
+}
+
+export interface ChangeReview {
+  /** What is to be written, with the marks of types. It is the proposal's own list if nothing was completed. */
+  readonly changes: readonly Change[];
+  /** Those that block come first. */
+  readonly findings: readonly Finding[];
+  readonly effects: readonly EnvironmentEffect[];
+  readonly check: Check;
+  /** The rule for hiding values, which includes the schemas that the change publishes. */
+  readonly isWriteOnly: WriteOnlyRule;
+}
+
+interface Reviewing extends ReviewContext, ReviewOptions {
+  readonly reader: PrefixReader;
+  readonly options: ReadAtOptions;
+  readonly isWriteOnly: WriteOnlyRule;
+}
+
+/** A plan may come from an old comparison, but it takes effect on the settings as they are now. */
+async function currentRevision({ etcd, known, signal }: ReviewContext): Promise<number> {
+  const [first] = known.applications;
+  if (first === undefined) return 0;
+  return (await etcd.list(definitionKeyOf(first.name), { keysOnly: true, signal }).first())
+    .revision;
+}
+
+async function withTypes(
+  draft: Draft,
+  { etcd, known, options }: Reviewing,
+  schemaChanges: readonly Change[],
+): Promise<Draft> {
+  const prefix = commonTarget(draft.changes);
+  const allowed = await readAllowedTypes(etcd, known.applications, prefix, {
+    ...options,
+    changes: schemaChanges,
+  });
+  const asked = draft.changes.map(({ key, wanted }) => ({
+    key,
+    value: wanted?.value,
+    type: wanted?.type,
+  }));
+  const { writes, retyped } = withSchemaTypes(asked, allowed);
+  const findings = retyped.map(({ key, from, to }): Finding => ({
+    kind: "retyped",
+    key,
+    blocks: false,
+    text: `${escapeBytes(key)} is stored as ${typeNames[to]} and not as ${typeNames[from]}, as the schema says`,
+  }));
+  return {
+    changes: draft.changes.map((change, at) => ({
+      ...change,
+      wanted: change.wanted && { ...change.wanted, type: writes[at]!.type },
+    })),
+    findings: [...draft.findings, ...findings],
+  };
+}
+
+/** `dropped` is undefined if the draft gives whole lists. */
+async function completed(
+  start: Draft,
+  { reader, known, rules, answers = () => undefined }: Reviewing,
+  {
+    dropped,
+    ifUnread,
+  }: { dropped: ReadonlySet<string> | undefined; ifUnread: "block" | "leave-out" },
+): Promise<Draft> {
+  let draft = start;
+  for (const written of await readWrittenEnvironments(reader, known.applications, start.changes)) {
+    if (dropped !== undefined) draft = withCopiedItems(draft, written, dropped);
+    draft = withSecretsPlaced(draft, written, { rules, answers, ifUnread });
+  }
+  return draft;
+}
+
+const withMarks = async (
+  draft: Draft,
+  { etcd, signal }: Reviewing,
+  revision: number,
+): Promise<Draft> => ({
+  ...draft,
+  changes: await withMarkChanges(etcd, draft.changes, { revision, signal }),
+});
+
+/** The planned changes stay as they are, with their marks, unless the review has replaced them. */
+async function completedPlan(
+  changes: readonly Change[],
+  reviewing: Reviewing,
+  isEdit: boolean,
+): Promise<Draft> {
+  const settings = foldMarkChanges(changes);
+  const dropped = isEdit ? new Set<string>() : undefined;
+  const draft = await completed({ changes: settings, findings: [] }, reviewing, {
+    dropped,
+    ifUnread: "block",
+  });
+  const planned = new Set(settings);
+  const added = draft.changes.filter((each) => !planned.has(each));
+  if (added.length === 0) return { ...draft, changes };
+  const kept = new Set(
+    draft.changes.filter((each) => planned.has(each)).map(({ key }) => latin1FromBytes(key)),
+  );
+  const isKept = ({ key }: Change): boolean =>
+    [key, markOf({ key })?.settingKey ?? key].some((each) => kept.has(latin1FromBytes(each)));
+  const marked = await withMarks({ ...draft, changes: added }, reviewing, reviewing.options.at);
+  return { ...draft, changes: [...changes.filter(isKept), ...marked.changes] };
+}
+
+async function draftOf(proposal: Proposal, reviewing: Reviewing): Promise<Draft> {
+  const { etcd, known, reader, rules, options } = reviewing;
+  switch (proposal.kind) {
+    case "files": {
+      const typed = await withTypes(
+        await draftOfFiles(reader, proposal.files, reviewing),
+        reviewing,
+        proposal.changes,
+      );
+      const placed = await completed(typed, reviewing, {
+        dropped: undefined,
+        ifUnread: "leave-out",
+      });
+      const draft = await withMarks(placed, reviewing, options.at);
+      return { ...draft, changes: [...draft.changes, ...proposal.changes] };
+    }
+    case "promotion": {
+      const { dropped, ...chosen } = await draftOfPromotion(etcd, proposal.promotion, reviewing);
+      const typed = await withTypes(chosen, reviewing, []);
+      const placed = await completed(typed, reviewing, { dropped, ifUnread: "block" });
+      return withMarks(placed, reviewing, proposal.promotion.at);
+    }
+    case "edit":
+    case "import":
+      return completedPlan(proposal.changes, reviewing, proposal.kind === "edit");
+    case "final": {
+      const draft = { changes: foldMarkChanges(proposal.changes), findings: [] };
+      const written = await readWrittenEnvironments(reader, known.applications, draft.changes);
+      const findings = written.flatMap((each) => misplacedSecrets(draft, each, rules));
+      return { changes: proposal.changes, findings };
+    }
+    case "restore":
+      return { changes: proposal.changes, findings: [] };
+    default:
+      return unreachable(proposal);
+  }
+}
+
+/** With the schema's type, a value may turn out to be stored already. */
+function aboutChanges({ changes, findings }: Draft): Finding[] {
+  const changed = new Set(changes.map(({ key }) => latin1FromBytes(key)));
+  return findings.filter(
+    ({ kind, key }) =>
+      (kind !== "retyped" && kind !== "newer-target") || changed.has(latin1FromBytes(key!)),
+  );
+}
+
+const rulesFor = ({ rules, known }: ReviewContext, proposal: Proposal): Rules =>
+  "changes" in proposal ? withWrittenSchemas(rules, known.applications, proposal.changes) : rules;
+
+/** Uses the schemas and settings as they are now, so call it again at a confirmation or an approval. */
+export async function reviewChanges(
+  context: ReviewContext,
+  proposal: Proposal,
+  reviewOptions: ReviewOptions = {},
+): Promise<ChangeReview> {
+  const { etcd, known, permissions, signal } = context;
+  const options = { at: await currentRevision(context), permissions, signal };
+  const reader = new PrefixReader(etcd, options);
+  const rules = rulesFor(context, proposal);
+  const isWriteOnly = combinedRule(rules);
+  const draft = await draftOf(proposal, {
+    ...context,
+    ...reviewOptions,
+    rules,
+    isWriteOnly,
+    reader,
+    options,
+  });
+  const { changes } = draft;
+  const check = await checkChanges(etcd, known, changes, options);
+  const effects = await readEffects(etcd, known, changes, options);
+  const findings = [
+    ...aboutChanges(draft),
+    ...(reviewOptions.isRequest === true ? requestedSecrets(changes, known) : []),
+    ...schemaFindings(check),
+    ...effects.flatMap(effectFindings),
+    ...(await storedMisfits(context, reader, changes, options)),
+    ...unknownReaderFindings(known, changes),
+  ]
+    .map((each) => (proposal.kind === "restore" ? { ...each, blocks: false } : each))
+    .sort((a, b) => Number(b.blocks) - Number(a.blocks));
+  return { changes, findings, effects, check, isWriteOnly };
+}

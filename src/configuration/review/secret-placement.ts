@@ -1,0 +1,188 @@
+// Decides which names go to an environment's prefix for secrets. A guess never does: a name is a secret if a
+// schema says so, if it is already stored as one, or if the user says so.
+import { groupBy } from "../../base/index.ts";
+import { type Environment, isFolder } from "../../settings/index.ts";
+import { escapeBytes, escapeText } from "../../values/index.ts";
+import {
+  type EffectiveSetting,
+  isStoredAsSecret,
+  type KnownApplications,
+  ownPrefixOf,
+  readersOf,
+  settingNameOf,
+} from "../applications/index.ts";
+import { type Change, foldMarkChanges } from "../history/index.ts";
+import { combinedRule, declaredRule, looksSecret, type Rules } from "../secrets/index.ts";
+import type { Draft, Finding, FindingKind } from "./finding.ts";
+import { copyOf, stemNameOf } from "./lists.ts";
+import { keyNameIn, type WrittenEnvironment } from "./written-environments.ts";
+
+/** Returns what the user has said about a key without its prefix, if anything. */
+export type SecretAnswers = (
+  keyName: string,
+  looksSecret: boolean,
+) => "secret" | "plain" | undefined;
+
+interface Put {
+  readonly change: Change;
+  readonly keyName: string;
+}
+
+/** A setting, or all items of a list, because a later prefix replaces a list as a whole. */
+interface Group {
+  readonly puts: readonly Put[];
+  readonly stored: readonly EffectiveSetting[];
+}
+
+function groupsOf({ changes }: Draft, { definition, before }: WrittenEnvironment): Group[] {
+  const own = ownPrefixOf(before.environment);
+  const puts = changes.flatMap((change) => {
+    const { key, wanted } = change;
+    const keyName = keyNameIn(own, key);
+    if (keyName === undefined || wanted === undefined || isFolder({ key, ...wanted })) return [];
+    return [{ change, keyName }];
+  });
+  const stem = ({ keyName }: { keyName: string }): string => stemNameOf(definition, keyName);
+  const stored = groupBy([...before.settings.values()], stem);
+  return [...groupBy(puts, stem)].map(([name, each]) => ({
+    puts: each,
+    stored: stored.get(name) ?? [],
+  }));
+}
+
+function placeRuleOf(environment: Environment, rules: Rules, answers: SecretAnswers) {
+  const isDeclared = declaredRule(rules);
+  const mayBeDeclared = combinedRule(rules);
+  return ({ puts, stored }: Group): "secret" | "plain" | "unknown" => {
+    if (stored.some((setting) => isStoredAsSecret(environment, setting))) return "secret";
+    const places = puts.map(({ change: { key, wanted }, keyName }) => {
+      if (isDeclared(key, wanted!.value)) return "secret";
+      const isNew = !stored.some((setting) => setting.keyName === keyName);
+      const isDoubtful = isNew && looksSecret(key, wanted!.value, mayBeDeclared);
+      return answers(keyName, isDoubtful) ?? (isDoubtful ? "unknown" : "plain");
+    });
+    if (places.includes("secret")) return "secret";
+    return places.includes("unknown") ? "unknown" : "plain";
+  };
+}
+
+const currentOf = ({ value, lease, modRevision, type }: EffectiveSetting): Change["current"] => ({
+  value,
+  lease,
+  modRevision,
+  type,
+});
+
+/** Writes the group to the prefix for secrets, and deletes what the own prefix has of it. */
+function movedChanges(
+  { puts, stored }: Group,
+  written: WrittenEnvironment,
+  draft: Draft,
+): Change[] {
+  const { definition, before } = written;
+  const secrets = before.environment.secrets!;
+  const remaining = new Map(stored.map((setting) => [setting.name, setting]));
+  const moved = puts.flatMap(({ change, keyName }): Change[] => {
+    const name = settingNameOf(definition, keyName);
+    const setting = remaining.get(name);
+    remaining.delete(name);
+    const secret = setting && isStoredAsSecret(before.environment, setting) ? setting : undefined;
+    const key = secret?.key ?? Buffer.from(secrets + keyName);
+    const put = { ...change, key, current: secret && currentOf(secret) };
+    return change.current === undefined ? [put] : [put, { ...change, wanted: undefined }];
+  });
+  const isDeleted = ({ key }: EffectiveSetting): boolean =>
+    draft.changes.some((change) => Buffer.compare(change.key, key) === 0);
+  const others = [...remaining.values()]
+    .filter((setting) => setting.prefix === ownPrefixOf(before.environment) && !isDeleted(setting))
+    .flatMap((setting) => [
+      copyOf(setting, secrets),
+      { key: setting.key, current: currentOf(setting), wanted: undefined },
+    ]);
+  return [...moved, ...others];
+}
+
+const whoCanSet = (application: string, { name, secrets }: Environment): string =>
+  `A releaser of ${application} in ${name} can set it, or anybody else who may read and write ${escapeText(secrets!)}`;
+
+const findingsOf = ({ puts }: Group, kind: FindingKind, blocks: boolean, rest: string): Finding[] =>
+  puts.map(({ change: { key } }) => ({ kind, key, blocks, text: `${escapeBytes(key)} ${rest}` }));
+
+export interface Placement {
+  readonly rules: Rules;
+  readonly answers: SecretAnswers;
+  /** What happens to a secret if the user may not read the secrets. */
+  readonly ifUnread: "block" | "leave-out";
+}
+
+export function withSecretsPlaced(
+  draft: Draft,
+  written: WrittenEnvironment,
+  placement: Placement,
+): Draft {
+  const { environment, hasUnreadSecrets } = written.before;
+  if (environment.secrets === undefined) return draft;
+  const placeOf = placeRuleOf(environment, placement.rules, placement.answers);
+  const secrets = escapeText(environment.secrets);
+  const advice = whoCanSet(written.application, environment);
+  const replaced = new Set<Change>();
+  const added: Change[] = [];
+  const findings = [...draft.findings];
+  for (const group of groupsOf(draft, written)) {
+    const place = placeOf(group);
+    if (place === "plain") continue;
+    if (place === "unknown") {
+      findings.push(...findingsOf(group, "looks-secret", true, "is new, and may be a secret"));
+      continue;
+    }
+    if (hasUnreadSecrets && placement.ifUnread === "block") {
+      findings.push(...findingsOf(group, "forbidden-secret", true, `is a secret. ${advice}`));
+      continue;
+    }
+    for (const { change } of group.puts) replaced.add(change);
+    if (hasUnreadSecrets) {
+      const rest = `is a secret, and was neither compared nor written. ${advice}`;
+      findings.push(...findingsOf(group, "not-compared", false, rest));
+      continue;
+    }
+    added.push(...movedChanges(group, written, draft));
+    if (!group.stored.some((setting) => isStoredAsSecret(environment, setting)))
+      findings.push(
+        ...findingsOf(
+          group,
+          "stored-as-secret",
+          false,
+          `is a secret, so it is stored in ${secrets}`,
+        ),
+      );
+  }
+  return { changes: [...draft.changes.filter((each) => !replaced.has(each)), ...added], findings };
+}
+
+/** For changes that cannot be completed, such as those of a request. Its writer has said what is plain. */
+export function misplacedSecrets(
+  draft: Draft,
+  written: WrittenEnvironment,
+  rules: Rules,
+): Finding[] {
+  const { environment } = written.before;
+  if (environment.secrets === undefined) return [];
+  const placeOf = placeRuleOf(environment, rules, () => "plain");
+  const rest = `is a secret, and belongs in ${escapeText(environment.secrets)}`;
+  return groupsOf(draft, written)
+    .filter((group) => placeOf(group) === "secret")
+    .flatMap((group) => findingsOf(group, "misplaced-secret", true, rest));
+}
+
+/** Developers may read requests, so none carries a secret. */
+export function requestedSecrets(changes: readonly Change[], known: KnownApplications): Finding[] {
+  return foldMarkChanges(changes).flatMap(({ key }): Finding[] => {
+    const reader = readersOf(known.applications, key).find(
+      ({ environment, prefix }) => prefix === environment.secrets,
+    );
+    if (reader === undefined) return [];
+    const advice = whoCanSet(reader.application.name, reader.environment);
+    const text = `${escapeBytes(key)} is a secret, which a request cannot carry. ${advice}`;
+    return [{ kind: "forbidden-secret", key, blocks: true, text }];
+  });
+}

@@ -1,0 +1,125 @@
+// Presents the review of a change: prints its findings, and refuses the change if one of them blocks.
+import { counted } from "../../../base/index.ts";
+import {
+  blockersOf,
+  type ChangeReview,
+  type Finding,
+  type FindingKind,
+  isOverridable,
+  missingSchemaFindings,
+  type Proposal,
+  reviewChanges,
+  type SecretAnswers,
+} from "../../../configuration/review/index.ts";
+import { type Call, ExitError } from "../../../io/command-line/index.ts";
+import { isJson, jsonLine } from "../../printing/index.ts";
+import { Refusal } from "../exit-codes.ts";
+import { bytesJson } from "../json.ts";
+import type { ValueCall } from "../shown-values.ts";
+
+/** Of each kind. */
+const printedMax = 100;
+
+/** Reads a flag that not every reviewing command has. */
+export const isSet = ({ flags }: Call, name: string): boolean =>
+  flags.isChanged(name) && flags.bool(name);
+
+/** An exact name counts before a pattern, and a pattern answers only for names that look secret. */
+function answersOf({ flags }: Call): SecretAnswers {
+  const namesOf = (flag: string): readonly string[] =>
+    flags.isChanged(flag) ? flags.strings(flag) : [];
+  const secret = namesOf("secret");
+  const plain = namesOf("not-secret");
+  if (secret.some((name) => plain.includes(name)))
+    throw new ExitError(128, "--secret and --not-secret cannot have the same name");
+  const covers = (patterns: readonly string[], name: string): boolean =>
+    patterns.some((pattern) => pattern.endsWith("*") && name.startsWith(pattern.slice(0, -1)));
+  return (name, looksSecret) => {
+    if (secret.includes(name)) return "secret";
+    if (plain.includes(name)) return "plain";
+    if (!looksSecret) return undefined;
+    if (covers(secret, name)) return "secret";
+    return covers(plain, name) ? "plain" : undefined;
+  };
+}
+
+/** `targets` are the keys or prefixes that the command is about, whether or not they change. */
+export async function reviewOf(
+  call: ValueCall,
+  proposal: Proposal,
+  targets: readonly Uint8Array[] = [],
+): Promise<ChangeReview> {
+  const context = await call.reviewContext();
+  const options = { isRequest: isSet(call, "request"), answers: answersOf(call) };
+  const review = await reviewChanges(context, proposal, options);
+  if (!isSet(call, "validate")) return review;
+  const missing = await missingSchemaFindings(context, review, targets);
+  return { ...review, findings: [...missing, ...review.findings] };
+}
+
+export const findingsJson = (findings: readonly Finding[]): object[] =>
+  findings.map(({ kind, key, blocks, text }) => ({
+    kind,
+    ...(key && bytesJson("key", key)),
+    blocks,
+    text,
+  }));
+
+const warnings: ReadonlySet<FindingKind> = new Set([
+  "undeliverable",
+  "still-undeliverable",
+  "stored-misfit",
+  "missing",
+  "unchecked",
+  "equalized",
+  "newer-target",
+]);
+
+const hints: Partial<Record<FindingKind, string>> = {
+  secret: "to promote a key that is left out, name it in addition to --all",
+  "on-purpose": "to promote a key that is left out, name it in addition to --all",
+  inherited: "to promote a key that is left out, name it in addition to --all",
+  "target-only": "to delete a key that only the target has, name it and add --delete",
+  surplus: "to delete the settings that are not in the files, add --prune",
+};
+
+function labelOf(call: Call, finding: Finding): string {
+  if (!finding.blocks) return warnings.has(finding.kind) ? "warning: " : "";
+  return isOverridable(finding) && isSet(call, "override-check") ? "overridden: " : "problem: ";
+}
+
+export function printFindings(call: Call, findings: readonly Finding[]): void {
+  const counts = new Map<FindingKind, number>();
+  const printed = findings.filter(({ kind }) => {
+    counts.set(kind, (counts.get(kind) ?? 0) + 1);
+    return counts.get(kind)! <= printedMax || call.flags.bool("full");
+  });
+  for (const finding of printed) call.err(`${labelOf(call, finding)}${finding.text}\n`);
+  if (printed.length < findings.length)
+    call.err(`and ${findings.length - printed.length} more; --full lists them\n`);
+  for (const hint of new Set(findings.flatMap(({ kind }) => hints[kind] ?? [])))
+    call.err(`hint: ${hint}\n`);
+}
+
+function remedyOf(finding: Finding): string | undefined {
+  if (isOverridable(finding)) return "to go ahead although a check fails, add --override-check";
+  if (finding.kind === "newer-target")
+    return "to overwrite a newer key, name it in addition to --all. To keep it, promote it back first, or name only the other keys";
+  if (finding.kind !== "looks-secret") return undefined;
+  return "add --secret NAME or --not-secret NAME, with the key's name without its prefix. '*' answers for all of them";
+}
+
+/**
+ * Prints the findings, and returns true if the user overrides a failed check.
+ *
+ * @throws Refusal if a finding blocks the change.
+ */
+export function checkFindings(call: Call, { findings }: ChangeReview, verb: string): boolean {
+  printFindings(call, findings);
+  const blockers = blockersOf(findings, { overrides: isSet(call, "override-check") });
+  if (blockers.length === 0) return findings.some(isOverridable);
+  const error = `nothing was ${verb}, because of the ${blockers.length === 1 ? "problem" : counted(blockers.length, "problem")} above`;
+  if (isJson(call)) call.out(jsonLine({ findings: findingsJson(findings), error }));
+  const remedies = new Set(blockers.flatMap((each) => remedyOf(each) ?? []));
+  throw new Refusal(error, [...remedies].join("\nhint: ") || undefined);
+}
