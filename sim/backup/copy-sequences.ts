@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { readLossRecords } from "../../src/backup/archive/data-loss.ts";
 import { acknowledgeDataLoss, isLost, readDataLosses } from "../../src/backup/index.ts";
+import { listAll } from "../../src/backup/store/object-store.ts";
 import { hold } from "../judge/violation.ts";
 import { lossReported, noFalseAlarm } from "./losses.ts";
 import { restoreContext } from "./restore-checks.ts";
@@ -148,6 +149,18 @@ const revertAfterReadOnlyCopy =
   };
 
 export const copySequences: Readonly<Record<string, Sequence>> = {
+  "a stored marker has no owner, and its timeline has had a copy": async (script) => {
+    const { production, copy } = await withCopy(script);
+    await script.puts(production, 1).then(() => script.rest(production));
+    script.startWriter(copy);
+    await script.puts(production, 3, 60_000);
+    for (const cluster of [copy, production]) script.killWriters(cluster);
+    for (const name of await listAll(script.store, "data-loss/"))
+      if (!name.startsWith("data-loss/cluster-")) await script.store.remove(name);
+    const report = await oldestReport(script);
+    assert.equal(report.copies?.length, 1);
+    hold(isLost(report), lossReported, () => "the marker is taken for the copy's");
+  },
   "an old copy runs for a moment": async (script) => {
     const { production, copy } = await withCopy(script);
     await script.puts(production, 1).then(() => script.rest(production));

@@ -14,14 +14,14 @@ import { ownersOf, startedBeside, type TimelineState } from "./loss-rules.ts";
 export interface TimelineReport extends TimelineState {
   /** In hex. Undefined when it cannot be read; `unreadable` then says why. */
   readonly clusterId: string | undefined;
-  /** The members' names. Undefined when unknown, as in a timeline of release 0.2. */
+  /** The members' names. Undefined when unknown, as in a timeline without a manifest. */
   readonly members: readonly string[] | undefined;
-  /** The members' peer URLs. Releases up to 0.4 did not record them. */
+  /** The members' peer URLs. Undefined if the manifest lacks them. */
   readonly peerUrls?: readonly string[] | undefined;
   readonly memberIds?: MemberIds | undefined;
   /** The timelines that other clusters were seen to be writing at the same time. */
   readonly beside?: readonly string[] | undefined;
-  /** The revision at which it began. Releases up to 0.6 did not record it. */
+  /** The revision at which it began. Undefined if the manifest lacks it. */
   readonly startRevision?: number | undefined;
   /** True if its cluster's revision is higher than its Raft index, which only a restore can cause. */
   readonly isRestored?: boolean;
@@ -102,18 +102,13 @@ function withLosses(reports: readonly TimelineReport[], records: LossRecords): T
     const siblings = reports.filter((other) => other !== report && haveSameId(other, report));
     const copies = siblings.map(({ id }) => id).filter((id) => startedBeside(id, report, about));
     const lossOwners = own.flatMap((marker) => ownersOf(marker, about));
-    // A writer of release 0.7 does not name itself, so any that has started since may own the marker too.
-    const hasUnnamedOwner = siblings.some(
-      ({ recordsOwners, lastManifestMs = 0 }) =>
-        !recordsOwners && lastManifestMs > report.lastWriteMs,
-    );
     return {
       ...report,
       lostBy: own.at(-1)?.clusterId,
       lossOwners,
       hasOutlivedLoss:
-        copies.length > 0 &&
-        !hasUnnamedOwner &&
+        // A marker without an owner may stand for any cluster's loss.
+        lossOwners.length > 0 &&
         own.every(({ clusterId }) => clusterId === report.clusterId) &&
         lossOwners.every((id) => copies.includes(id)),
       copies,

@@ -55,11 +55,11 @@ export const isAcknowledged = (
   records: LossRecords,
 ): boolean =>
   currentFacts(lost, records)
-    // Release 0.7 acknowledges by removing the alarm, and stores no fact.
+    // A fact whose alarm is gone counts as acknowledged, even without a `waives`.
     .filter((fact) => !isReplacement(fact) && !hasAlarm(records.alarms, fact))
     .some(({ owner }) => owner === ownId || !startedBeside(owner, lost, records));
 
-/** Returns the timelines whose writers have recorded this loss. There are none if release 0.7 did. */
+/** Returns the timelines whose writers have recorded this loss. A stored marker may have none. */
 export const ownersOf = ({ clusterId, timeline }: DataLoss, records: LossRecords): string[] =>
   records.alarms
     .filter((alarm) => alarm.clusterId === clusterId && alarm.timeline === timeline)

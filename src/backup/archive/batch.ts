@@ -25,7 +25,7 @@ export interface Mark {
   readonly clusterId: string;
   readonly term: number;
   readonly revision: number;
-  /** An index that the cluster had committed. Release 0.2 did not record it. */
+  /** An index that the cluster had committed. A stored mark may lack it. */
   readonly raftIndex?: number;
   /**
    * The version of the users and roles that the backup contains at this point (see
@@ -33,8 +33,8 @@ export interface Mark {
    */
   readonly authVersion: number;
   /**
-   * In a batch, the revision up to which all user changes are recorded. Release 0.2 did not record
-   * it.
+   * In a batch, the revision up to which all user changes are recorded. A stored batch may
+   * lack it.
    */
   readonly authKnownUntil?: number;
   /** The cluster's HashKV, for this revision or an earlier one. */
@@ -80,13 +80,13 @@ export interface BatchHead extends Mark {
    */
   readonly pendingAuthVersion?: number | undefined;
   /**
-   * The periods in which the timestamps of changes are too late. Releases up to 0.4 did not record
-   * them.
+   * The periods in which the timestamps of changes are too late. If a stored batch lacks this
+   * field, `pauseIn` infers them.
    */
   readonly lags?: readonly Lag[];
   /** The cluster's last compaction, if it is new. */
   readonly compacted?: number | undefined;
-  /** Release 0.2 recorded leases and users in these two fields, without their own revision and time. */
+  /** Only read: a stored batch may have its leases and users in these two fields, without their own revision and time. */
   readonly leases?: Record<string, number>;
   readonly auth?: AuthImage;
 }

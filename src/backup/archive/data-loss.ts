@@ -4,7 +4,7 @@ import type { Archive } from "./archive.ts";
 import { byProgress, type RunEnd } from "./run-ends.ts";
 
 /**
- * A marker: some cluster with this ID lacks writes of the timeline. Every release reads it. It protects
+ * A marker: some cluster with this ID lacks writes of the timeline. It protects
  * the timeline from retention, and makes a restore ask.
  */
 export interface DataLoss {
@@ -40,7 +40,7 @@ export interface LossRecords {
 const folder = "data-loss/";
 const markerName = ({ clusterId, timeline }: DataLoss): string =>
   `${folder}cluster-${clusterId}-${timeline}`;
-/** Release 0.7 gives this name the same meaning, so its `acknowledge` ends our alarms too. */
+/** Despite its name, this object is an alarm. */
 const alarmName = ({ clusterId, timeline, owner }: Alarm): string =>
   `${folder}regained-${clusterId}-${timeline}.${owner}`;
 const factName = ({ kind, owner, timeline, end }: Fact): string =>

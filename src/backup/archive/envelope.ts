@@ -4,7 +4,7 @@
 //   plain:      "QBK2" "p"                          content     SHA-256
 //   encrypted:  "QBK2" "e"  key id (8)  salt (32)   ciphertext  GCM tag (16)
 //
-// "P" and "E" stand for compressed content. Release 0.2 wrote "QBK1", whose checksum and tag do not cover
+// "P" and "E" stand for compressed content. Format 1, "QBK1", is only read. Its checksum and tag do not cover
 // these five bytes.
 import { createCipheriv, createDecipheriv, createHash, hkdfSync } from "node:crypto";
 import type { Random } from "../../io/host/index.ts";

@@ -15,22 +15,20 @@ export interface Manifest {
   readonly mark: Mark;
   /** The names of the cluster's members. */
   readonly members: readonly string[];
-  /** The peer URLs of all members. Releases up to 0.4 did not record them. */
+  /** The peer URLs of all members. A stored manifest may lack them. */
   readonly peerUrls?: readonly string[];
   /**
    * The ids of the members and of the removed members, in hex. They show which side of a forced start wrote the
-   * timeline. Only a writer inside a member records them, and releases up to 0.6 did not.
+   * timeline. Only a writer inside a member records them.
    */
   readonly memberIds?: MemberIds | undefined;
   /** The timelines of other clusters that a writer saw growing while it wrote this one. */
   readonly beside?: readonly string[] | undefined;
-  /** True if the writer stores an alarm for each of its losses. Releases up to 0.7 stored only a marker. */
+  /** True if the writer stores an alarm for each of its losses. Otherwise it stored only a marker. */
   readonly recordsOwners?: boolean;
   /** The timelines that began next to a run of this one, which retention may have removed. Use `knownCopiesIn`. */
   readonly knownCopies?: readonly string[] | undefined;
-  /** The lost timelines. Only release 0.7 reads this, which might otherwise take them for copies by their dates. */
-  readonly earlier?: readonly string[] | undefined;
-  /** The revision at which the timeline began, which retention may have removed. Releases up to 0.6 did not record it. */
+  /** The revision at which the timeline began, which retention may have removed. A stored manifest may lack it. */
   readonly startRevision?: number | undefined;
   /** A member's name, or a command and its host. */
   readonly writer: string;
@@ -48,7 +46,7 @@ export interface Manifest {
 }
 
 /**
- * Reads the manifest of the run that wrote last. Returns undefined for a timeline from release 0.2.
+ * Reads the manifest of the run that wrote last. Returns undefined if the timeline has none.
  * @throws DamagedObjectError, KeyError
  */
 export async function readManifest(
@@ -77,7 +75,7 @@ export async function readManifestOfRun(archive: Archive, run: Run): Promise<Man
 }
 
 /**
- * A writer of release 0.7 that left a shared timeline listed it as a copy's, also if it was the copy itself.
+ * A stored manifest may list a shared timeline that its writer left as a copy's, also if that writer was the copy.
  * That claim holds only once the new timeline has a write, because until then both clusters match it.
  */
 export function knownCopiesIn(

@@ -110,7 +110,7 @@ async function chooseBeginning(
   const choice = chooseTimeline(seen);
   await reportLosses(context, choice, comparisons);
   await recordLosses(context, choice, seen.records);
-  const losses = { recordsOwners: true, knownCopies: choice.knownCopies, earlier: choice.lost };
+  const losses = { recordsOwners: true, knownCopies: choice.knownCopies };
   const own = { ...members, ...losses, memberIds, writer, intervalMs, keepsHead: true };
   const run = { id: randomId(host.random), timeline: choice.id, parent: noParent, sequence: 0 };
   const unlinked = {

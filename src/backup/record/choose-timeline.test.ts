@@ -105,7 +105,7 @@ test("a cluster that has the lost writes removes the marker, but not another's a
   assert.deepEqual(removed, { markers: [marker], alarms: [], facts: [] });
 });
 
-test("the markers, acknowledgements and copies of release 0.7 keep their meaning", () => {
+test("the markers, acknowledgements and copies of a writer without owners keep their meaning", () => {
   const old = { ...own, recordsOwners: undefined };
   assert.deepEqual(choose([old, compacted], { markers: [marker] }).lost, ["other"]);
   assert.deepEqual(choose([other, old]).lost, ["other"]);

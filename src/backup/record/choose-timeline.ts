@@ -5,7 +5,7 @@
 // These rules are frozen: docs/internals/backup.md says when they may change. After a change, run
 // `npm run sim -- --backup`, which checks the rule with arbitrary clocks (sim/backup/losses.ts).
 import { assert } from "../../base/index.ts";
-import type { Alarm, Fact, LossRecords } from "../archive/data-loss.ts";
+import type { Fact, LossRecords } from "../archive/data-loss.ts";
 import { byProgress, endOf } from "../archive/run-ends.ts";
 import {
   currentFacts,
@@ -15,7 +15,7 @@ import {
   startedBeside,
   type TimelineState,
 } from "../loss-rules.ts";
-import { comparedTimelinesMax, isReadable, type Verdict } from "./comparison.ts";
+import { isReadable, type Verdict } from "./comparison.ts";
 
 export interface ComparedTimeline extends TimelineState {
   /** How the cluster's data compares with the timeline's end. */
@@ -94,7 +94,7 @@ export function chooseTimeline(seen: Observation): Choice {
     id: own.id,
     lost,
     knownCopies: seen.ids.filter((id) => startedBeside(id, own, records) && !lost.includes(id)),
-    added: { markers, facts, alarms: [...alarms, ...alarmsOfOldWriters(own, regained, seen)] },
+    added: { markers, facts, alarms },
     removed: {
       // The lost volume may be back. If this cluster is only a copy, the alarm's owner restores the marker.
       markers: records.markers.filter(({ timeline }) => regained.includes(timeline)),
@@ -193,7 +193,7 @@ function isLeftToAbandonedOwners(id: string, own: TimelineState, seen: Observati
 }
 
 /**
- * Releases up to 0.7 left no trace of a gap or an acknowledgement. If one of them wrote last, its markers
+ * A writer without `recordsOwners` left no trace of a gap or an acknowledgement. If one wrote last, its markers
  * stand for the timelines before its own. This is the only use of the order of `compared`, which comes from
  * timestamps. It is needed once, because the result is stored as a fact.
  */
@@ -237,19 +237,3 @@ const replaces = (fact: Fact, old: Fact): boolean =>
   fact.owner === old.owner &&
   fact.timeline === old.timeline &&
   byProgress(fact.end, old.end) > 0;
-
-/** A writer of release 0.7 has no alarm of its own, so it gets one before its marker is removed. */
-function alarmsOfOldWriters(
-  own: TimelineState,
-  regained: readonly string[],
-  seen: Observation,
-): Alarm[] {
-  const owners = seen.ids
-    .filter((id) => id !== own.id)
-    .filter((id) => seen.compared.find((one) => one.id === id)?.recordsOwners !== true)
-    .slice(0, comparedTimelinesMax);
-  return seen.records.markers
-    .filter(({ timeline }) => regained.includes(timeline))
-    .flatMap((marker) => owners.map((owner) => ({ ...marker, owner })))
-    .filter(({ owner, timeline }) => owner !== timeline);
-}

@@ -58,18 +58,14 @@ export class LossCounter {
   /** Lists the storage only if a record names this timeline, because only then can it have a new copy. */
   async #readOwnState(records: LossRecords, marked: readonly string[]): Promise<TimelineState> {
     const { archive } = this.#context;
-    const { run, existingIds } = this.#beginning;
-    const id = run.timeline;
+    const id = this.#beginning.run.timeline;
     const known = { id, knownCopies: this.knownCopies, recordsOwners: true };
     const isLacked = marked.includes(id) || records.facts.some(({ timeline }) => timeline === id);
     if (!isLacked) return known;
     const own = { ...known, ends: runEndsOf(await listHeads(archive, id)) };
-    // A copy that runs release 0.7 stores no fact, but this writer sees its marker and its timeline appear.
-    const hasAppeared = (other: string): boolean =>
-      marked.includes(id) && !existingIds.includes(other);
     const copies = (await archive.store.call("folders"))
       .filter((other) => other !== id && timelineStartMs(other) !== undefined)
-      .filter((other) => startedBeside(other, own, records) || hasAppeared(other));
+      .filter((other) => startedBeside(other, own, records));
     return { ...own, knownCopies: copies.toSorted().slice(-knownCopiesMax) };
   }
 }

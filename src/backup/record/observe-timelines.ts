@@ -279,7 +279,7 @@ function isInPredecessor(
   const { recordsOwners, peerUrls = [] } = predecessor.manifest ?? {};
   if (recordsOwners && peerUrls.some((url) => manifest?.peerUrls?.includes(url)))
     return isReplaced(stateOf(timeline), records);
-  // A restore leaves no fact at another address, or with a release up to 0.7.
+  // A restore leaves no fact at another address, or if the writer recorded no owners.
   const { id, objects } = predecessor.timeline;
   return (
     objects[0]!.revision >= timeline.newest.revision && manifest?.beside?.includes(id) !== true

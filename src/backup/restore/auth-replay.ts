@@ -79,7 +79,7 @@ export class AuthReplay {
   read(head: BatchHead): void {
     for (const change of head.authChanges ?? []) this.#add(change, false);
     if (head.auth !== undefined) {
-      // Release 0.2 recorded only the batch in which it noticed a change.
+      // Such a batch shows only that a change was noticed within it.
       const { revision, timeMs, auth: image } = head;
       this.#add({ after: this.#lastRevision, revision, timeMs, image }, true);
     }

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { type Batch, batchesOf, BatchWriter } from "../archive/batch.ts";
 import { lagAt } from "./lags.ts";
 
-/** A batch of release 0.4, with one change. */
+/** A batch without `lags`, with one change. */
 function oldBatch(change: { bytes: number; timeMs: number }, closedMs: number): Batch {
   const writer = new BatchWriter();
   writer.add(new Uint8Array(change.bytes), change.timeMs);

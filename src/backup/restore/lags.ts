@@ -24,7 +24,7 @@ export function lagAt(batches: readonly Batch[], timeMs: number): Lag | undefine
 export const isIdle = ({ from, last }: Lag): boolean => last === from.revision;
 
 /**
- * Infers a lag in a backup from release 0.4 or earlier, which recorded none. The only sign is a
+ * Infers a lag in a batch without the field `lags`. The only sign is a
  * full batch, which pauses the watch, that was closed long after its last change and was
  * immediately followed by more changes.
  */
