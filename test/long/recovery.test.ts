@@ -133,7 +133,7 @@ mv restored/* .; start 1 2 3
 ends restore
 
 retry quorate backup verify --live
-lose 1 2 3; start 1 2 3; : > written; write empty
+lose 1 2 3; start 1 2 3; : > written
 hasLost() { quorate doctor > doctor.log 2>&1; grep 'has lost data' doctor.log; }
 retry hasLost
 for timeline in $(grep -o 'acknowledge [0-9][0-9A-Za-z-]*' doctor.log | cut -d' ' -f2); do
