@@ -103,6 +103,19 @@ async function skipsBusyKeys(etcd: Etcd): Promise<void> {
   assert.ok(report.done.length > 100, "the busy keys do not stop the others");
 }
 
+async function acceptsTheSameChange(etcd: Etcd): Promise<void> {
+  const source = keysOf("a/twice/", 200).map((key) => ({ key, value: Buffer.from("1") }));
+  const plan = await planState(etcd, source);
+  await etcd.put("a/twice/00100", "theirs");
+  const refused = await applyPlan(etcd, plan, { acceptsWanted: true });
+  assert.deepEqual([refused.done.length, refused.conflicts.length], [0, 1]);
+  await etcd.put("a/twice/00100", "1");
+  const jobs = [1, 2, 3].map(() => applyPlan(etcd, plan, { acceptsWanted: true }));
+  const reports = await Promise.all(jobs);
+  assert.ok(reports.every(({ isComplete }) => isComplete));
+  assert.equal(reports.flatMap(({ revisions }) => revisions).length, 1);
+}
+
 test("a change that is split keeps each key with its type mark", () => {
   const wanted = { value: Buffer.alloc(0), lease: 0n };
   const keys = keysOf("a/", 6001);
@@ -129,6 +142,7 @@ for (const kind of bothKinds)
     await t.test("so is one that is not written", () => checksKeysThatItDoesNotWrite(etcd));
     await t.test("the largest change that is said to fit does", () => acceptsWhatIsSaidToFit(etcd));
     await t.test("a plan that skips busy keys ends", () => skipsBusyKeys(etcd));
+    await t.test("several jobs may make the same change", () => acceptsTheSameChange(etcd));
     await t.test("one forbidden key refuses all", async () => {
       const keys = [...keysOf("a/denied/", 200), Buffer.from("b/1")];
       await assert.rejects(commit(etcd, { writes: writesOf(keys, "1", 0) }), /permission denied/);

@@ -217,8 +217,8 @@ test("a flag without its value does not swallow --dry-run", async (etcd) => {
   ])
     assert.match(await refusalOf(etcd, ...argv), /is followed by the flag --dry-run/);
   assert.equal((await etcd.put("dry/a", "")).revision, revision + 2);
-  await outputOf(etcd, "import", file, "--prefix=--dry-run");
-  assert.equal((await etcd.get("--dry-rundry/b"))?.text, "1");
+  await outputOf(etcd, "import", file, "--prefix=--dry-run/");
+  assert.equal((await etcd.get("--dry-run/dry/b"))?.text, "1");
 });
 
 test("an exclusion that misses its key changes nothing", async (etcd) => {

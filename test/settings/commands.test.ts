@@ -28,7 +28,7 @@ test("a second import deletes nothing, and says what is left over", async (conte
     const text = "it's[0]=new\ndb.host=new\npages[503]=new";
     assert.match(await importing(text, "--prefix=-a/", "--dry-run"), /left over.*real import/);
     const commands = (await importing(text, "--prefix=-a/")).match(/(?<=^ {4}).*/gm)!;
-    assert.equal((await keysIn("-a/")).length, stored.length + 2);
+    assert.equal((await keysIn("-a/")).length, stored.length + 1);
     await space.run(`unset ETCDCTL_ENDPOINTS\n${commands.join("\n")}`);
     assert.deepEqual(await keysIn("-a/"), [
       "db.host",
@@ -63,7 +63,7 @@ test("a second import deletes nothing, and says what is left over", async (conte
     const user = "--user=ann:pw";
     assert.match(await importing("app/a[0]=1\napp/a[1]=1", "--prefix=d/", user), /could not look/);
     assert.doesNotMatch(await importing("app/b=1", "--prefix=d/", user), /could not look/);
-    assert.match(await importing("d/app/a[0]=2", user), /etcdctl del 'd\/app\/a\[1\]'/);
+    assert.match(await importing("d/app/a[0]=2", user), /deleted 1 surplus .*"d\/app\/a\[1\]"/);
   });
 });
 
@@ -104,4 +104,37 @@ test("render refuses a $ and PATH by default, and points to raw for TOML", async
   assert.equal(space.read(".env"), "PASSWORD=pa$word\nPATH=/x\n");
   assert.match(await refusalOf(where, ...render, "--format=json"), /format env/);
   assert.match(await refusalOf(where, "render", "c/", "-o", space.path("a.toml")), /TOML.*raw/);
+});
+
+test("a shorter list loses its last items in the same revision, and an old TOML key is named", async () => {
+  await using server = await ServerProcess.start({ kind: backingKind });
+  await using space = new Workspace(server.endpoint);
+  const where = { endpoints: [server.endpoint] };
+  await using etcd = connect({ ...where, timeoutMs: waitMsMax });
+  const importing = async (name: string, text: string, ...flags: string[]): Promise<string> => {
+    space.write(name, text);
+    const { status, err } = await quorate(
+      where,
+      "import",
+      space.path(name),
+      "--prefix=g/",
+      ...flags,
+    );
+    assert.equal(status, 0, err);
+    return err;
+  };
+  const state = async (): Promise<string> =>
+    (await etcd.list({ prefix: "g/" }).all()).map(({ key, text }) => `${key}=${text}`).join(" ");
+  await importing("a.yaml", '"n[0]": a\n"n[1]": b\n"n[2]": "3"');
+  const whole = await state();
+  assert.match(whole, /~string/);
+  await importing("a.properties", "n[0]=a", "--as-written");
+  assert.match(await importing("a.properties", "n[0]=x", "--dry-run"), /2 would be deleted/);
+  assert.equal(await state(), whole);
+  assert.match(await importing("a.properties", "n[0]=x"), /1 key put, 2 deleted\n$/);
+  assert.equal(await state(), "g/n[0]=x");
+  await quorate(where, "undo", (await etcd.get("g/n[0]"))!.modRevision);
+  assert.equal(await state(), whole);
+  await importing("a.toml", "db.port = 1", "--format=env");
+  assert.match(await importing("a.toml", "db.port = 2"), /left over[^]*etcdctl del g\/db.port/);
 });

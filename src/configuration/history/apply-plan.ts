@@ -11,6 +11,8 @@ import {
 } from "./batches.ts";
 import { tryCommit, writeOf } from "./guarded-write.ts";
 import { checkLimits } from "./limits.ts";
+import { currentOf, isSameState } from "./plan-builder.ts";
+import { withPairs } from "./ranges.ts";
 import { tooLargeError } from "./refusals.ts";
 
 export interface ApplyOptions {
@@ -20,6 +22,8 @@ export interface ApplyOptions {
    * all or nothing, and `skip` for a larger one.
    */
   readonly onConflict?: "stop" | "skip" | "overwrite" | undefined;
+  /** A changed key is no conflict if it now has the wanted state, as when two jobs import one file. */
+  readonly acceptsWanted?: boolean | undefined;
   /** Stops the work between two transactions. */
   readonly signal?: AbortSignal | undefined;
   /** Called after each transaction with the changes that it made. */
@@ -88,10 +92,12 @@ export async function applyPlan(
         revisions.push(outcome);
         options.onProgress?.(batch);
       } else {
-        conflicts.push(...outcome);
+        const isSettled = options.acceptsWanted === true && (await haveWantedState(etcd, outcome));
+        (isSettled ? done : conflicts).push(...outcome);
         const changed = new Set(outcome);
         const rest = batch.filter((change) => !changed.has(change));
         queue.splice(0, 1, ...(rest.length > 0 ? [rest] : []));
+        if (isSettled) continue;
         if (onConflict === "stop") break;
         // Among thousands of busy keys, another one changes during every attempt.
         if (++conflictCount >= wholeAttemptsMax && rest.length > flatOperationsMax) split();
@@ -102,6 +108,12 @@ export async function applyPlan(
   }
   const isComplete = done.length === plan.changes.length;
   return { isComplete, done, conflicts, uncertain, remaining: queue.flat(), revisions, error };
+}
+
+async function haveWantedState(etcd: Etcd, changes: readonly Change[]): Promise<boolean> {
+  for await (const [{ wanted }, pair] of withPairs(etcd, changes, {}))
+    if (!isSameState(currentOf(pair), wanted)) return false;
+  return true;
 }
 
 /** Writes one batch in a transaction. Returns its revision, or the changes whose guards failed. */

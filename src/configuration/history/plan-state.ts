@@ -76,7 +76,7 @@ export async function planState(
 
 /**
  * Like `planState`, but a user who may write the keys and not read them gets a plan that puts them
- * all. Apply it with `onConflict: "overwrite"`.
+ * all. Its revision is 0. Apply it with `onConflict: "overwrite"`.
  */
 export async function planWrites(
   etcd: Etcd,

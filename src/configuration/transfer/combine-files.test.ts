@@ -1,14 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { combineFiles } from "./combine-files.ts";
+import { combineFiles, type CombineOptions } from "./combine-files.ts";
 import { parseImport } from "./import.ts";
 import { noteText } from "./notes.ts";
 
 function combined(
   files: Record<string, string>,
   profiles: readonly string[] = [],
+  more: CombineOptions = {},
 ): { keys: Record<string, string>; notes: string } {
-  const options = { prefix: Buffer.from("p/"), profiles };
+  const options = { prefix: Buffer.from("p/"), profiles, ...more };
   const parsed = Object.entries(files).map(([name, text]) =>
     parseImport(Buffer.from(text), { ...options, name }),
   );
@@ -44,24 +45,47 @@ test("records are written exactly as they are", () => {
   assert.equal(notes, "");
 });
 
-test("files in an order that their program would not use are reported", () => {
+test("files are read in the order of their program, unless they are taken as written", () => {
   for (const [low, high] of [
     ["application.yml", "application-prod.yml"],
     ["application.yml", "application.properties"],
     ["config/.env", "config/.env.production"],
     [".env.production", ".env.production.local"],
+    ["application.yml", "application-common.yml"],
+    ["values.yml", "values-prod.yml"],
+    ["values-base.yml", "values.yml"],
     [".env.example", ".env"],
     [".env.example", ".env.development"],
   ] as const) {
-    const textOf = (name: string): string => (name.endsWith(".yml") ? "A: 1" : "A=1");
-    const notesOf = (...names: string[]): string =>
-      combined(Object.fromEntries(names.map((name) => [name, textOf(name)]))).notes;
-    assert.equal(notesOf(low, high), "");
-    assert.ok(notesOf(high, low).startsWith(`${low} overrides ${high}, because`), high);
+    const textOf = (name: string): string => `A${name.endsWith(".yml") ? ": " : "="}${name}`;
+    const filesOf = (...names: string[]) =>
+      Object.fromEntries(names.map((name) => [name, textOf(name)]));
+    assert.deepEqual(combined(filesOf(low, high)), { keys: { "p/A": high }, notes: "" });
+    const sorted = combined(filesOf(high, low));
+    assert.deepEqual(sorted.keys, { "p/A": high });
+    assert.ok(sorted.notes.endsWith(`: ${low}, ${high}`), high);
+    assert.deepEqual(combined(filesOf(high, low), [], { asWritten: true }).keys, { "p/A": low });
   }
-  const files = { "application-eu.yml": "a: 1", "application-prod.yml": "a: 2" };
-  assert.equal(combined(files, ["eu", "prod"]).notes, "");
-  assert.match(combined(files, ["prod", "eu"]).notes, /prod.yml overrides application-eu.yml/);
+  const files = {
+    "application-eu.yml": "a: eu",
+    "application-prod.yml": "a: prod",
+    "application.yml": "a: base",
+  };
+  assert.deepEqual(combined(files, ["eu", "prod"]).keys, { "p/a": "prod" });
+  assert.deepEqual(combined(files, ["prod", "eu"]).keys, { "p/a": "eu" });
+  assert.deepEqual(combined({ "z.yml": "a: z", "b.yml": "a: b" }), {
+    keys: { "p/a": "b" },
+    notes: "",
+  });
+});
+
+test("a prefix that would run into the names is refused", () => {
+  const withPrefix = (text: string, prefix: string, asWritten = false): string[] =>
+    Object.keys(combined({ "a.yml": text }, [], { prefix: Buffer.from(prefix), asWritten }).keys);
+  assert.throws(() => withPrefix("db: {pool: 1}", "live"), /"livedb\/pool".* "live\/"$/);
+  assert.deepEqual(withPrefix("pool: 1", "live", true), ["livepool"]);
+  assert.deepEqual(withPrefix("/db/pool: 1", "/live"), ["/live/db/pool"]);
+  assert.deepEqual(withPrefix("POOL: 1", "LIVE_"), ["LIVE_POOL"]);
 });
 
 test("the name of a file counts as a profile", () => {
@@ -72,9 +96,9 @@ test("the name of a file counts as a profile", () => {
   assert.deepEqual(combined(files, ["prod"]).keys, { "p/a": "3" });
   assert.doesNotMatch(combined(files, ["prod"]).notes, /prod/);
   assert.throws(() => combined(files, ["prd"]), /Choose from "test", "prod"/);
-  assert.match(combined(files, ["test"]).notes, /prod.yml is imported, although --profile/);
+  assert.throws(() => combined(files, ["test"]), /not name the profile of application-prod.yml/);
   const both = { "application-dev.yml": "a: 1", "application-prod.yml": "a: 2" };
-  assert.match(combined(both).notes, /profiles "dev", "prod" are merged/);
+  assert.throws(() => combined(both), /several profiles: "dev", "prod"/);
 });
 
 test("default is not offered in place of another profile if it has a document of its own", () => {
@@ -127,10 +151,12 @@ test("an empty file introduces its profile", () => {
   assert.equal(combined(files, ["staging"]).notes, "");
 });
 
-test("the .env files of several modes are reported", () => {
+test("the .env files of several modes are refused", () => {
   const files = { ".env.production": "A=1", ".env.production.local": "B=1" };
   assert.equal(combined(files).notes, "");
-  assert.match(combined({ ...files, ".env.test": "C=1" }).notes, /"production", "test" are merged/);
+  const all = { ...files, ".env.test": "C=1" };
+  assert.throws(() => combined(all), /several modes: "production", "test"/);
+  assert.equal(Object.keys(combined(all, [], { asWritten: true }).keys).length, 3);
 });
 
 test("a name that doubles the prefix's separator is reported", () => {

@@ -1,10 +1,11 @@
 // Combines the files of one import into the keys to write, by the rules that render has for prefixes.
-import { emptyBytes, equalBytes } from "../../base/index.ts";
+import { emptyBytes, equalBytes, escapeForTerminal, OperationError } from "../../base/index.ts";
 import type { WantedKey } from "../history/index.ts";
 import {
   combineLayers,
   type Entry,
   isPlaceholder,
+  lacksSeparator,
   pathOf,
   propertyOf,
   quotedKey,
@@ -13,7 +14,7 @@ import {
   variableNameOf,
 } from "../../settings/index.ts";
 import { textOf } from "../../values/index.ts";
-import { checkProfiles, fileNameNotes } from "./file-names.ts";
+import { byPrecedence, checkOneMode, checkProfiles, fileNameNotes } from "./file-names.ts";
 import type { Imported, ImportFormat, ImportOptions } from "./import.ts";
 import { listNote, type Note, type NoteKind } from "./notes.ts";
 import { omissionNotes, type OmittedKey, unwritten } from "./omitted-keys.ts";
@@ -54,10 +55,45 @@ const settingsFormats = new Set<ImportFormat>(["nested", "properties", "toml", "
 /** Render refuses a prefix with more keys, and combining a million would take gigabytes. */
 const settingsMax = 100_000;
 
-/** @throws OperationError for a profile that none of the files knows. */
-export function combineFiles(files: readonly Imported[], options: CombineOptions): CombinedFiles {
-  const { profiles = [] } = options;
+/** The prefix `dev` and the name `port` would make `devport`. */
+function checkPrefix(
+  files: readonly Imported[],
+  { prefix = emptyBytes, separator = "/" }: CombineOptions,
+): void {
+  const start = textOf(prefix) ?? "";
+  if (!lacksSeparator(start) || start.endsWith(separator)) return;
+  const joined = files
+    .flatMap(({ keys }) => keys)
+    .find(({ key }) => /^[\p{L}\p{N}]/u.test(textOf(key.subarray(prefix.length)) ?? ""));
+  if (joined !== undefined)
+    throw new OperationError(
+      `the prefix would run into the names, as in ${quotedKey(joined)}. ` +
+        `End it with a separator: "${escapeForTerminal(start + separator)}"`,
+    );
+}
+
+/** Orders the settings files among themselves. Records keep their places. */
+function arranged(files: readonly Imported[], options: CombineOptions): readonly Imported[] {
+  const { profiles = [], asWritten = false } = options;
   checkProfiles(files, profiles);
+  if (asWritten) return files;
+  checkPrefix(files, options);
+  checkOneMode(files.filter(hasSettings), profiles);
+  const sorted = byPrecedence(files.filter(hasSettings), profiles);
+  return files.map((file) => (hasSettings(file) ? sorted.shift()! : file));
+}
+
+function orderNotes(given: readonly Imported[], files: readonly Imported[]): Note[] {
+  if (files.every((file, at) => file === given[at])) return [];
+  const names = files.map(({ name }) => escapeForTerminal(name)).join(", ");
+  const text = `the files are read in this order, and a later one overrides an earlier one: ${names}`;
+  return [{ kind: "reading", text }];
+}
+
+/** @throws OperationError for an unknown profile, the files of several environments, or a prefix without a separator. */
+export function combineFiles(given: readonly Imported[], options: CombineOptions): CombinedFiles {
+  const { profiles = [] } = options;
+  const files = arranged(given, options);
   const { keys, settings, dropped, notes } = combinationOf(files, options);
   const byFile = files
     .filter(hasSettings)
@@ -73,6 +109,7 @@ export function combineFiles(files: readonly Imported[], options: CombineOptions
     omitted,
     stillSet: unwritten([...spellings, ...ofLast], keys),
     notes: [
+      ...orderNotes(given, files),
       ...omissionNotes(omitted, options),
       ...fileNameNotes(namedFiles, profiles),
       ...notes,
@@ -204,9 +241,9 @@ function collisionNotes(settings: readonly FileEntry[]): Note[] {
   ];
 }
 
-/** Properties on standard input and TOML without tables are also read as .env, but are not variables. */
+/** Properties on standard input are also read as .env, but are not variables. */
 function isVariable({ path, file }: FileEntry): boolean {
-  if (path.length > 1 || /\.toml$/i.test(file.name)) return false;
+  if (path.length > 1) return false;
   return /\.env\b/i.test(file.name) || !path[0]!.includes(".");
 }
 

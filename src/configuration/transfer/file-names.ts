@@ -1,5 +1,4 @@
-// What the names of settings files say about their profiles and their order. An import takes the files
-// and the order of its command line, and warns if the program would read them differently.
+// What the names of settings files say about their profiles and their order.
 import { escapeForTerminal } from "../../base/index.ts";
 import { OperationError } from "../../connection/index.ts";
 import { quoted } from "./import-file.ts";
@@ -48,34 +47,16 @@ export function checkProfiles(files: readonly Imported[], chosen: readonly strin
   );
 }
 
+/** An empty file overrides nothing, but its name can still introduce a profile. */
+const isFilled = ({ keys }: Imported): boolean => keys.length > 0;
+
 export function fileNameNotes(files: readonly Imported[], chosen: readonly string[]): Note[] {
-  // An empty file overrides nothing, but its name can still introduce a profile.
-  const filled = files.filter(({ keys }) => keys.length > 0);
+  const unknown = files.length === 0 ? [] : unknownProfiles(files, chosen);
   const texts = [
-    ...profileFileNotes(files, chosen),
-    ...defaultFileNotes(filled),
-    ...modeNotes(filled),
-    ...orderNotes(filled, chosen),
+    ...unknown.map((name) => `no document uses the profile ${quoted(name)}`),
+    ...defaultFileNotes(files.filter(isFilled)),
   ];
   return texts.map((text) => ({ kind: "override", text }));
-}
-
-function profileFileNotes(files: readonly Imported[], chosen: readonly string[]): string[] {
-  if (files.length === 0) return [];
-  const named = files.map(fileNameOf).filter(({ profile }) => profile !== undefined);
-  if (chosen.length === 0) {
-    const profiles = [...new Set(named.map(({ profile }) => quoted(profile!)))];
-    if (profiles.length < 2) return [];
-    return [`the files of the profiles ${profiles.join(", ")} are merged, as if all were active`];
-  }
-  const notes = unknownProfiles(files, chosen).map(
-    (name) => `no document uses the profile ${quoted(name)}`,
-  );
-  for (const { label, profile } of named) {
-    if (!chosen.includes(profile!))
-      notes.push(`${label} is imported, although --profile does not name ${quoted(profile!)}`);
-  }
-  return notes;
 }
 
 /** Spring skips `application-default.yml` once another profile is active. */
@@ -85,15 +66,38 @@ const defaultFileNotes = (files: readonly Imported[]): string[] =>
     return profile === "default" ? exclusionNote(label, file.keys) : [];
   });
 
-/** The pattern `.env*` matches the files of all modes, but a program reads those of only one. */
-function modeNotes(files: readonly Imported[]): string[] {
-  const mode = /(?<=^\.env\.)(?:dev|development|test|staging|prod|production)\b/;
-  const modes = new Set(files.flatMap((file) => mode.exec(fileNameOf(file).stem)?.[0] ?? []));
-  if (modes.size < 2) return [];
-  return [`the .env files for ${[...modes].map(quoted).join(", ")} are merged into one prefix`];
+const mergeAdvice = "To merge them in the order of the command line, pass --as-written";
+const envMode = /(?<=^\.env\.)(?:dev|development|test|staging|prod|production)\b/;
+
+/** Patterns such as `.env*` and `application*.yml` match the files of all environments, but a program reads those of one. */
+export function checkOneMode(files: readonly Imported[], chosen: readonly string[]): void {
+  const names = files.filter(isFilled).map(fileNameOf);
+  const modes = [...new Set(names.flatMap(({ stem }) => envMode.exec(stem)?.[0] ?? []))];
+  if (modes.length > 1)
+    throw new OperationError(
+      `these .env files are for several modes: ${modes.map(quoted).join(", ")}. Name the files of one. ${mergeAdvice}`,
+    );
+  const profiles = [...new Set(names.flatMap(({ profile }) => profile ?? []))];
+  if (chosen.length === 0 && profiles.length > 1)
+    throw new OperationError(
+      `these files are for several profiles: ${profiles.map(quoted).join(", ")}. ` +
+        "Name the files of one, or list all active ones in their order with --profile",
+    );
+  const inactive = names.filter(
+    ({ profile }) => profile !== undefined && !chosen.includes(profile),
+  );
+  if (chosen.length > 0 && inactive.length > 0)
+    throw new OperationError(
+      `--profile does not name the profile of ${inactive.map(({ label }) => label).join(", ")}. ` +
+        "Leave out the files of other profiles, or add those profiles",
+    );
 }
 
-const templateEnding = /\.(?:example|sample|template|dist|defaults)$/;
+const templateEnding = /[.-](?:example|sample|template|dist|defaults?|base|common|shared)$/;
+
+/** `.env.example` and `values-base.yaml` rank below the file without that ending. A Spring profile never does. */
+const baseOf = ({ stem, profile }: FileName): string =>
+  profile === undefined ? stem.replace(templateEnding, "") : stem;
 
 /** Says whether a program lets the file `high` override the file `low`. */
 function takesPrecedence(high: FileName, low: FileName, chosen: readonly string[]): boolean {
@@ -101,9 +105,8 @@ function takesPrecedence(high: FileName, low: FileName, chosen: readonly string[
   // Spring prefers properties to YAML.
   if (high.stem === low.stem)
     return high.extension === "properties" && /^ya?ml$/.test(low.extension);
-  // `.env.example` ranks below `.env`, and below everything that extends it.
-  if (templateEnding.test(high.stem)) return false;
-  const base = low.stem.replace(templateEnding, "");
+  if (baseOf(high) !== high.stem) return false;
+  const base = baseOf(low);
   if (high.stem === base) return true;
   const lowRank = chosen.indexOf(low.profile ?? "");
   const highRank = chosen.indexOf(high.profile ?? "");
@@ -112,15 +115,17 @@ function takesPrecedence(high: FileName, low: FileName, chosen: readonly string[
   return [`${base}-`, `${base}.`].some((start) => high.stem.startsWith(start));
 }
 
-/** A shell sorts `application*.yml` so that the base file comes last. */
-function orderNotes(files: readonly Imported[], chosen: readonly string[]): string[] {
-  const names = files.map(fileNameOf);
-  return names.flatMap((later, index) => {
-    const earlier = names.slice(0, index).find((each) => takesPrecedence(each, later, chosen));
-    if (earlier === undefined) return [];
-    return (
-      `${later.label} overrides ${earlier.label}, because it comes later on the command line. ` +
-      "Programs usually read these files in the opposite order. If yours does, swap them"
-    );
+/**
+ * Moves each file behind those that it overrides, because a shell sorts `application*.yml` so that the base
+ * file comes last. Where the names say nothing, the order stays.
+ */
+export function byPrecedence(files: readonly Imported[], chosen: readonly string[]): Imported[] {
+  const names = new Map(files.map((file) => [file, fileNameOf(file)]));
+  const waiting = [...files];
+  const mustWait = (file: Imported): boolean =>
+    waiting.some((other) => takesPrecedence(names.get(file)!, names.get(other)!, chosen));
+  return files.flatMap(() => {
+    const next = waiting.findIndex((file) => !mustWait(file));
+    return waiting.splice(Math.max(next, 0), 1);
   });
 }

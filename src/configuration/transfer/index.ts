@@ -13,5 +13,5 @@ export {
 export { isWarning, type Note, noteText, warningsLast } from "./notes.ts";
 export type { OmittedKey } from "./omitted-keys.ts";
 export { checkFileSize } from "./size-limits.ts";
-export { overwriteNotes, storedKeyNotes } from "./stored-keys.ts";
+export { compareWithStored, overwriteNotes } from "./stored-keys.ts";
 export { yamlVersions } from "./scalars.ts";

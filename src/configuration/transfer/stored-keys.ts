@@ -1,15 +1,17 @@
-// Compares an import with the keys that are already stored. An import never deletes a key, so the items
-// of an older, longer list stay, and a program would get them together with the new ones.
+// Compares an import with the keys that are already stored. It deletes only the surplus items of a list that
+// has become shorter. Other keys that a program would get together with the new ones are reported.
 import { counted, emptyBytes, equalBytes, latin1FromBytes } from "../../base/index.ts";
 import { type Etcd, isPermissionDenied } from "../../client/index.ts";
-import type { Plan, Report } from "../history/index.ts";
+import { foldMarkChanges, type Plan, type Report, type WantedKey } from "../history/index.ts";
 import {
   combineLayers,
   conditionKindOf,
   type Entry,
+  isMark,
   pathOf,
   propertyOf,
   quotedKeys,
+  surplusItems,
   type Tree,
   treeOf,
 } from "../../settings/index.ts";
@@ -21,6 +23,7 @@ import { keyNames } from "./omitted-keys.ts";
 interface StoredOptions extends CombineOptions {
   /** The import keeps the keys that exist. */
   readonly ifAbsent?: boolean | undefined;
+  readonly revision?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -32,38 +35,58 @@ interface KeyEntry extends Entry {
 const storedKeysMax = 100_000;
 const obsoleteKeysMax = 100;
 
+interface StoredComparison {
+  /** To be planned together with the imported keys. */
+  readonly deletions: readonly WantedKey[];
+  readonly notes: readonly Note[];
+}
+
 /** Call this before the import writes. */
-export async function storedKeyNotes(
+export async function compareWithStored(
   etcd: Etcd,
   combined: CombinedFiles,
   options: StoredOptions,
-): Promise<Note[]> {
-  const { settings } = combined;
-  if (settings.length === 0 || options.asWritten === true) return [];
+): Promise<StoredComparison> {
+  const { keys, settings } = combined;
+  if (settings.length === 0 || options.asWritten === true) return { deletions: [], notes: [] };
   const stored = await readStored(etcd, settings, options);
-  if (typeof stored !== "string") return compare(stored, combined, options);
-  const hasItems = settings.some(({ path }) => /\[\d+\]/.test(propertyOf(path)));
-  return hasItems
-    ? [
-        {
-          kind: "stored",
-          text: `could not look for list items of an earlier import, because ${stored}`,
-        },
-      ]
-    : [];
+  if (typeof stored === "string") {
+    const hasItems = settings.some(({ path }) => /\[\d+\]/.test(propertyOf(path)));
+    const text = `could not look for list items of an earlier import, because ${stored}`;
+    return { deletions: [], notes: hasItems ? [{ kind: "stored", text }] : [] };
+  }
+  // A record among the files may name such an item.
+  const written = keyNames(keys);
+  const items = options.ifAbsent === true ? [] : surplusItems(stored, settings);
+  const surplus = new Set(items.filter(({ key }) => !written.has(latin1FromBytes(key))));
+  return {
+    deletions: [...surplus].map(({ key }) => ({ key, value: undefined })),
+    notes: compare(
+      stored.filter((entry) => !surplus.has(entry)),
+      combined,
+      options,
+    ),
+  };
 }
 
-/** Names the stored values that an import has replaced, which may be a profile's values or someone's edits. */
+/** Names the stored values that an import has replaced or deleted, which may be a profile's values or someone's edits. */
 export function overwriteNotes(plan: Plan, { done, uncertain, revisions }: Report): string[] {
-  const changed = [...done, ...uncertain].filter(
-    ({ current, wanted }) => current !== undefined && !equalBytes(current.value, wanted!.value),
+  const changes = foldMarkChanges([...done, ...uncertain]);
+  const overwritten = changes.filter(
+    ({ current, wanted }) => current && wanted && !equalBytes(current.value, wanted.value),
   );
-  if (changed.length === 0) return [];
-  const verb = uncertain.length > 0 ? "may have overwritten" : "overwrote";
+  const deleted = changes.filter(({ wanted }) => wanted === undefined);
   const revision = revisions.length > 0 ? revisions[0]! - 1 : plan.revision;
+  const noteOf = (verb: string, noun: string, keys: readonly Pick<Entry, "key">[]): string[] =>
+    keys.length === 0
+      ? []
+      : [
+          `${verb} ${counted(keys.length, noun)}, which you can restore from revision ${revision}: ${quotedKeys(keys)}`,
+        ];
+  const isCertain = uncertain.length === 0;
   return [
-    `${verb} ${counted(changed.length, "stored value")}, which you can restore from revision ${revision}: ` +
-      quotedKeys(changed),
+    ...noteOf(isCertain ? "overwrote" : "may have overwritten", "stored value", overwritten),
+    ...noteOf(isCertain ? "deleted" : "may have deleted", "surplus list item", deleted),
   ];
 }
 
@@ -71,17 +94,19 @@ export function overwriteNotes(plan: Plan, { done, uncertain, revisions }: Repor
 async function readStored(
   etcd: Etcd,
   settings: readonly FileEntry[],
-  { prefix = emptyBytes, separator = "/", signal }: StoredOptions,
+  { prefix = emptyBytes, separator = "/", revision, signal }: StoredOptions,
 ): Promise<KeyEntry[] | string> {
   const target = { prefix: prefix.length > 0 ? prefix : sharedFolder(settings, separator) };
   try {
     const pairs = await etcd
-      .list(target, { keysOnly: true, limit: storedKeysMax + 1, signal })
+      .list(target, { keysOnly: true, limit: storedKeysMax + 1, revision, signal })
       .all();
     if (pairs.length > storedKeysMax) return "the prefix has more than 100,000 keys";
     return pairs.flatMap(({ keyBytes }) => {
       const name = textOf(keyBytes.subarray(prefix.length));
-      return name === undefined ? [] : [{ key: keyBytes, path: pathOf(name, separator) }];
+      return name === undefined || isMark({ key: keyBytes })
+        ? []
+        : [{ key: keyBytes, path: pathOf(name, separator) }];
     });
   } catch (error) {
     if (isPermissionDenied(error)) return "you may not read the whole prefix";

@@ -210,7 +210,7 @@ const importFormatLines = Object.entries(importFormats).map(
 const importKeys: CommandSpec = {
   use: "import [options] <file>...",
   short: "Import keys from files, or from standard input with -",
-  long: `Import keys from files, or from standard input with -. An import never deletes keys.
+  long: `Import keys from files, or from standard input with -. An import deletes only the surplus items of a list.
 The format is detected from the file's extension and content:
 
 ${importFormatLines.join("\n")}
@@ -235,9 +235,8 @@ A directory is imported with one value for each file.`,
       "store each file's keys under their own names, without types, and without combining the files or applying Spring's rules",
     ),
     bool("if-absent", "do not overwrite existing keys"),
-    bool("force", "has no effect: an import overwrites existing keys by default"),
     ...reviewFlags,
-    ...writeFlags.filter(({ name }) => name !== "force"),
+    ...writeFlags,
   ],
   arguments: atLeast(1),
   run: async (call) => (await import("./run/transfer.ts")).importKeys(call),

@@ -47,8 +47,7 @@ const hints: Partial<Record<PlanNote["kind"], string>> = {
   otherKeys: "use `quorate undo REVISION` to undo a whole transaction",
 };
 
-interface RunOptions {
-  readonly onConflict?: ApplyOptions["onConflict"];
+interface RunOptions extends Pick<ApplyOptions, "onConflict" | "acceptsWanted"> {
   /** Lists the changes only in a dry run, and their values only with `--full`. */
   readonly isQuiet?: boolean;
   /** A key that somebody else wrote meanwhile is not a failure. */
@@ -86,6 +85,7 @@ export async function runPlan(
   const { isQuiet = false, summary = ({ done }) => `${keyCount(done.length)} changed` } = options;
   const report = await applyPlan(etcd, plan, {
     onConflict: call.flags.bool("force") ? "overwrite" : options.onConflict,
+    acceptsWanted: options.acceptsWanted,
     signal: trap?.signal,
     onSplit: () =>
       call.err("this does not pass as one transaction, so clients may see intermediate states\n"),

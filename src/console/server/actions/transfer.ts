@@ -13,11 +13,11 @@ import {
 } from "../../../configuration/history/index.ts";
 import {
   combineFiles,
+  compareWithStored,
   type Imported,
   importFormats,
   noteText,
   parseImport,
-  storedKeyNotes,
   warningsLast,
 } from "../../../configuration/transfer/index.ts";
 import { escapeBytes, unescaped } from "../../../values/index.ts";
@@ -187,10 +187,16 @@ async function importFile(context: Context, args: Import): Promise<Plan> {
   const { keys, notes } = combined;
   // All keys are read at one revision, so that the same plan can be made again.
   const at = args.at ?? (keys[0] && (await currentRevision(context, { from: keys[0].key })));
-  const plan = await planState(context.etcd, keys, { ...planOptions(context, args), at, ifAbsent });
   const { etcd, signal } = context;
-  const storedNotes = await storedKeyNotes(etcd, combined, { prefix, ifAbsent, signal });
-  const warnings = warningsLast([...imported.notes, ...notes, ...storedNotes]).map((note) => {
+  const stored = await compareWithStored(etcd, combined, {
+    prefix,
+    ifAbsent,
+    revision: at,
+    signal,
+  });
+  const wanted = [...keys, ...stored.deletions];
+  const plan = await planState(etcd, wanted, { ...planOptions(context, args), at, ifAbsent });
+  const warnings = warningsLast([...imported.notes, ...notes, ...stored.notes]).map((note) => {
     const text = noteText(note);
     const commands = (note.obsolete ?? []).map((key) => deleteCommand(context, key));
     return commands.length > 0 ? `${text}, after the import: ${commands.join(" && ")}` : text;

@@ -1,17 +1,21 @@
 // import and export.
 import { stat } from "node:fs/promises";
-import { counted, errorText, escapeForTerminal, latin1FromBytes } from "../../../base/index.ts";
+import { counted, errorText, escapeForTerminal } from "../../../base/index.ts";
 import {
   foldMarkChanges,
+  type ApplyOptions,
+  type Change,
   isLeaseReason,
   keyCount,
   keyList,
+  type Plan,
   planWrites,
   readPermissions,
   type Report,
 } from "../../../configuration/history/index.ts";
 import {
   combineFiles,
+  compareWithStored,
   exporter,
   exportFormats,
   type Imported,
@@ -22,7 +26,6 @@ import {
   type OmittedKey,
   overwriteNotes,
   parseImport,
-  storedKeyNotes,
   yamlVersions,
 } from "../../../configuration/transfer/index.ts";
 import type { AllowedTypes } from "../../../settings/index.ts";
@@ -55,38 +58,29 @@ export const importKeys = (call: Call): Promise<number | void> =>
     const ifAbsent = call.flags.bool("if-absent");
     if (ifAbsent && call.flags.bool("force"))
       throw new ExitError(128, "--if-absent and --force cannot be used together");
-    const planned = await planWrites(etcd, typedKeysOf(call, combined, allowedTypes), {
-      ...planOptionsOf(call),
-      ifAbsent,
-    });
-    const storedNotes = await storedKeyNotes(etcd, combined, { ...options, ifAbsent });
+    const stored = await compareWithStored(etcd, combined, { ...options, ifAbsent });
+    const keys = [...typedKeysOf(call, combined, allowedTypes), ...stored.deletions];
+    const planned = await planWrites(etcd, keys, { ...planOptionsOf(call), ifAbsent });
     const targets = combined.keys.map(({ key }) => key);
     const review = await reviewOf(call, { kind: "import", changes: planned.changes }, targets);
     checkFindings(call, review, "imported");
     const plan = { ...planned, changes: review.changes };
-    const existing = plan.leftOut.filter(({ reason }) => reason === "exists").length;
-    const leased = plan.leftOut.filter(({ reason }) => isLeaseReason(reason));
-    const summaryOf = (count: number, verb: string, appeared = 0): string =>
-      `${keyCount(count)} ${verb}` +
-      (existing + appeared > 0 ? `, ${counted(existing + appeared, "existing key")} kept` : "") +
-      (leased.length > 0 ? `, ${counted(leased.length, "leased key")} skipped` : "") +
-      (plan.unchanged > 0 ? `, ${plan.unchanged} already up to date` : "");
     const overwritten = foldMarkChanges(plan.changes).filter(
-      ({ current }) => current !== undefined,
+      ({ current, wanted }) => current && wanted,
     );
     if (call.flags.bool("dry-run") && overwritten.length > 0)
       call.err(`this would overwrite ${keyCount(overwritten.length)}: ${keyList(overwritten)}\n`);
     checkWritable(call, plan, await readPermissions(etcd, await userNameOf(settings)));
     const status = await runPlan(call, etcd, plan, {
-      // An import sets the file's values, even if a key has changed meanwhile.
-      onConflict: ifAbsent ? "skip" : "overwrite",
+      onConflict: onConflictOf(plan, { ifAbsent }),
+      acceptsWanted: !ifAbsent,
+      acceptsConflicts: ifAbsent,
       isQuiet: true,
-      acceptsConflicts: true,
       json: { omitted: combined.omitted.map(omittedJson), findings: findingsJson(review.findings) },
       summary: (report: Report) =>
         [
           ...overwriteNotes(plan, report),
-          summaryOf(foldMarkChanges(report.done).length, "put", report.conflicts.length),
+          summaryOf(plan, report.done, { appeared: ifAbsent ? report.conflicts : [] }),
         ].join("\n"),
     });
     if (call.flags.bool("full"))
@@ -97,12 +91,41 @@ export const importKeys = (call: Call): Promise<number | void> =>
           "not exist in this cluster. They will never expire\n",
       );
     if (call.flags.bool("dry-run"))
-      call.err(`${summaryOf(foldMarkChanges(plan.changes).length, "would be put")}\n`);
+      call.err(`${summaryOf(plan, plan.changes, { isDryRun: true })}\n`);
     for (const { notes } of [...files, combined]) printWarnings(call, notes);
     // Until the new keys are all written, the old ones are still needed.
-    if (status === 0) printWarnings(call, storedNotes);
+    if (status === 0) printWarnings(call, stored.notes);
     return status;
   });
+
+function onConflictOf(plan: Plan, { ifAbsent }: { ifAbsent: boolean }): ApplyOptions["onConflict"] {
+  if (ifAbsent) return "skip";
+  // A user who may not read the keys cannot compare them either.
+  return plan.revision === 0 ? "overwrite" : undefined;
+}
+
+/** `appeared` are the keys that somebody else has created after the plan found them absent. */
+function summaryOf(
+  { leftOut, unchanged }: Plan,
+  changes: readonly Change[],
+  { appeared = [], isDryRun = false }: { appeared?: readonly Change[]; isDryRun?: boolean },
+): string {
+  const settings = foldMarkChanges(changes);
+  const deleted = settings.filter(({ wanted }) => wanted === undefined).length;
+  const existing = leftOut.filter(({ reason }) => reason === "exists").length;
+  const kept = existing + foldMarkChanges(appeared).length;
+  const leased = leftOut.filter(({ reason }) => isLeaseReason(reason)).length;
+  const tense = isDryRun ? "would be " : "";
+  return [
+    `${keyCount(settings.length - deleted)} ${tense}put`,
+    deleted > 0 && `${deleted} ${tense}deleted`,
+    kept > 0 && `${counted(kept, "existing key")} kept`,
+    leased > 0 && `${counted(leased, "leased key")} skipped`,
+    unchanged > 0 && `${unchanged} already up to date`,
+  ]
+    .filter((part) => part !== false)
+    .join(", ");
+}
 
 const omittedJson = ({ key, reason, origin }: OmittedKey): object => ({
   ...bytesJson("key", key),
@@ -163,7 +186,6 @@ async function readImport(call: Call, path: string, allowedTypes: AllowedTypes):
   const { format, notes } = imported;
   if (format !== "list") call.err(`reading ${escapeForTerminal(name)} with --format=${format}\n`);
   printInformation(call, notes);
-  suggestSlash(call, options.prefix, imported);
   return imported;
 }
 
@@ -182,24 +204,7 @@ async function readImportDirectory(
   });
   for (const note of [subject, ...notes]) call.err(`${note}\n`);
   // The files are records: their names and contents are not read as settings.
-  const input: Imported = {
-    name: path,
-    format: "list",
-    keys,
-    omitted: [],
-    notes: [],
-    profiles: [],
-  };
-  suggestSlash(call, options.prefix, input);
-  return input;
-}
-
-/** `--prefix dev` and the name `port` make `devport`. */
-function suggestSlash(call: Call, prefix: Uint8Array, { keys: [first] }: Imported): void {
-  if (first === undefined || prefix.length === 0) return;
-  const joint = latin1FromBytes(first.key.subarray(prefix.length - 1, prefix.length + 1));
-  if (/^[a-z\d]{2}$/i.test(joint))
-    call.err(`hint: --prefix does not end in "/", so the first key is ${escapeBytes(first.key)}\n`);
+  return { name: path, format: "list", keys, omitted: [], notes: [], profiles: [] };
 }
 
 export const exportKeys = (call: Call): Promise<number | void> =>
