@@ -32,7 +32,7 @@ async function declares({ releaser, developer, write }: Scene): Promise<void> {
   for (const [at, name] of ["staging", "prod"].entries())
     for (const prefix of [`${name}/shop/`, "common/shop/"])
       await press(button(releaser, `Add ${prefix} to environment ${at + 1}`));
-  await sees(dialog(releaser), "It changes nothing that a machine gets.");
+  await sees(dialog(releaser), "+ environment prod: common/shop/ (required) prod/shop/");
   await inspect(releaser);
   await confirm(releaser, "Declare");
   await sees(row(releaser, "db/pool"), "from common/shop/");

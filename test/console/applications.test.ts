@@ -346,7 +346,9 @@ async function declares({ releaser, write, state }: Scene): Promise<void> {
   assert.equal((await preview(releaser, "declareApplication", unchanged)).count, 0);
   const before = await state();
   const reviewed = await releaser.review("declareApplication", args);
-  assert.deepEqual(reviewed.warnings, ["No key begins with prod/mail/"]);
+  assert.deepEqual(reviewed.warnings, [
+    "Note: machines would refuse prod, because no key begins with prod/mail/.",
+  ]);
   await write({ [key]: "theirs" });
   await assert.rejects(reviewed.confirm(), /somebody changed/);
   await write({ [key]: null });

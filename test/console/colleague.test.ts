@@ -214,7 +214,10 @@ const namedActions: Record<
     | "revokeLease"
     | "recover"
     | "dismiss"
-    | "declareApplication"
+    | `${string}Application`
+    | "moveSecrets"
+    | "changeMembership"
+    | "updateRoles"
     | "markDifference"
     | `${string}${"Request" | "Canary"}`
   >,

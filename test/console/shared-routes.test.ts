@@ -38,6 +38,24 @@ const promotions = [
 ];
 const draft = { encoding: "text", text: "mine" };
 
+const applicationArguments = {
+  declareApplication: [
+    {
+      ...closedApplication,
+      environments: [{ name: "prod", prefixes: ["prod/"] }],
+      format: "json",
+      modRevision: 0,
+    },
+  ],
+  deleteApplication: [closedApplication],
+  moveSecrets: [{ ...closedApplication, secret: "db", notSecret: "" }],
+  changeMembership: [
+    { ...closedApplication, verb: "grant", user: "dev", kind: "releaser", place: "prod" },
+  ],
+  updateRoles: [closedApplication],
+  markDifference: [{ ...closedApplication, setting: "db", differs: true }],
+};
+
 /** A new action does not compile until it has arguments here. */
 function actionArguments({ revision, lease, member }: Store): Record<ActionName, object[]> {
   const account = [
@@ -72,15 +90,7 @@ function actionArguments({ revision, lease, member }: Store): Record<ActionName,
     withdrawRequest: [closedRequest],
     startCanary: [{ ...closedRequest, group: "first", replaces: 0 }],
     stopCanary: [{ group: "first", replaces: 0 }],
-    declareApplication: [
-      {
-        ...closedApplication,
-        environments: [{ name: "prod", prefixes: ["prod/"] }],
-        format: "json",
-        modRevision: 0,
-      },
-    ],
-    markDifference: [{ ...closedApplication, setting: "db", differs: true }],
+    ...applicationArguments,
     undo: history,
     undelete: history,
     revert: withSelections({ to: revision - 1 }),
@@ -118,6 +128,7 @@ function callArguments(store: Store): Record<keyof Calls, object[]> {
   return {
     accounts: [{}],
     application: [closedApplication],
+    applicationAccess: [closedApplication],
     applicationCheck: [closedApplication],
     applicationMachines: [closedApplication],
     applications: [{ text: "", start: 0 }],

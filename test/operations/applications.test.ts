@@ -190,6 +190,6 @@ test("an edit shows what each environment would get, and is refused if machines 
   assert.match(refused.err, /refused: machines would refuse prod, because .* collides/);
   assert.match(refused.out, /prod: A {2}1 {2}\(now not set\)/);
   assert.doesNotMatch(refused.out + refused.err, /hunter2/);
-  assert.match(await refusalOf(cluster, "root", ...edit, "--env=qa,prod"), /with --prefixes/);
+  assert.match(await refusalOf(cluster, "root", ...edit, "--env=qa,prod"), /qa needs its prefixes/);
   await admin(...edit, "--format=env", "--override-check");
 });

@@ -8,7 +8,16 @@ import { secretsAmongSettings } from "../secrets/index.ts";
 import type { Accounts } from "./accounts.ts";
 import { chooseRoles, type RoleChoice } from "./choice.ts";
 import { isShared } from "./grants.ts";
-import { type AccessState, accountsAfter, planGrant, planRevoke } from "./plan.ts";
+import {
+  type AccessState,
+  accountsAfter,
+  differingRoles,
+  planGrant,
+  planRevoke,
+  refusalsOf,
+  scopeOf,
+  stepsOf,
+} from "./plan.ts";
 import { readAccessState } from "./state.ts";
 import type { AccessStep } from "./steps.ts";
 import { accessOf } from "./who-may.ts";
@@ -91,4 +100,15 @@ export async function planMembership(etcd: Etcd, membership: Membership): Promis
   const steps = planGrant(state, roles, users);
   const notes = await grantNotes(etcd, state, application, { kind, chosen, at: state.revision });
   return { steps, notes };
+}
+
+/** Makes the roles of one application, or of all, match the definitions. Each note is a role that cannot. */
+export async function planRoleUpdate(
+  etcd: Etcd,
+  name: string | undefined,
+): Promise<MembershipPlan> {
+  const state = await readAccessState(etcd);
+  const definition = state.applications.find((each) => each.name === name)?.definition;
+  const roles = differingRoles(state, name === undefined ? undefined : scopeOf(name, definition));
+  return { steps: stepsOf(roles), notes: refusalsOf(roles) };
 }

@@ -184,3 +184,10 @@ export function accountsAfter(accounts: Accounts, steps: readonly AccessStep[]):
     roles: [...roles].map(([name, grants]) => ({ name, grants })),
   };
 }
+
+export const refusalsOf = (differences: readonly RoleDifference[]): string[] =>
+  differences.flatMap(({ role, refusal }) =>
+    refusal === undefined
+      ? []
+      : `the role ${escapeForTerminal(role)} stays as it is, because ${refusal}`,
+  );

@@ -62,6 +62,17 @@ function indentedLike(stored: Pair | undefined, value: Uint8Array): Uint8Array {
   return Buffer.from(JSON.stringify(JSON.parse(textOf(value)!), undefined, 2));
 }
 
+/** Returns no change if the value means the same as the stored one. */
+export function definitionChanges(
+  name: string,
+  stored: Pair | undefined,
+  value: Uint8Array,
+): Change[] {
+  if (isDeepStrictEqual(validOf(stored?.bytes), validOf(value))) return [];
+  const wanted = { value: indentedLike(stored, value), lease: 0n };
+  return [{ key: Buffer.from(definitionKeyOf(name)), current: currentOf(stored), wanted }];
+}
+
 async function ownChanges(
   etcd: Etcd,
   { name, stored, value }: WantedDefinition,
@@ -76,9 +87,7 @@ async function ownChanges(
       wanted: undefined,
     }));
   }
-  if (isDeepStrictEqual(validOf(stored?.bytes), validOf(value))) return [];
-  const wanted = { value: indentedLike(stored, value), lease: 0n };
-  return [{ key: Buffer.from(definitionKeyOf(name)), current: currentOf(stored), wanted }];
+  return definitionChanges(name, stored, value);
 }
 
 /** @throws OperationError if the wanted definition is invalid. */

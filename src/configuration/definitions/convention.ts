@@ -1,35 +1,65 @@
 // The prefixes that an application gets unless its maker chooses others.
+import { isDeepStrictEqual } from "node:util";
 import { escapeForTerminal, OperationError } from "../../base/index.ts";
-import type { Environment } from "../../settings/index.ts";
-
-export const environmentPlaceholder = "{env}";
+import { type Environment, parseDefinition } from "../../settings/index.ts";
 
 /** It is outside the application's folder, so that a grant on that folder shows no secret. */
 export const secretsPrefixOf = (application: string, environment: string): string =>
   `secrets/${application}/${environment}/`;
 
-/**
- * `templates` replace the conventional prefixes. Those are optional, because they are empty at first.
- *
- * @throws OperationError if the environment would have no prefix of its own.
- */
-export function newEnvironment(
+const conventionalPrefixesOf = (application: string, environment: string): string[] => [
+  `${application}/shared/`,
+  `${application}/${environment}/`,
+];
+
+export interface WantedEnvironment {
+  readonly name: string;
+  /** If it is empty, an environment keeps its prefixes, and a new one gets those of the convention. */
+  readonly prefixes: readonly string[];
+}
+
+export function storedEnvironmentsOf(stored: Uint8Array | undefined): readonly Environment[] {
+  const parsed = stored && parseDefinition(stored);
+  return parsed === undefined || "problem" in parsed ? [] : parsed.environments;
+}
+
+function conventionalEnvironment(
   application: string,
   name: string,
-  templates: readonly string[] = [],
+  earlier: readonly Environment[],
 ): Environment {
-  const secrets = secretsPrefixOf(application, name);
-  if (templates.length === 0) {
-    if (name === "shared")
-      throw new OperationError('"shared" names the layer that all environments share');
-    const prefixes = [`${application}/shared/`, `${application}/${name}/`];
-    return { name, prefixes, optional: prefixes, secrets };
-  }
-  const last = templates.at(-1)!;
-  if (!last.includes(environmentPlaceholder))
+  const isConventional = (each: Environment): boolean =>
+    isDeepStrictEqual(each.prefixes, conventionalPrefixesOf(application, each.name));
+  if (!earlier.every(isConventional))
     throw new OperationError(
-      `the last prefix is the environment's own, so ${escapeForTerminal(last)} must contain ${environmentPlaceholder}`,
+      `this application has prefixes of its own, so ${escapeForTerminal(name)} needs its prefixes too`,
     );
-  const prefixes = templates.map((each) => each.split(environmentPlaceholder).join(name));
-  return { name, prefixes, secrets };
+  if (name === "shared")
+    throw new OperationError('"shared" names the layer that all environments share');
+  // They are optional, because they are empty at first.
+  const prefixes = conventionalPrefixesOf(application, name);
+  return { name, prefixes, optional: prefixes, secrets: secretsPrefixOf(application, name) };
+}
+
+/**
+ * Completes the environments that a user has listed. An application that is declared over existing prefixes
+ * gets none for secrets, because its machines would not read it.
+ *
+ * @throws OperationError if a new environment has no prefixes, and the convention does not apply.
+ */
+export function environmentsOf(
+  application: string,
+  wanted: readonly WantedEnvironment[],
+  earlier: readonly Environment[],
+): Environment[] {
+  const renamed = earlier.filter((each) => !wanted.some(({ name }) => name === each.name));
+  return wanted.map(({ name, prefixes }) => {
+    const same = earlier.find((each) => each.name === name);
+    if (prefixes.length === 0) return same ?? conventionalEnvironment(application, name, earlier);
+    const kept = same ?? renamed.find((each) => isDeepStrictEqual(each.prefixes, prefixes));
+    if (kept !== undefined) return { ...kept, name, prefixes };
+    if (earlier.every(({ secrets }) => secrets === undefined)) return { name, prefixes };
+    const optional = prefixes.filter((each) => earlier.some((old) => old.optional?.includes(each)));
+    return { name, prefixes, optional, secrets: secretsPrefixOf(application, name) };
+  });
 }

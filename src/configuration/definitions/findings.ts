@@ -2,7 +2,7 @@
 import { escapeForTerminal } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
 import { type Environment, prefixesOf, sourcesOf } from "../../settings/index.ts";
-import { type Accounts, machineUsersOf, type RoleDifference } from "../access/index.ts";
+import { type Accounts, machineUsersOf, refusalsOf, type RoleDifference } from "../access/index.ts";
 import {
   type Application,
   type DefinitionEffect,
@@ -117,15 +117,10 @@ export async function findingsOf(
   facts: Facts,
   _options: ReadAtOptions,
 ): Promise<DefinitionFinding[]> {
-  const refusals = facts.roles.flatMap(({ role, refusal }) =>
-    refusal === undefined
-      ? []
-      : note(`the role ${listOf([role])} stays as it is, because ${refusal}`),
-  );
   return [
     ...facts.effects.flatMap((effect) => [...environmentFindings(facts, effect)]),
     ...overlapFindings(facts),
-    ...refusals,
+    ...refusalsOf(facts.roles).map(note),
     ...(facts.versions.changes.length > 0 ? moveNotes : []),
   ];
 }

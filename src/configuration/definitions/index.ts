@@ -1,5 +1,10 @@
 // configuration/definitions: creates, edits and deletes applications, for the commands and the console. A plan
 // is plain data with the review's findings, and `applyDefinition` carries it out.
-export { applyDefinition, type DefinitionPlan, planDefinition } from "./change.ts";
-export { environmentPlaceholder, newEnvironment } from "./convention.ts";
-export { planSecretMove, type SecretChoice } from "./move-secrets.ts";
+export {
+  applyDefinition,
+  definitionChanges,
+  type DefinitionPlan,
+  planDefinition,
+} from "./change.ts";
+export { environmentsOf, storedEnvironmentsOf } from "./convention.ts";
+export { planSecretMove } from "./move-secrets.ts";

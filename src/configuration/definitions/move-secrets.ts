@@ -21,12 +21,10 @@ import { type Change, currentOf, withMarkChanges } from "../history/index.ts";
 import { secretsAmongSettings } from "../secrets/index.ts";
 import { secretsPrefixOf } from "./convention.ts";
 
+/** Keys without their prefix, in any spelling. "*" stands for the other names that look like secrets. */
 export interface SecretChoice {
-  /** Keys without their prefix. Every spelling of a name counts. */
   readonly secret: readonly string[];
   readonly notSecret: readonly string[];
-  /** What the other names are that only look like secrets. Undefined leaves them undecided. */
-  readonly others: "secret" | "not-secret" | undefined;
 }
 
 export type SecretMove =
@@ -113,16 +111,15 @@ export async function planSecretMove(
   const table = await readTable(etcd, definition, options);
   if (!table.isComplete)
     throw new OperationError("not all prefixes of the application can be read");
-  const missing = choice.secret.find(
-    (each) => !table.rows.some((row) => row.name === nameOf(each)),
-  );
+  const named = choice.secret.filter((each) => each !== "*");
+  const missing = named.find((each) => !table.rows.some((row) => row.name === nameOf(each)));
   if (missing !== undefined)
     throw new OperationError(`no environment has a setting named ${escapeForTerminal(missing)}`);
 
   const alreadySecret = table.environments.flatMap(({ environment, settings }) =>
     [...settings.values()].filter(({ prefix }) => prefix === environment.secrets),
   );
-  const names = new Set([...choice.secret.map(nameOf), ...alreadySecret.map(({ name }) => name)]);
+  const names = new Set([...named.map(nameOf), ...alreadySecret.map(({ name }) => name)]);
   const prefixes = settingPrefixesOf(definition);
   const guessed = new Map<string, string>();
   for (const found of await secretsAmongSettings(etcd, application, { prefixes, at })) {
@@ -131,9 +128,9 @@ export async function planSecretMove(
     else guessed.set(nameOf(keyName), keyName);
   }
   for (const name of [...names, ...choice.notSecret.map(nameOf)]) guessed.delete(name);
-  if (guessed.size > 0 && choice.others === undefined)
+  if (guessed.size > 0 && choice.secret.includes("*") === choice.notSecret.includes("*"))
     return { state: "undecided", keyNames: [...guessed.values()] };
-  if (choice.others === "secret") for (const name of guessed.keys()) names.add(name);
+  if (choice.secret.includes("*")) for (const name of guessed.keys()) names.add(name);
   await checkRequests(etcd, definition, { names, at });
 
   const staying = new Set(

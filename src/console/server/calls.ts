@@ -5,7 +5,7 @@ import { applicationMachines, applications, applicationSummaries } from "./appli
 import { prefixSuggestions } from "./applications/prefixes.ts";
 import { application, applicationCheck, lastChanges } from "./applications/table.ts";
 import type { Context } from "./context.ts";
-import { accounts, identity, signIn, signOut, whoMay } from "./reads/access.ts";
+import { accounts, applicationAccess, identity, signIn, signOut, whoMay } from "./reads/access.ts";
 import { canaries } from "./reads/canaries.ts";
 import { canary } from "./reads/canary.ts";
 import { changes, oldestVersion, watch } from "./reads/changes.ts";
@@ -34,6 +34,7 @@ const calls = {
   ...draftCalls,
   accounts,
   application,
+  applicationAccess,
   applicationCheck,
   applicationMachines,
   applications,

@@ -135,7 +135,7 @@ function editArguments(key: string, value: Answer<"value">) {
 }
 
 /** The page does not have a hidden value until the user edits it. */
-const loadSecret = async (key: string) =>
+export const loadEditArguments = async (key: string) =>
   editArguments(key, await call("value", { key, showsSecrets: true }));
 
 const ValueButtons = ({ name: key, value }: ValueProps) => (
@@ -143,7 +143,7 @@ const ValueButtons = ({ name: key, value }: ValueProps) => (
     <Action
       action="put"
       args={editArguments(key, value)}
-      loadArgs={value.draft ? undefined : () => loadSecret(key)}
+      loadArgs={value.draft ? undefined : () => loadEditArguments(key)}
       writes={[key]}
       title={`Edit ${key}`}
       verb="Save"

@@ -13,6 +13,8 @@ import { looksSecret, noWriteOnlyRule } from "../../../configuration/secrets/ind
 import { accessActions } from "./access.ts";
 import { canaryActions } from "./canaries.ts";
 import { applicationActions } from "./applications.ts";
+import { applicationRoleActions } from "./application-roles.ts";
+import { definitionActions } from "./definitions.ts";
 import { clusterActions } from "./cluster.ts";
 import { dismiss } from "./dismiss.ts";
 import { environmentActions } from "./environments.ts";
@@ -37,6 +39,8 @@ const actions = {
   ...requestActions,
   ...canaryActions,
   ...applicationActions,
+  ...definitionActions,
+  ...applicationRoleActions,
   ...leaseActions,
   ...accessActions,
   ...clusterActions,

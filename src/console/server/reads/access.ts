@@ -1,6 +1,7 @@
 // The page's user, and the permissions of all users.
 import * as v from "valibot";
-import type { Etcd, Permission } from "../../../client/index.ts";
+import type { Permission } from "../../../client/index.ts";
+import { readAccessOverview, readAccounts } from "../../../configuration/access/index.ts";
 import { applicationsPrefix } from "../../../configuration/applications/index.ts";
 import {
   allKeys,
@@ -14,8 +15,9 @@ import {
 } from "../../../configuration/history/index.ts";
 import { escapeBytes, unescaped } from "../../../values/index.ts";
 import { accessActions } from "../actions/access.ts";
+import { applicationRoleActions } from "../actions/application-roles.ts";
 import { clusterActions } from "../actions/cluster.ts";
-import { arg, checked } from "../arguments.ts";
+import { arg, checked, nameShape } from "../arguments.ts";
 import { type Context, prefixOf, type Scope, type Selection } from "../context.ts";
 import { credentialsShape } from "../login/logins.ts";
 import { labelOf, mayReadEverything, userOf } from "../permissions.ts";
@@ -84,7 +86,9 @@ export async function identity(context: Context) {
   const grantsBut = (other: string) => roles?.grants.filter(({ access }) => access !== other) ?? [];
   const rights: Rights | undefined = roles && {
     isRoot: roles.isRoot,
-    deniedActions: roles.isRoot ? [] : Object.keys({ ...accessActions, ...clusterActions }),
+    deniedActions: roles.isRoot
+      ? []
+      : Object.keys({ ...accessActions, ...applicationRoleActions, ...clusterActions }),
     writable: roles.isRoot ? [{ prefix: "" }] : grantsBut("read").map(selectionOf),
   };
   const readable = readsEverything ? [rangeOf(allKeys)] : grantsBut("write").map(rangeOfGrant);
@@ -99,26 +103,6 @@ export async function identity(context: Context) {
     readsEverything,
     isSignedIn: context.login !== undefined,
     isShared: context.sharing !== undefined,
-  };
-}
-
-async function readAccounts({ auth }: Etcd) {
-  const [users, roles, isEnabled] = await Promise.all([
-    auth.users(),
-    auth.roles(),
-    auth.isEnabled(),
-  ]);
-  return {
-    isEnabled,
-    users: await Promise.all(
-      users.map(async (name) => ({ name, roles: await auth.rolesOf(name) })),
-    ),
-    roles: await Promise.all(
-      roles.map(async (name) => ({
-        name,
-        grants: name === "root" ? [] : await auth.permissionsOf(name),
-      })),
-    ),
   };
 }
 
@@ -148,3 +132,7 @@ export const whoMay = checked(whoMayShape, async ({ etcd }, { access, key }) => 
     .map((user) => ({ name: user.name, reasons: user.roles.flatMap(reasonsOf) }))
     .filter(({ reasons }) => reasons.length > 0);
 });
+
+export const applicationAccess = checked(nameShape, ({ etcd }, { name }) =>
+  readAccessOverview(etcd, name),
+);

@@ -2,19 +2,15 @@
 import { escapeForTerminal } from "../../../base/index.ts";
 import type { Etcd } from "../../../client/index.ts";
 import {
-  accessOf,
   type AccessStep,
   accessStepText,
-  differingRoles,
   type Holder,
   planMembership,
-  readAccessState,
+  planRoleUpdate,
+  readAccessOverview,
   roleKinds,
   runAccessStep,
-  scopeOf,
-  stepsOf,
 } from "../../../configuration/access/index.ts";
-import { declaredApplicationOf } from "../../../configuration/applications/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { isJson, jsonLine, suggestedCommand } from "../../printing/index.ts";
 import { choiceOf } from "../arguments.ts";
@@ -53,15 +49,9 @@ export const changeMembership = (call: Call, verb: "grant" | "revoke"): Promise<
 /** Exits with 1 if a role cannot be made to match. */
 export const updateRoles = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd) => {
-    const [name] = call.arguments;
-    const state = await readAccessState(etcd);
-    const definition = state.applications.find((each) => each.name === name)?.definition;
-    const roles = differingRoles(state, name === undefined ? undefined : scopeOf(name, definition));
-    const notes = roles.flatMap(({ role, refusal }) =>
-      refusal === undefined ? [] : `${escapeForTerminal(role)} stays as it is, because ${refusal}`,
-    );
-    await runSteps(call, etcd, { steps: stepsOf(roles), notes });
-    return notes.length > 0 ? 1 : 0;
+    const plan = await planRoleUpdate(etcd, call.arguments[0]);
+    await runSteps(call, etcd, plan);
+    return plan.notes.length > 0 ? 1 : 0;
   });
 
 const holderText = ({ user, roles, isPartial }: Holder): string =>
@@ -69,14 +59,8 @@ const holderText = ({ user, roles, isPartial }: Holder): string =>
 
 export const showAccess = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd) => {
-    const state = await readAccessState(etcd);
-    const { name, definition } = declaredApplicationOf(state, call.arguments[0]!);
-    const { isEnabled } = state.accounts;
-    const environments = definition.environments.map((environment) => ({
-      name: environment.name,
-      prefixes: accessOf(state.accounts, environment),
-    }));
-    const differing = differingRoles(state, scopeOf(name, definition)).map(({ role }) => role);
+    const name = call.arguments[0]!;
+    const { isEnabled, environments, differing } = await readAccessOverview(etcd, name);
     if (isJson(call)) return call.out(jsonLine({ isEnabled, environments, differing }));
     const lines = environments.flatMap((environment) => [
       environment.name,

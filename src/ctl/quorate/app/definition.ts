@@ -8,10 +8,10 @@ import {
   readApplications,
 } from "../../../configuration/applications/index.ts";
 import {
-  newEnvironment,
+  environmentsOf,
   planDefinition,
   planSecretMove,
-  type SecretChoice,
+  storedEnvironmentsOf,
 } from "../../../configuration/definitions/index.ts";
 import { readPermissions } from "../../../configuration/history/index.ts";
 import { userNameOf } from "../../../connection/index.ts";
@@ -20,7 +20,6 @@ import {
   definitionKeyOf,
   encodeDefinition,
   type Environment,
-  parseDefinition,
   renderFormats,
   whyInvalidName,
 } from "../../../settings/index.ts";
@@ -49,29 +48,30 @@ const withDefinition = (
 
 const fieldFlags = ["env", "prefixes", "format", "differ", "files"];
 
-/** An environment that stays keeps its prefixes. */
-function environmentsOf({ flags }: Call, name: string, stored?: Uint8Array): Environment[] {
-  const parsed = stored && parseDefinition(stored);
-  const earlier = parsed === undefined || "problem" in parsed ? [] : parsed.environments;
+const placeholder = "{env}";
+
+/** `--prefixes` applies only to the environments that are new. */
+function listedEnvironments({ flags }: Call, name: string, stored?: Uint8Array): Environment[] {
+  const earlier = storedEnvironmentsOf(stored);
   const templates = flags.strings("prefixes");
-  const added = flags.strings("env").filter((each) => !earlier.some((old) => old.name === each));
-  if (added.length === 0 && templates.length > 0)
+  const names = flags.strings("env");
+  const added = names.filter((each) => !earlier.some((old) => old.name === each));
+  if (templates.length > 0 && added.length === 0)
     throw new ExitError(
       128,
       "--prefixes is for new environments. To change others, use --definition",
     );
-  const isConventional = ({ name: environment, prefixes }: Environment): boolean =>
-    prefixes.at(-1) === `${name}/${environment}/` && prefixes.length === 2;
-  if (added.length > 0 && templates.length === 0 && !earlier.every(isConventional))
+  if (added.length > 1 && templates.at(-1)?.includes(placeholder) === false)
     throw new ExitError(
       128,
-      "this application has prefixes of its own, so give those of the new environment with --prefixes",
+      `the last of --prefixes is an environment's own, so it must contain ${placeholder}`,
     );
-  return flags
-    .strings("env")
-    .map(
-      (each) => earlier.find((old) => old.name === each) ?? newEnvironment(name, each, templates),
-    );
+  const prefixesOf = (environment: string): string[] =>
+    added.includes(environment)
+      ? templates.map((each) => each.split(placeholder).join(environment))
+      : [];
+  const wanted = names.map((each) => ({ name: each, prefixes: prefixesOf(each) }));
+  return environmentsOf(name, wanted, earlier);
 }
 
 async function wantedValueOf(call: Call, name: string, stored?: Uint8Array): Promise<Uint8Array> {
@@ -88,7 +88,7 @@ async function wantedValueOf(call: Call, name: string, stored?: Uint8Array): Pro
       throw new ExitError(1, escapeForTerminal(errorText(error)));
     });
   const listOf = (flag: string) => (flags.isChanged(flag) ? flags.strings(flag) : undefined);
-  const environments = environmentsOf(call, name, stored);
+  const environments = listedEnvironments(call, name, stored);
   if (environments.length === 0 && (stored === undefined || flags.isChanged("env")))
     throw new ExitError(128, "list the environments with --env, such as --env dev,staging,prod");
   const format = choiceOf(call, "format", renderFormats);
@@ -135,19 +135,12 @@ export const remove = (plain: Call): Promise<number | void> =>
     return runDefinitionPlan(call, etcd, plan);
   });
 
-function secretChoiceOf({ flags }: Call): SecretChoice {
-  const all = (["secret", "not-secret"] as const).filter((flag) =>
-    flags.strings(flag).includes("*"),
-  );
-  if (all.length > 1) throw new ExitError(128, "only one of --secret and --not-secret can be '*'");
-  const named = (flag: string): string[] => flags.strings(flag).filter((each) => each !== "*");
-  return { secret: named("secret"), notSecret: named("not-secret"), others: all[0] };
-}
-
 export const moveSecrets = (plain: Call): Promise<number | void> =>
   withDefinition(plain, async (call, etcd, { name, stored, options }) => {
     const application = declaredApplicationOf(await readApplications(etcd, options), name);
-    const move = await planSecretMove(etcd, application, secretChoiceOf(call), options);
+    const { flags } = call;
+    const choice = { secret: flags.strings("secret"), notSecret: flags.strings("not-secret") };
+    const move = await planSecretMove(etcd, application, choice, options);
     if (move.state === "undecided")
       throw new ExitError(
         1,

@@ -10,12 +10,14 @@ import { UnsavedRows } from "../../components/row-editor.tsx";
 import { requestsBelow, WaitingBadge } from "../../components/waiting.tsx";
 import { refresh, useCall } from "../../loading.ts";
 import { changeSettings, linkTo, setting } from "../../route.ts";
-import { EditDefinitionButton } from "./declare.tsx";
+import { isRoot } from "../../rights.ts";
+import { ApplicationAccess } from "./access.tsx";
+import { DeleteButton, EditDefinitionButton } from "./declare.tsx";
 import { MachineList } from "./machines.tsx";
 import { Promotion } from "./promotion.tsx";
 import { Settings } from "./settings.tsx";
 
-const tabs = ["Settings", "Promote", "History", "Machines"] as const;
+const tabs = ["Settings", "Promote", "History", "Machines", "Access"] as const;
 
 const prefixesOf = ({ environments }: ShownTable): string[] => [
   ...new Set(environments.flatMap(({ prefixes }) => prefixes)),
@@ -48,6 +50,7 @@ export function ApplicationPage({ name }: { name: string }) {
           {table && <WaitingBadge prefixes={prefixesOf(table)} />}
           <button onClick={refresh}>Refresh</button>
           {found && table && <EditDefinitionButton {...found} definition={table.definition} />}
+          {found && <DeleteButton {...found} />}
         </div>
       </div>
       <Pending {...loaded} />
@@ -71,7 +74,9 @@ export function ApplicationPage({ name }: { name: string }) {
 
 function Tabs({ application, isLoading }: { application: Application; isLoading: boolean }) {
   const { name, table } = application;
-  const offered = tabs.filter((each) => each !== "Promote" || table.environments.length > 1);
+  const offered = tabs
+    .filter((each) => each !== "Promote" || table.environments.length > 1)
+    .filter((each) => each !== "Access" || isRoot());
   const tab = offered.find((each) => each === setting("tab")) ?? "Settings";
   const machines = useCall(
     "applicationMachines",
@@ -104,6 +109,7 @@ function Tabs({ application, isLoading }: { application: Application; isLoading:
         </div>
       )}
       {tab === "Promote" && <Promotion application={application} />}
+      {tab === "Access" && <ApplicationAccess name={name} />}
       {tab === "History" && <History application={application} />}
       {tab === "Machines" && <Pending {...machines} />}
       {tab === "Machines" && machines.data !== undefined && (

@@ -7,10 +7,23 @@ import { mayWriteSome } from "../../rights.ts";
 import { linkTo } from "../../route.ts";
 
 const suggestedMax = 4;
+const longNames: Readonly<Record<string, readonly string[] | undefined>> = {
+  dev: ["development"],
+  prod: ["production"],
+};
 
 export const mayDeclare = (): boolean => mayWriteSome({ prefix: "_quorate/applications/" });
 
 const partsOf = (prefix: string): string[] => prefix.toLowerCase().split("/");
+
+/** `prod` also names `prod-eu` and `production`, but not `products`. */
+function isNamed(folder: string, name: string): boolean {
+  const word = name.toLowerCase();
+  const spellings = [word, ...(longNames[word] ?? [])];
+  return partsOf(folder).some(
+    (part) => word !== "" && (part === word || spellings.includes(part.split(/[-_.]/)[0]!)),
+  );
+}
 
 /** Ranks the folders that are named after the application and this environment, and after no other. */
 function suggestionsFor(
@@ -21,8 +34,6 @@ function suggestionsFor(
     folders,
   }: { application: string; environments: readonly Environment[]; folders: readonly string[] },
 ): string[] {
-  const isNamed = (folder: string, name: string): boolean =>
-    name !== "" && partsOf(folder).some((part) => part.startsWith(name.toLowerCase()));
   const endsWith = (folder: string, name: string): boolean =>
     isNamed(partsOf(folder).at(-2)!, name);
   const others = environments.filter((other) => other !== environment);
@@ -47,9 +58,39 @@ interface RowProps {
   readonly suggestions: readonly string[];
   readonly onChange: (environment: Environment) => void;
   readonly onRemove: () => void;
+  /** Undefined for the first row. */
+  readonly onMoveUp: (() => void) | undefined;
 }
 
-function EnvironmentRow({ environment, position, suggestions, onChange, onRemove }: RowProps) {
+const RowButtons = ({
+  title,
+  onRemove,
+  onMoveUp,
+}: Pick<RowProps, "onRemove" | "onMoveUp"> & { title: string }) => (
+  <div class="row">
+    <button
+      type="button"
+      class="quiet"
+      aria-label={`Move ${title} up`}
+      disabled={onMoveUp === undefined}
+      onClick={onMoveUp}
+    >
+      ↑
+    </button>
+    <button type="button" class="quiet" aria-label={`Remove ${title}`} onClick={onRemove}>
+      Remove
+    </button>
+  </div>
+);
+
+function EnvironmentRow({
+  environment,
+  position,
+  suggestions,
+  onChange,
+  onRemove,
+  onMoveUp,
+}: RowProps) {
   const { name, prefixes } = environment;
   const title = `environment ${position}`;
   const setPrefixes = (changed: readonly string[]): void =>
@@ -59,11 +100,7 @@ function EnvironmentRow({ environment, position, suggestions, onChange, onRemove
     });
   // A folder that is named after the environment overrides one that all environments share.
   const add = (folder: string): void =>
-    setPrefixes(
-      partsOf(folder).some((part) => part.startsWith(name.toLowerCase()))
-        ? [...prefixes, folder]
-        : [folder, ...prefixes],
-    );
+    setPrefixes(isNamed(folder, name) ? [...prefixes, folder] : [folder, ...prefixes]);
   return (
     <div class="declared">
       <input
@@ -78,7 +115,7 @@ function EnvironmentRow({ environment, position, suggestions, onChange, onRemove
           <input
             key={at}
             aria-label={`Prefix ${at + 1} of ${title}`}
-            placeholder={at === 0 ? "Prefix" : "Overridden by"}
+            placeholder={at === 0 ? "Usual prefixes" : "Overridden by"}
             list="existing-prefixes"
             spellcheck={false}
             autocapitalize="off"
@@ -104,9 +141,7 @@ function EnvironmentRow({ environment, position, suggestions, onChange, onRemove
           </div>
         )}
       </div>
-      <button type="button" class="quiet" aria-label={`Remove ${title}`} onClick={onRemove}>
-        Remove
-      </button>
+      <RowButtons title={title} onRemove={onRemove} onMoveUp={onMoveUp} />
     </div>
   );
 }
@@ -122,12 +157,16 @@ function EnvironmentsInput({ values, onChange }: InputProps) {
     ),
   ]);
   const folders = useCall("prefixSuggestions", { typed }).data ?? [];
+  const moveUp = (at: number): void =>
+    onChange({
+      environments: environments.toSpliced(at - 1, 2, environments[at]!, environments[at - 1]!),
+    });
   return (
     <fieldset class="wide edits">
       <legend>Environments, in the order of promotion</legend>
       <small>
-        List the prefixes as you give them to <code>render</code>: a later one overrides an earlier
-        one.
+        Leave the prefixes empty to get a shared layer, and settings and secrets for each
+        environment. Or list your own: a later one overrides an earlier one.
       </small>
       {environments.map((environment, at) => (
         <EnvironmentRow
@@ -137,6 +176,7 @@ function EnvironmentsInput({ values, onChange }: InputProps) {
           suggestions={suggestionsFor(environment, { application, environments, folders })}
           onChange={(changed) => onChange({ environments: environments.with(at, changed) })}
           onRemove={() => onChange({ environments: environments.toSpliced(at, 1) })}
+          onMoveUp={at === 0 ? undefined : () => moveUp(at)}
         />
       ))}
       <button
@@ -162,6 +202,12 @@ const fields: readonly Field[] = [
     input: ["json", "yaml", "properties", "env", "plain-env", "raw"],
   },
   { name: "environments", label: "Environments", Input: EnvironmentsInput },
+  {
+    name: "files",
+    label: "Keys that hold a whole file",
+    placeholder: "such as settings.json",
+    isOptional: true,
+  },
 ];
 
 export function DeclareButton({ class: style }: { class?: string }) {
@@ -170,7 +216,7 @@ export function DeclareButton({ class: style }: { class?: string }) {
   return (
     <Action
       action="declareApplication"
-      args={{ name: "", environments, format: "json", modRevision: 0 }}
+      args={{ name: "", environments, format: "json", files: "", modRevision: 0 }}
       title="Declare an application"
       fields={[{ name: "name", label: "Name", placeholder: "such as shop" }, ...fields]}
       needsPreview
@@ -190,7 +236,13 @@ export function EditDefinitionButton(props: {
   return (
     <Action
       action="declareApplication"
-      args={{ name, environments: definition.environments, format: definition.format, modRevision }}
+      args={{
+        name,
+        environments: definition.environments,
+        format: definition.format,
+        files: definition.files.join(", "),
+        modRevision,
+      }}
       writes={[definitionKey]}
       title={`Edit the definition of ${name}`}
       verb="Save"
@@ -201,3 +253,17 @@ export function EditDefinitionButton(props: {
     </Action>
   );
 }
+
+export const DeleteButton = ({ name, definitionKey }: { name: string; definitionKey: string }) => (
+  <Action
+    action="deleteApplication"
+    args={{ name }}
+    writes={[definitionKey]}
+    title={`Delete the application ${name}`}
+    aria-label={`Delete the application ${name}`}
+    isDangerous
+    onDone={() => (location.hash = linkTo("applications", {}))}
+  >
+    Delete
+  </Action>
+);

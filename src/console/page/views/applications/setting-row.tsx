@@ -15,6 +15,7 @@ import { useCall } from "../../loading.ts";
 import { mayWriteOrRequest } from "../../rights.ts";
 import { linkTo } from "../../route.ts";
 import { isEdited, openRows } from "../../row-edits.ts";
+import { loadEditArguments, valueField } from "../key-panel.tsx";
 import { MarkButton } from "./mark-button.tsx";
 
 export type Row = ShownTable["rows"][number];
@@ -188,6 +189,48 @@ function SettingCell({
   );
 }
 
+/** The key of an inherited setting belongs to every environment that does not override it. */
+function KeyButtons(props: { cell: SetCell; name: string; environment: string }) {
+  const { cell, name, environment } = props;
+  const { key, inheritedFrom } = cell;
+  const place =
+    inheritedFrom === undefined
+      ? environment
+      : `${inheritedFrom}, from which ${environment} inherits`;
+  const empty = { encoding: "text", text: "", lease: "" } as const;
+  return (
+    <>
+      {inheritedFrom !== undefined && (
+        <Action
+          action="put"
+          args={{ key, ...empty, modRevision: cell.revision, opened: empty }}
+          loadArgs={() => loadEditArguments(key)}
+          writes={[key]}
+          title={`Edit ${key}`}
+          aria-label={`Change for all: ${name} in ${place}`}
+          verb="Save"
+          fields={[valueField]}
+          needsPreview
+          class="quiet"
+        >
+          Change for all
+        </Action>
+      )}
+      <Action
+        action="remove"
+        args={{ selection: { key } }}
+        writes={[key]}
+        title={`Delete ${key}`}
+        aria-label={`Delete ${name} in ${place}`}
+        class="quiet danger"
+        isDangerous
+      >
+        Delete
+      </Action>
+    </>
+  );
+}
+
 function Details({ application, row }: Omit<RowProps, "failures">) {
   const stored = row.cells.filter((cell) => cell.state === "set");
   const keys = [...new Set(stored.map(({ key }) => key))];
@@ -222,19 +265,7 @@ function Details({ application, row }: Omit<RowProps, "failures">) {
               <div class="row links">
                 <a href={linkTo("keys", { key: cell.key })}>History</a>
                 <DeliveryLink selection={{ key: cell.key }} revision={cell.revision} />
-                {cell.inheritedFrom === undefined && (
-                  <Action
-                    action="remove"
-                    args={{ selection: { key: cell.key } }}
-                    writes={[cell.key]}
-                    title={`Delete ${cell.key}`}
-                    aria-label={`Delete ${row.name} in ${environment}`}
-                    class="quiet danger"
-                    isDangerous
-                  >
-                    Delete
-                  </Action>
-                )}
+                <KeyButtons cell={cell} name={row.name} environment={environment} />
               </div>
             </div>
           </td>

@@ -1,0 +1,55 @@
+// Who has access to one application.
+import type { Etcd } from "../../client/index.ts";
+import { declaredApplicationOf } from "../applications/index.ts";
+import { holdersOf } from "./accounts.ts";
+import type { RoleChoice } from "./choice.ts";
+import { sharedPrefixesOf } from "./grants.ts";
+import { differingRoles, scopeOf } from "./plan.ts";
+import { environmentRoleKinds, type MadeRole, roleNameOf } from "./role-names.ts";
+import { readAccessState } from "./state.ts";
+import { accessOf, type PrefixAccess } from "./who-may.ts";
+
+export interface RoleHolders {
+  readonly kind: RoleChoice["kind"];
+  readonly holders: readonly string[];
+}
+
+export interface AccessOverview {
+  readonly isEnabled: boolean;
+  readonly users: readonly string[];
+  readonly environments: readonly {
+    readonly name: string;
+    readonly roles: readonly RoleHolders[];
+    readonly prefixes: readonly PrefixAccess[];
+  }[];
+  readonly shared: readonly (RoleHolders & { readonly prefix: string })[];
+  /** The made roles whose grants are not those that the definition asks for. */
+  readonly differing: readonly string[];
+}
+
+/** @throws OperationError if the user is not root, or there is no such application. */
+export async function readAccessOverview(etcd: Etcd, application: string): Promise<AccessOverview> {
+  const state = await readAccessState(etcd);
+  const { accounts } = state;
+  const { definition } = declaredApplicationOf(state, application);
+  const holding = (role: MadeRole): RoleHolders => ({
+    kind: role.kind,
+    holders: holdersOf(accounts, roleNameOf(role)),
+  });
+  return {
+    isEnabled: accounts.isEnabled,
+    users: accounts.users.map(({ name }) => name),
+    environments: definition.environments.map((each) => ({
+      name: each.name,
+      roles: environmentRoleKinds.map((kind) =>
+        holding({ kind, application, environment: each.name }),
+      ),
+      prefixes: accessOf(accounts, each),
+    })),
+    shared: sharedPrefixesOf(state.applications, definition).map((prefix) => ({
+      ...holding({ kind: "shared", prefix }),
+      prefix,
+    })),
+    differing: differingRoles(state, scopeOf(application, definition)).map(({ role }) => role),
+  };
+}
