@@ -95,6 +95,8 @@ for (const kind of kinds) {
       (await cluster.run("root", "app", "access", "shop")).err,
       /differ.*shop\/prod\/developer/,
     );
+    const examined = await cluster.run("root", "doctor");
+    assert.match(examined.out, /warning: these roles differ .*: shop\/prod\/developer/);
     const steps = await admin("app", "update-roles", "shop", "--dry-run");
     assert.match(
       steps,

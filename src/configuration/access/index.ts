@@ -14,4 +14,4 @@ export {
 } from "./plan.ts";
 export { type AccessStep, accessStepText, runAccessStep } from "./steps.ts";
 export { type Holder, machineUsersOf } from "./who-may.ts";
-export { readAccessOverview } from "./overview.ts";
+export { readAccessOverview, readDifferingRoles } from "./overview.ts";

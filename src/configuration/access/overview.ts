@@ -1,11 +1,11 @@
 // Who has access to one application.
 import type { Etcd } from "../../client/index.ts";
-import { declaredApplicationOf } from "../applications/index.ts";
-import { holdersOf } from "./accounts.ts";
+import { declaredApplicationOf, readApplications } from "../applications/index.ts";
+import { holdersOf, readAccountsIfRoot } from "./accounts.ts";
 import type { RoleChoice } from "./choice.ts";
 import { sharedPrefixesOf } from "./grants.ts";
 import { differingRoles, scopeOf } from "./plan.ts";
-import { environmentRoleKinds, type MadeRole, roleNameOf } from "./role-names.ts";
+import { environmentRoleKinds, type MadeRole, madeRoleOf, roleNameOf } from "./role-names.ts";
 import { readAccessState } from "./state.ts";
 import { accessOf, type PrefixAccess } from "./who-may.ts";
 
@@ -52,4 +52,14 @@ export async function readAccessOverview(etcd: Etcd, application: string): Promi
     })),
     differing: differingRoles(state, scopeOf(application, definition)).map(({ role }) => role),
   };
+}
+
+/** Returns the made roles that differ from their definitions, for the doctor. */
+export async function readDifferingRoles(
+  etcd: Etcd,
+): Promise<readonly string[] | "none made" | "not root"> {
+  const accounts = await readAccountsIfRoot(etcd);
+  if (accounts === undefined) return "not root";
+  if (!accounts.roles.some(({ name }) => madeRoleOf(name) !== undefined)) return "none made";
+  return differingRoles({ accounts, ...(await readApplications(etcd)) }).map(({ role }) => role);
 }

@@ -22,6 +22,7 @@ import { type Finding, membersText, notApplicable, type Outcome, unchecked } fro
 import { listOf } from "./flag-findings.ts";
 import { clockFindings, diskFindings, freeSpaceOf } from "./member-findings.ts";
 import { canHeal, repairFindings, repairUnderWay } from "./repair-findings.ts";
+import { checkRoles, type ReadRoles } from "./role-findings.ts";
 import { checkTraffic } from "./traffic-findings.ts";
 import { unusedFindings } from "./unused-findings.ts";
 import { answering, type Observation, observe } from "./observation.ts";
@@ -47,6 +48,8 @@ export interface ExamineOptions {
   readonly access: ClusterAccess;
   /** Without it, the backup storage is not examined. */
   readonly storage?: BackupStorage | undefined;
+  /** Without it, the roles of applications are not examined. */
+  readonly readRoles?: ReadRoles | undefined;
   readonly skip?: readonly CheckName[];
 }
 
@@ -161,7 +164,7 @@ async function checksWithoutCluster(
 
 async function clusterChecks(
   etcd: Etcd,
-  { access, storage, skip }: ExamineOptions,
+  { access, storage, skip, readRoles }: ExamineOptions,
   observation: Observation,
   otherEndpoints: readonly EndpointAnswer[],
 ): Promise<Checks> {
@@ -221,6 +224,7 @@ async function clusterChecks(
       ),
     "backup-store": () =>
       storage === undefined ? withoutStore(pages) : checkStorage(etcd, members, storage, access),
+    roles: () => checkRoles(readRoles),
     deletions: () => checkDeletions(members, access),
     restart: () => restartOutcome(members, pages, restartFindings(readings)),
   };

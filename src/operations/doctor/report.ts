@@ -19,6 +19,7 @@ export const checkNames = [
   "backup-store",
   "restart",
   "deletions",
+  "roles",
 ] as const;
 export type CheckName = (typeof checkNames)[number];
 

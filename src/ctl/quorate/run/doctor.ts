@@ -1,4 +1,5 @@
 import { escapeForTerminal, terminalSafeJson, variableOfFlag } from "../../../base/index.ts";
+import { readDifferingRoles } from "../../../configuration/access/index.ts";
 import {
   type Check,
   type CheckName,
@@ -22,7 +23,8 @@ export const doctor = (call: Call): Promise<number | void> =>
           planRestore: (peerUrls: readonly string[]) => planPlainRestore(call, peerUrls),
         }
       : undefined;
-    const report = await examine(etcd, { access, storage, skip: skippedChecks(call) });
+    const readRoles = () => readDifferingRoles(etcd);
+    const report = await examine(etcd, { access, storage, readRoles, skip: skippedChecks(call) });
     const { findings, checks } = report;
     if (call.flags.string("write-out") === "json") call.out(`${terminalSafeJson(report)}\n`);
     else if (call.flags.bool("json")) call.out(`${terminalSafeJson(findings)}\n`);
