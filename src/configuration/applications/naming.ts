@@ -26,3 +26,6 @@ export function fileRuleOf(definition: Definition): (name: string) => boolean {
 /** All spellings of a name have the same letters, such as `db/max-size`, `DB_MAX_SIZE` and `db.maxSize`. */
 export const lettersOf = (name: string): string =>
   name.toLowerCase().replaceAll(/[^\p{L}\p{N}]/gu, "");
+
+/** True for a JSON object, and for a text of several lines. */
+export const mayBeFile = (text: string): boolean => /^\s*\{|\n./.test(text);

@@ -13,6 +13,7 @@ import {
   type ValueType,
 } from "../../../settings/index.ts";
 import { textOf } from "../../../values/index.ts";
+import { mayBeFile } from "../naming.ts";
 import { shown } from "../schema/expectation.ts";
 import { isSecretPlace } from "../schema/help.ts";
 import { isFlat, locate, type Location, type Place } from "../schema/locate.ts";
@@ -38,6 +39,9 @@ export interface CheckedSetting extends TypedBytes {
 
 const unknownName = "is not a known setting";
 const noRule = notChecked("the schema has no rule for it");
+const unlistedFile = notChecked(
+  "the schema has no rule for it. If it is a whole file, list it among the definition's files",
+);
 
 /** A map may restrict the names of its entries. A variable's name has lost its case, so it cannot be checked. */
 function whyInvalidEntry({ path, parent }: Place): string | undefined {
@@ -100,7 +104,7 @@ function verdictOf(schema: Schema, definition: Definition, setting: CheckedSetti
   const location = locate(schema, definition, setting.path);
   switch (location.kind) {
     case "undecided":
-      return noRule;
+      return mayBeFile(text) ? unlistedFile : noRule;
     case "unknown":
       if (excuse !== undefined) return notChecked(`the schema does not know it, and ${excuse}`);
       if (setting.skipsSuggestion === true) return failed(unknownName);

@@ -40,3 +40,13 @@ test("a secret object hides all below it, even in a broken or cyclic schema", ()
     { hidden: "prod/vault/a/b prod/next/next/vault", shown: "prod/vaults prod/pool" },
   );
 });
+
+test("a whole file that the definition does not list is hidden if it has a secret", () => {
+  assertHidden(
+    { properties: { licence: { writeOnly: true }, labels: { type: "object" } } },
+    {
+      hidden: 'prod/settings={"licence":"x"} prod/app.yaml=a:1\nlicence:x',
+      shown: 'prod/settings={"other":"x"} prod/labels={"licence":"MIT"} prod/note=licence:x',
+    },
+  );
+});

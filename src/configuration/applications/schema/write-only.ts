@@ -8,7 +8,7 @@ import {
   pathOf,
   prefixesOf,
 } from "../../../settings/index.ts";
-import { fileRuleOf, lettersOf, settingNameOf } from "../naming.ts";
+import { fileRuleOf, lettersOf, mayBeFile, settingNameOf } from "../naming.ts";
 import { baseOf, resolveReference } from "./references.ts";
 
 const stepsMax = 10_000;
@@ -115,6 +115,20 @@ function reachesSecret(graph: Map<Fields, Edge[]>, root: Fields, spelling: Spell
   return false;
 }
 
+/** A whole file that the definition does not list is recognized by a name that leads to a secret from the top. */
+function isFileWithSecret(graph: Map<Fields, Edge[]>, root: Fields, value: Uint8Array): boolean {
+  const text = Buffer.from(value).toString();
+  if (!mayBeFile(text)) return false;
+  const names = new Set(text.match(/(?<![\w-])[\w-]+(?=["']?[ \t]*[:=])/g)?.map(lettersOf));
+  const places = new Set([root]);
+  for (const place of places)
+    for (const { to, letters } of graph.get(place)!) {
+      if (letters === "") places.add(to);
+      else if (letters !== undefined && names.has(letters)) return true;
+    }
+  return false;
+}
+
 /** Without a value, the rule assumes that the key holds a list or an object. */
 export type WriteOnlyRule = (key: Uint8Array, value?: Uint8Array) => boolean;
 
@@ -135,7 +149,10 @@ export function writeOnlyRuleOf(definition: Definition, schemaBytes: Uint8Array)
       if (!text.startsWith(prefix)) return false;
       const keyName = text.slice(prefix.length);
       if (isFile(settingNameOf(definition, keyName))) return true;
-      return reachesSecret(graph, root, spellingOf(pathOf(keyName, definition.separator), value));
+      const path = pathOf(keyName, definition.separator);
+      if (reachesSecret(graph, root, spellingOf(path, value))) return true;
+      const isKnown = entriesOf(root["properties"]).some(([name]) => name === path[0]);
+      return value !== undefined && !isKnown && isFileWithSecret(graph, root, value);
     });
   };
 }
