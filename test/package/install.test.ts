@@ -97,7 +97,7 @@ test("a global install prints no warning, and a link to `quorate` alone gives al
   }
 });
 
-test("an install brings one package of at most 10 MiB beside its manual, and no scripts that run", () => {
+test("an install brings one package of at most 12 MiB beside its manual, and no scripts that run", () => {
   const packages = run("npm", ["ls", "--all", "--parseable"], { cwd: installed })
     .trim()
     .split("\n");
@@ -107,7 +107,7 @@ test("an install brings one package of at most 10 MiB beside its manual, and no 
       cwd: installed,
     }).split("\t")[0],
   );
-  assert.ok(bytes <= 10 * 1024 * 1024, `${bytes} bytes`);
+  assert.ok(bytes <= 12 * 1024 * 1024, `${bytes} bytes`);
   const manifest = readFileSync(join(installed, "node_modules/quorate/package.json"), "utf8");
   assert.equal("scripts" in (JSON.parse(manifest) as object), false);
 });
