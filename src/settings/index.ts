@@ -155,5 +155,5 @@ export {
   type ValueType,
   valueTypes,
 } from "./typed-values.ts";
-export { isList, isTypedValue, whyText } from "./value-types.ts";
+export { isList, isTextByAccident, whyText } from "./value-types.ts";
 export { surplusItems } from "./surplus-items.ts";

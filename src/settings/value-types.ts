@@ -61,6 +61,12 @@ export function whyText(text: string): Resemblance | undefined {
   return undefined;
 }
 
+/** A number in another spelling is often meant as text, such as the version 1.10 or the code 007. */
+export function isTextByAccident(text: string): boolean {
+  const why = whyText(text);
+  return why !== undefined && (why.resembles !== "number" || why.spelling === text.trim());
+}
+
 function numberSpelling(text: string): string | undefined {
   // Some programs read 010 as eight and others as ten.
   if (/^[-+]?0\d/.test(text)) return undefined;

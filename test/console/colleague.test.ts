@@ -205,12 +205,13 @@ async function recover({ root, write, signIn }: Office): Promise<void> {
 /**
  * The arguments of these actions name all that they change. A colleague has deleted that object, or created it
  * first. Null marks an action that must succeed all the same. A new action does not compile until it is tested.
- * delivery-records.test.ts tests `dismiss`.
+ * delivery-records.test.ts tests `dismiss`, and types.test.ts `setType`.
  */
 const namedActions: Record<
   Exclude<
     ActionName,
     | keyof typeof keyActions
+    | "setType"
     | "revokeLease"
     | "recover"
     | "dismiss"

@@ -128,7 +128,7 @@ async function wholePreview({ page, etcd, go }: StepContext): Promise<void> {
 async function types(context: StepContext): Promise<void> {
   const { page, etcd } = context;
   const key = "/billing/hosts";
-  await openEditor(context, key, '["a","b"]');
+  await openEditor(context, key, "none");
   await retype(page, '["a","b", "c"]');
   await page.keyboard.press("Control+Enter");
   await sees(dialog(page), "will be text and not a list");
@@ -141,9 +141,13 @@ async function types(context: StepContext): Promise<void> {
   await sees(page, "Version 2");
   await press(button(page, "Edit"));
   await retype(page, "[1, 2]");
+  await sees(dialog(page), "as a list");
+  await dialog(page).getByLabel(`Programs get ${key} as`).selectOption("text");
   await button(dialog(page), "Keep the type").waitFor();
-  await confirm(page, "Save anyway");
-  await sees(page, "this value is text and not a list");
+  await dialog(page).getByLabel(`Programs get ${key} as`).selectOption("a list");
+  await button(dialog(page), "Keep the type").waitFor({ state: "detached" });
+  await confirm(page, "Save");
+  await sees(page, "Programs get this value as a list");
   assert.equal((await etcd.get(key))!.text, "[1, 2]");
 }
 

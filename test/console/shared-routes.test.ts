@@ -76,6 +76,7 @@ function actionArguments({ revision, lease, member }: Store): Record<ActionName,
   return {
     put: [{ key: closedKey, ...draft, lease: "", modRevision: 1, opened: { ...draft, lease: "" } }],
     saveRows: [{ edits: [{ key: closedKey, ...draft, modRevision: 1 }] }],
+    setType: [{ key: closedKey, type: "string" }],
     remove: withSelections({}),
     copy: [
       ...withSelections({ target: "dev/copy/" }),

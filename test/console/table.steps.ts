@@ -38,12 +38,12 @@ async function editsSeveral({ page, etcd, go, inspect }: StepContext): Promise<v
   await sees(rowOf(page, "db/password"), "hush-hush");
   await press(button(page, `Hide the value of ${prefix}db/password`));
   await page.getByText("hush-hush").waitFor({ state: "detached" });
-  await type(page, "db/pool", "20");
-  await type(page, "origins", '["shop.example.com", "example.com"]');
+  await type(page, "db/pool", "20 ");
+  await type(page, "origins", '["shop.example.com","example.com"]');
   await sees(page, "2 unsaved changes");
   await inspect("table");
   await page.keyboard.press("Enter");
-  await sees(dialog(page), "origins will be text and not a list");
+  await sees(dialog(page), "db/pool will be text and not a number");
   await inspect("types");
   await press(button(dialog(page), "Keep the type"));
   await button(dialog(page), "Keep the type").waitFor({ state: "detached" });

@@ -1,4 +1,5 @@
 // Gives the values of a change the types that their applications' schemas ask for.
+import { groupBy } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
 import {
   type AllowedTypes,
@@ -6,11 +7,12 @@ import {
   prefixesOf,
   type TypedWrite,
   typeForSchema,
+  typeNames,
   typeOf,
   type ValueType,
   valueTypes,
 } from "../../settings/index.ts";
-import { textOf } from "../../values/index.ts";
+import { keyList, textOf } from "../../values/index.ts";
 import type { Application } from "./list.ts";
 import type { ReadOptions } from "./read-options.ts";
 import { readersOf } from "./readers.ts";
@@ -59,7 +61,7 @@ export async function readAllowedTypes(
 }
 
 /** A value that the schema has given another type. A review shows it. */
-export interface Retyped {
+interface Retyped {
   readonly key: Uint8Array;
   readonly from: ValueType;
   readonly to: ValueType;
@@ -82,4 +84,15 @@ export function withSchemaTypes<Write extends TypedWrite>(
     return allowed.length === valueTypes.length ? write : { ...write, type: to };
   });
   return { writes: typed, retyped };
+}
+
+/** Returns one line for each kind of change, safe to print. */
+export function retypedNotes(retyped: readonly Retyped[]): string[] {
+  const groups = groupBy(
+    retyped,
+    ({ from, to }) => `${typeNames[to]} instead of ${typeNames[from]}`,
+  );
+  return [...groups].map(
+    ([change, keys]) => `the schema makes these values ${change}: ${keyList(keys)}`,
+  );
 }

@@ -32,7 +32,6 @@ export {
   hiddenHistory,
   keyCount,
   keyList,
-  leaseNote,
   leaseText,
   namedKeysMax,
   partialText,
@@ -65,4 +64,11 @@ export {
   UnknownRevisionError,
 } from "./revision-times.ts";
 export { storedEvents, storedVersions } from "./stored-history.ts";
-export { foldMarkChanges, readMarks, StoredMarks, withMarkChanges } from "./type-marks.ts";
+export {
+  changeNote,
+  typeNote,
+  foldMarkChanges,
+  readMarks,
+  StoredMarks,
+  withMarkChanges,
+} from "./type-marks.ts";

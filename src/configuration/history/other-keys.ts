@@ -1,6 +1,7 @@
 // Finds the transactions that a plan undoes only in part.
 import { isOpenEnd, latin1FromBytes } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
+import { markOf } from "../../settings/index.ts";
 import { allKeys, mayHideKeys, type Permissions } from "./permissions.ts";
 import { noOtherKeys } from "./plan-builder.ts";
 import type { Change, OtherKeys } from "./plan.ts";
@@ -52,7 +53,7 @@ async function readableOtherKeys(etcd: Etcd, search: Search): Promise<OtherKeys>
     { ...search, first, last },
     ({ revision, events }) => {
       for (const { keyBytes: key } of revisions.has(revision) ? events : [])
-        if (!contains(range, key) && !isRecordKey(key))
+        if (!contains(range, markOf({ key })?.settingKey ?? key) && !isRecordKey(key))
           found.set(latin1FromBytes(key), { key, revision });
     },
   );

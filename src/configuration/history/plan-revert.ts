@@ -6,6 +6,7 @@ import { splitKeysOf } from "./split-keys.ts";
 import { PlanBuilder, wantedAs } from "./plan-builder.ts";
 import type { Plan, PlanOptions } from "./plan.ts";
 import { currentRevision, isOneKey, rangeOf } from "./ranges.ts";
+import { restoreMarks } from "./restored-marks.ts";
 
 /**
  * Plans to make the keys of a target what they were at revision `to`, with their leases.
@@ -42,6 +43,7 @@ export async function planRevert(
     await builder.add(wantedAs(range.from, kept), current);
     first = oldest + 1;
   }
+  await restoreMarks(etcd, builder, target, { to: first - 1, at, signal });
   const { changes } = builder;
   const otherKeys = await otherKeysOf(etcd, {
     range,

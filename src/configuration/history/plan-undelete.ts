@@ -13,6 +13,7 @@ import { splits } from "./split-keys.ts";
 import { beforeTermination, storedEvents } from "./stored-history.ts";
 import { eventsMax, type Revisions, searchHistory, transactionsOf } from "./transactions.ts";
 import { isRecordKey } from "./record-keys.ts";
+import { restoreMarks } from "./restored-marks.ts";
 
 export interface UndeleteOptions extends PlanOptions {
   /** The first revision whose deletions count. Default: the last bulk deletion, or else the oldest. */
@@ -104,6 +105,11 @@ export async function planUndelete(
       "encrypted Kubernetes objects cannot be checked for a deletionTimestamp. If one is " +
         "deleted again, revert it to an earlier revision",
     );
+  const [deletion] = undone;
+  if (deletion !== undefined && isOneKey(rangeOf(target))) {
+    await restoreMarks(etcd, builder, target, { to: deletion - 1, at, signal });
+    for (const { key } of changes) revisionOf.set(latin1FromBytes(key), deletion);
+  }
   const search = { range: rangeOf(target), changes, revisionOf, ...revisions };
   const plan = builder.finish(at, await otherKeysOf(etcd, search), splitKeys);
   return {

@@ -38,6 +38,7 @@ import { currentRevision, rangeOf, withPairs } from "./ranges.ts";
 import { beforeTermination } from "./stored-history.ts";
 import type { Revisions } from "./transactions.ts";
 import { isRecordKey } from "./record-keys.ts";
+import { restoreMarks } from "./restored-marks.ts";
 
 interface UndoOptions extends PlanOptions {
   /** Undo only these keys of the revision. The plan names the others. Default: all keys. */
@@ -127,6 +128,7 @@ export async function planUndo(
     builder.warnings.push(laterChangesStay(laterKeys));
   const splitKeys = [...neededKeys(keys, builder, { isDeletion }), ...(isForced ? [] : laterKeys)];
 
+  await restoreMarks(etcd, builder, target, { to: revision - 1, at, signal });
   const search = {
     range: rangeOf(target),
     changes,

@@ -6,12 +6,16 @@ import {
   markedTypeOf,
   markOf,
   marksPrefixOf,
+  storedTypeOf,
+  type TypedBytes,
   type TypedWrite,
+  typeNames,
   type ValueType,
 } from "../../settings/index.ts";
 import { currentOf, isSameState } from "./plan-builder.ts";
 import type { Change } from "./plan.ts";
 import { type ReadOptions, withRanges } from "./ranges.ts";
+import { leaseNote } from "./notes.ts";
 
 /** The stored marks of some keys. */
 export class StoredMarks {
@@ -31,6 +35,11 @@ export class StoredMarks {
   /** Returns the type that a mark gives to this value of the key, if one does. */
   typeOf(key: Uint8Array, value: Uint8Array): ValueType | undefined {
     return markedTypeOf(value, [...this.#marksOf(key).keys()]);
+  }
+
+  /** Returns the type that readers get for this value of the key, with or without a mark. */
+  storedTypeOf(key: Uint8Array, value: Uint8Array): ValueType | undefined {
+    return storedTypeOf({ value, type: this.typeOf(key, value) });
   }
 
   /** Returns the guarded changes of marks that belong into the transaction of this write. */
@@ -130,3 +139,23 @@ export function foldMarkChanges<Item extends Pick<Change, "key" | "current" | "w
     };
   });
 }
+
+/** Describes the type of a folded change, unless the spellings say everything. */
+export function typeNote({
+  current,
+  wanted,
+}: {
+  readonly current: TypedBytes | undefined;
+  readonly wanted: TypedBytes | undefined;
+}): string | undefined {
+  const isMarked = (state: TypedBytes | undefined): boolean =>
+    state !== undefined && storedTypeOf(state) !== storedTypeOf({ value: state.value });
+  const after = wanted && storedTypeOf(wanted);
+  if (after === undefined || !(isMarked(current) || isMarked(wanted))) return undefined;
+  const before = (current && storedTypeOf(current)) ?? after;
+  return `as ${typeNames[after]}${before === after ? "" : ` instead of ${typeNames[before]}`}`;
+}
+
+/** What a list of changes says next to one of them. */
+export const changeNote = (change: Change): string | undefined =>
+  [typeNote(change), leaseNote(change)].filter(Boolean).join("; ") || undefined;

@@ -4,6 +4,7 @@ import {
   conditionKindOf,
   configImportNotes,
   isList,
+  isTextByAccident,
   jsonText,
   type Layer,
   nameInFormat,
@@ -77,12 +78,9 @@ function springNotes(setting: Setting): string[] {
 }
 
 function typeNotes(setting: Setting): string[] {
-  if (setting.type !== undefined) return [];
   const text = valueText(setting);
-  const why = whyText(text);
-  if (why === undefined) return [];
-  // A number in another spelling is often meant as text, such as the version 1.10 or the code 007.
-  if (why.resembles === "number" && why.spelling !== text.trim()) return [];
+  if (setting.type !== undefined || !isTextByAccident(text)) return [];
+  const why = whyText(text)!;
   const advice = {
     list: 'store it as compact JSON, such as ["a","b"]',
     boolean: "store true or false, without spaces or a line break",

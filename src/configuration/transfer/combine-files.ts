@@ -1,7 +1,14 @@
 // Combines the files of one import into the keys to write, by the rules that render has for prefixes.
-import { emptyBytes, equalBytes, escapeForTerminal, OperationError } from "../../base/index.ts";
+import {
+  emptyBytes,
+  equalBytes,
+  escapeForTerminal,
+  latin1FromBytes,
+  OperationError,
+} from "../../base/index.ts";
 import type { WantedKey } from "../history/index.ts";
 import {
+  type AllowedTypes,
   combineLayers,
   type Entry,
   isPlaceholder,
@@ -273,4 +280,13 @@ function referenceNotes(variables: readonly FileEntry[]): Note[] {
       "Only the last value of each variable is stored, so they may expand differently after quorate render",
     affected,
   );
+}
+
+/** Records, such as an export, are written exactly as they are, so no schema gives them a type. */
+export function settingsOnly(
+  { settings }: CombinedFiles,
+  allowedTypes: AllowedTypes,
+): AllowedTypes {
+  const names = new Set(settings.map(({ key }) => latin1FromBytes(key)));
+  return (key, inner) => (names.has(latin1FromBytes(key)) ? allowedTypes(key, inner) : undefined);
 }

@@ -4,11 +4,12 @@ import {
   type ApplyOptions,
   applyPlan,
   type Change,
+  changeNote,
   checkLimits,
+  foldMarkChanges,
   isTooLarge,
   keyCount,
   keyList,
-  leaseNote,
   partialText,
   type Permissions,
   type Plan,
@@ -82,7 +83,10 @@ export async function runPlan(
   // Neither a closed pipe nor a signal may terminate the process before the report.
   using trap = call.trapSignals?.();
   printNotes(call, plan);
-  const { isQuiet = false, summary = ({ done }) => `${keyCount(done.length)} changed` } = options;
+  const {
+    isQuiet = false,
+    summary = ({ done }) => `${keyCount(foldMarkChanges(done).length)} changed`,
+  } = options;
   const report = await applyPlan(etcd, plan, {
     onConflict: call.flags.bool("force") ? "overwrite" : options.onConflict,
     acceptsWanted: options.acceptsWanted,
@@ -168,15 +172,15 @@ export function linesOf(
 ): string {
   const lineOf = (change: Change): string => {
     const { key, current, wanted } = change;
-    const lease = leaseNote(change);
-    const end = lease === undefined ? "\n" : `  (${lease})\n`;
+    const note = changeNote(change);
+    const end = note === undefined ? "\n" : `  (${note})\n`;
     if (wanted !== undefined && !hasValues) return `put ${escapeBytes(key)}${end}`;
     const { before, after, lines } = shownVersions(call, versionsOfChange(change, sourceOf?.(key)));
     if (wanted === undefined) return `delete ${escapeBytes(key)}  ${before}${end}`;
     const now = current === undefined ? "" : `  (now ${before})`;
     return `put    ${escapeBytes(key)}  ${after}${now}${end}${lines}`;
   };
-  return changes.map(lineOf).join("");
+  return foldMarkChanges(changes).map(lineOf).join("");
 }
 
 /**

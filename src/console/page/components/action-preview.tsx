@@ -8,6 +8,7 @@ import { DiffLines, EditTitle } from "./edits.tsx";
 import { EffectiveChanges, Findings, hasSecretEffects } from "./effects.tsx";
 import type { Values } from "./fields.tsx";
 import { ChoiceMenu, HelpText } from "./setting-help.tsx";
+import { TypeChoices } from "./type-choices.tsx";
 
 type Request = Arguments<"preview">;
 
@@ -269,6 +270,7 @@ export function PlanView(props: PlanProps) {
         <p class={minorWarnings.includes(warning) ? "muted" : "notice warn"}>{warning}</p>
       ))}
       <TypeWarnings {...props} />
+      <TypeChoices {...props} choices={plan.typeChoices ?? []} />
       {leftOut && (
         <More label={`Show the ${counted(leftOut.length, "key")} left out`}>
           <pre class="value" tabIndex={0} role="group" aria-label="Keys left out">

@@ -27,9 +27,10 @@ export function openOnce(row: OpenRow): void {
 export async function openRow(key: string, from = key): Promise<void> {
   const found = await call("rowDraft", { key: from });
   if (found === null) throw new Error(`${from} no longer exists.`);
-  const { modRevision, help, ...opened } = found;
+  const { modRevision, help, type, ...opened } = found;
   const { encoding, text } = opened;
-  openOnce({ key, modRevision: from === key ? modRevision : 0, opened, encoding, text, help });
+  const base = from === key ? { modRevision } : { modRevision: 0, inherited: { text, type } };
+  openOnce({ key, ...base, opened, encoding, text, help });
 }
 
 const editorLinesMax = 12;

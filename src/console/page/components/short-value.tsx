@@ -10,21 +10,28 @@ export const breakable = (name: string): ComponentChildren =>
     .split(/(?<=[./])/)
     .map((part) => [/\s/.test(part) ? <VisibleEnds text={part} showsStart /> : part, <wbr />]);
 
-/** An undefined value is a hidden one. */
-export function ShortValue({ value }: Pick<Answer<"folder">["rows"][number], "value">) {
+type Row = Answer<"folder">["rows"][number];
+
+/** An undefined value is a hidden one. The type is named only if the spelling would give another. */
+export function ShortValue({
+  value,
+  markedType,
+}: Pick<Row, "value"> & Partial<Pick<Row, "markedType">>) {
   if (value === undefined)
     return (
       <span class="muted" role="img" aria-label="Hidden value">
         ••••••••
       </span>
     );
-  if (value.size === 0) return <i class="muted">empty value</i>;
+  if (value.size === 0)
+    return <i class="muted">{markedType === "null" ? "null" : "empty value"}</i>;
   return (
     <>
       <code>
         <VisibleEnds text={value.isCut ? value.text.trimEnd() : value.text} showsStart />
         {value.isCut && "…"}
       </code>
+      {markedType !== undefined && <small>as {markedType}</small>}
       {(value.isCut || value.isBinary) && (
         <small>
           {value.isBinary && "binary, "}

@@ -166,7 +166,7 @@ function ValueCell(props: { row: Row; onToggle: () => void; onEdit: () => void }
   return (
     <div class="cell">
       <div class="content">
-        <ShortValue value={value} />
+        <ShortValue value={value} markedType={props.row.markedType} />
       </div>
       {isSecret && (
         <ShowButton name={key} isShown={value !== undefined} onToggle={props.onToggle} />

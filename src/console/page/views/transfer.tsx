@@ -49,7 +49,14 @@ const importFormats: Record<ImportFormat | "automatic", true> = {
 export const ImportButton = ({ prefix }: { prefix: string }) => (
   <Action
     action="importFile"
-    args={{ prefix, folder: prefix, format: "automatic", encoding: "", profile: "" }}
+    args={{
+      prefix,
+      folder: prefix,
+      format: "automatic",
+      encoding: "",
+      profile: "",
+      yamlVersion: "not chosen",
+    }}
     title="Import keys"
     fields={[
       { name: "file", label: "File", input: "file" },
@@ -60,6 +67,11 @@ export const ImportButton = ({ prefix }: { prefix: string }) => (
         isOptional: true,
       },
       { name: "format", label: "Read as", input: Object.keys(importFormats) },
+      {
+        name: "yamlVersion",
+        label: "YAML version (--yaml-version)",
+        input: ["not chosen", "1.1", "1.2"],
+      },
       { name: "encoding", label: "Encoding", placeholder: "UTF-8", isOptional: true },
       {
         name: "profile",

@@ -27,7 +27,9 @@ import { requestActions } from "./requests.ts";
 import { checkFingerprint } from "./review.ts";
 import { rowActions } from "./save-rows.ts";
 import { transferActions } from "./transfer.ts";
-import type { TypeWarning } from "./type-warnings.ts";
+import { allowedTypesOf } from "./edited-types.ts";
+import { setType } from "./set-type.ts";
+import { isTextAllowed, type TypeWarning } from "./type-warnings.ts";
 import { blockersOf } from "../../../configuration/review/index.ts";
 
 const actions = {
@@ -45,6 +47,7 @@ const actions = {
   ...accessActions,
   ...clusterActions,
   dismiss,
+  setType,
 } satisfies Record<string, Handler<Plan | Promise<Plan>>>;
 
 export type ActionName = keyof typeof actions;
@@ -103,6 +106,16 @@ async function checkedPlanOf(context: Context, request: Request) {
 const changedSinceReview = async ({ changedKeys }: Pick<Plan, "changedKeys">, { args }: Request) =>
   args.at === undefined || changedKeys === undefined ? [] : changedKeys();
 
+async function relevantWarnings(
+  context: Context,
+  { typeWarnings }: Pick<Plan, "typeWarnings">,
+): Promise<readonly TypeWarning[] | undefined> {
+  if (typeWarnings === undefined || typeWarnings.length === 0) return typeWarnings;
+  const keys = typeWarnings.map(({ key }) => ({ key: unescaped(key) }));
+  const allowedTypes = await allowedTypesOf(context, keys);
+  return typeWarnings.filter((_, at) => !isTextAllowed(keys[at]!.key, allowedTypes));
+}
+
 export const preview = checked(requestShape, async (context, request) => {
   const { review, blocker, ...made } = await checkedPlanOf(context, request);
   const {
@@ -130,6 +143,7 @@ export const preview = checked(requestShape, async (context, request) => {
     recipe !== undefined &&
     !showsSecrets &&
     (hasSecrets?.(isWriteOnly) ?? listed?.some(({ isSecret }) => isSecret));
+  const typeWarnings = await relevantWarnings(context, plan);
   const isHidden = ({ key, spelling = "" }: TypeWarning): boolean =>
     !showsSecrets && looksSecret(unescaped(key), Buffer.from(spelling), isWriteOnly);
   return {
@@ -144,10 +158,10 @@ export const preview = checked(requestShape, async (context, request) => {
       changed.length > 0
         ? `This comparison is out of date: ${keyList(changed)} changed after it was made.`
         : undefined,
-    typeWarnings: plan.typeWarnings
+    typeWarnings: typeWarnings
       ?.slice(0, typeWarningsMax)
       .map((each) => (isHidden(each) ? { ...each, spelling: undefined } : each)),
-    typeWarningCount: plan.typeWarnings?.length,
+    typeWarningCount: typeWarnings?.length,
     commands: hidesRecipe ? undefined : commandsFor(context, recipe),
     edits: listed,
   };

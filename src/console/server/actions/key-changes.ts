@@ -2,26 +2,27 @@
 // it.
 import * as v from "valibot";
 import {
-  applyPlan,
   type ApplyOptions,
+  applyPlan,
   type Change,
+  changeNote,
   checkLimits,
   commit,
   fitsOneTransaction,
   flatOperationsMax,
+  foldMarkChanges,
   hiddenHistory,
   keyCount,
   keyList,
   keysDifferentSince,
   keysWrittenSince,
-  leaseNote,
   namedKeysMax,
+  partialText,
   type Permissions,
   type Plan as KeyPlan,
   type PlanNote,
   planNotes,
   type PlanOptions,
-  partialText,
   remedyOf,
   reportNotes,
   splitText,
@@ -83,7 +84,7 @@ type SourceOf = (key: Uint8Array) => Uint8Array;
 const editsOf =
   (changes: readonly Change[], sourceOf?: SourceOf): NonNullable<Plan["edits"]> =>
   ({ start, end, ...options }) =>
-    changes
+    foldMarkChanges(changes)
       .toSorted((a, b) => rankOf(a) - rankOf(b))
       .slice(start, end)
       .map((change) => ({
@@ -91,7 +92,7 @@ const editsOf =
           ...options,
           sources: sourceOf && [sourceOf(change.key)],
         }),
-        note: leaseNote(change),
+        note: changeNote(change),
       }));
 
 export const forbiddenText = (keys: readonly { readonly key: Uint8Array }[]): string | undefined =>
@@ -99,9 +100,8 @@ export const forbiddenText = (keys: readonly { readonly key: Uint8Array }[]): st
 
 /** The warnings about the types of the values that these changes write. */
 export const typeWarningsOf = (changes: readonly Change[]): TypeWarning[] =>
-  changes.flatMap(
-    ({ key, current, wanted }) =>
-      (wanted && typeWarningOf(key, { current: current?.value, wanted: wanted.value })) ?? [],
+  foldMarkChanges(changes).flatMap(
+    ({ key, current, wanted }) => (wanted && typeWarningOf(key, { current, wanted })) ?? [],
   );
 
 /**
@@ -109,7 +109,7 @@ export const typeWarningsOf = (changes: readonly Change[]): TypeWarning[] =>
  * would become text.
  */
 const lostTypesOf = (changes: readonly Change[]): TypeWarning[] =>
-  typeWarningsOf(changes.filter(({ current }) => current !== undefined)).filter(
+  typeWarningsOf(foldMarkChanges(changes).filter(({ current }) => current !== undefined)).filter(
     ({ isMinor }) => !isMinor,
   );
 
@@ -122,8 +122,8 @@ export const describeChanges = (
   permissions: Permissions | undefined,
   sourceOf?: SourceOf,
 ): Omit<Plan, "run"> => ({
-  count: changes.length,
-  deletedCount: changes.filter(({ wanted }) => wanted === undefined).length,
+  count: foldMarkChanges(changes).length,
+  deletedCount: foldMarkChanges(changes).filter(({ wanted }) => wanted === undefined).length,
   edits: editsOf(changes, sourceOf),
   writes: { changes, sourceOf },
   hasSecrets: (isWriteOnly) =>
@@ -285,13 +285,13 @@ async function* applyWithProgress(
   let doneCount = 0;
   const applying = applyPlan(etcd, plan, {
     onConflict,
-    onProgress: (done) => (doneCount += done.length),
+    onProgress: (done) => (doneCount += foldMarkChanges(done).length),
   });
   const pause = () => new Promise<void>((resolve) => void clock.after(progressMs, resolve));
   while ((await Promise.race([applying, pause()])) === undefined) yield { doneCount };
   const report = await applying;
   if (report.isComplete && report.revisions.length === 1) yield { revision: report.revisions[0]! };
   if (report.isComplete) return;
-  const summary = `${report.done.length} of ${keyCount(plan.changes.length)} changed.`;
+  const summary = `${foldMarkChanges(report.done).length} of ${keyCount(foldMarkChanges(plan.changes).length)} changed.`;
   yield { report: { summary, notes: reportNotes(report) } };
 }

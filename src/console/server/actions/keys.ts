@@ -2,7 +2,7 @@
 import * as v from "valibot";
 import { id64FromHex, parseDuration } from "../../../base/index.ts";
 import type { Etcd } from "../../../client/index.ts";
-import { currentOf } from "../../../configuration/history/index.ts";
+import { commit, currentOf, typeNote, writeOf } from "../../../configuration/history/index.ts";
 import { bytesOfDraft, isJson, unescaped } from "../../../values/index.ts";
 import { arg, checked, draftShape, type Parsed } from "../arguments.ts";
 import { writeOnlyRuleOf } from "../applications/known.ts";
@@ -16,7 +16,8 @@ import { conflictOf, openedShape } from "./edit-conflict.ts";
 import { hasConflictMarkers } from "./merge.ts";
 import type { Plan } from "./plan.ts";
 import { remove } from "./remove.ts";
-import { typeWarningOf } from "./type-warnings.ts";
+import { typeWarningsOf } from "./key-changes.ts";
+import { chosenTypesShape, withEditedTypes } from "./edited-types.ts";
 
 const putShape = v.object({
   ...draftShape.entries,
@@ -31,6 +32,7 @@ const putShape = v.object({
   /** The text comes from a merge that left conflict markers in it. */
   hadConflicts: arg.flag,
   showsSecrets: arg.flag,
+  types: chosenTypesShape,
 });
 export type Put = Parsed<typeof putShape>;
 
@@ -103,25 +105,44 @@ async function put(context: Context, args: Put): Promise<Plan> {
     now === undefined
       ? []
       : jsonWarnings(now.bytes, value, { advice: " Press Compact to keep it on one line." });
-  const typeWarning = typeWarningOf(key, { current: now?.bytes, wanted: value });
-  const changes = [{ key, current: currentOf(now), wanted: { value, lease } }];
+  const change = { key, current: currentOf(now), wanted: { value, lease } };
+  const { changes, typeChoices } =
+    ttlSeconds === undefined
+      ? await withEditedTypes(context, [change], args.types)
+      : { changes: [change], typeChoices: [] };
+  const [typed, ...marks] = changes;
+  const writes = [{ key, value, replaces: modRevision, lease }, ...marks.map(writeOf)];
+  const runWithMarks = async (): Promise<void> => {
+    if (isUnresolved) throw new Error(unresolvedText);
+    await commit(etcd, { writes });
+  };
   return {
     recordable:
       ttlSeconds === undefined ? { changes, permissions: await permissionsOf(context) } : undefined,
     warnings: isUnresolved ? [unresolvedText] : [...warnings, ...ownKeyWarnings(args.key, value)],
-    typeWarnings: typeWarning && [typeWarning],
+    typeWarnings: typeWarningsOf(changes),
+    typeChoices,
     isRefused: isUnresolved,
     conflict: conflictOf(key, args, now, { ...args, isWriteOnly: await writeOnlyRuleOf(context) }),
     writes: { changes },
     help: await helpOfKey(context, key),
     edits(options) {
       const edit = editOfVersions(key, [now, { bytes: value, lease }], options);
-      if (ttlSeconds === undefined) return [edit];
+      if (ttlSeconds === undefined) return [{ ...edit, note: edit.note ?? typeNote(typed!) }];
       return [{ ...edit, note: `with a new lease: it expires after ${ttlSeconds} s` }];
     },
     recipe:
-      ttlSeconds === undefined ? writesRecipe([{ key, value, modRevision, lease }]) : undefined,
-    run,
+      ttlSeconds === undefined
+        ? writesRecipe(
+            writes.map(({ key, value, replaces }) => ({
+              key,
+              value,
+              modRevision: replaces,
+              lease,
+            })),
+          )
+        : undefined,
+    run: marks.length > 0 ? runWithMarks : run,
   };
 }
 

@@ -3,6 +3,7 @@ import type { Change, Permissions, RangeSet } from "../../../configuration/histo
 import type { Recipe } from "../../../values/index.ts";
 import type { Edit, EditOptions } from "../reads/edit.ts";
 import type { WriteOnlyRule } from "../../../configuration/secrets/index.ts";
+import type { ValueType } from "../../../settings/index.ts";
 import type { TypeWarning } from "./type-warnings.ts";
 import type { Proposal } from "../../../configuration/review/index.ts";
 
@@ -64,6 +65,7 @@ export interface Plan {
   readonly minorWarnings?: readonly string[];
   /** What a schema says about the one key that the user is editing. */
   readonly help?: SettingHelp | undefined;
+  readonly typeChoices?: readonly TypeChoice[] | undefined;
   readonly typeWarnings?: readonly TypeWarning[] | undefined;
   /** Arguments that the user may switch on, each with the warning that is the reason to offer it. */
   readonly options?: readonly PlanOption[];
@@ -106,6 +108,13 @@ export interface Conflict {
   readonly merge?: object | undefined;
   /** The arguments without the user's change to this key, if the action has other keys too. */
   readonly discard?: object;
+}
+
+/** The menu for one value whose text can have several types. */
+export interface TypeChoice {
+  readonly key: string;
+  readonly type: ValueType;
+  readonly options: readonly { readonly type: ValueType; readonly label: string }[];
 }
 
 export interface PlanOption {

@@ -6,10 +6,14 @@ import {
   covers,
   currentOf,
   listRanges,
+  rangeOf as keyRangeOf,
   type RangeSet,
   readableParts,
+  readMarks,
   sideBySide,
 } from "../../../configuration/history/index.ts";
+import { isMark } from "../../../settings/index.ts";
+import { countWithoutMarks } from "../reads/setting-count.ts";
 import { arg, checked } from "../arguments.ts";
 import { type Context, currentRevision, rangeOf } from "../context.ts";
 import { hiddenKeyWarnings, labelOf, permissionsOf } from "../permissions.ts";
@@ -53,14 +57,21 @@ export const remove = checked(removeShape, async (context, args): Promise<Plan> 
   const readOnly = permissions && ranges.find((range) => !covers(permissions.writable, range));
   const single =
     "key" in args.selection ? await etcd.get(ranges[0]!.from, { revision: at }) : undefined;
+  const key = ranges[0]!.from;
+  const stored = single && (await readMarks(etcd, [{ key }], { revision: at }));
+  const marks = stored?.changesOf({ key, value: undefined }) ?? [];
+  const deleted = [...ranges, ...marks.map((mark) => keyRangeOf(mark.key))];
+  const shownCount = single
+    ? count
+    : (await countWithoutMarks(etcd, ranges, { total: count, revision: at })) || count;
   return {
     recordable: single && {
-      changes: [{ key: single.keyBytes, current: currentOf(single), wanted: undefined }],
+      changes: [{ key: single.keyBytes, current: currentOf(single), wanted: undefined }, ...marks],
       permissions,
     },
     at,
-    count,
-    deletedCount: count,
+    count: shownCount,
+    deletedCount: shownCount,
     writes: { deleted: ranges },
     warnings: hiddenKeyWarnings(args.selection, ranges),
     forbidden:
@@ -72,19 +83,23 @@ export const remove = checked(removeShape, async (context, args): Promise<Plan> 
     async edits({ start, end, ...options }) {
       const edits: Edit[] = [];
       let position = 0;
-      for await (const pair of listRanges(etcd, ranges, { revision: at, limit: end })) {
+      for await (const pair of listRanges(etcd, ranges, {
+        revision: at,
+        limit: end + count - shownCount,
+      })) {
+        if (shownCount < count && isMark({ key: pair.keyBytes })) continue;
         if (position >= start)
           edits.push(editOfVersions(pair.keyBytes, [pair, undefined], options));
         if (++position === end) break;
       }
       return edits;
     },
-    recipe: ranges.length === 1 ? deleteRecipe(ranges[0]!) : undefined,
+    recipe: deleted.length === 1 ? deleteRecipe(ranges[0]!) : undefined,
     async run() {
       const { succeeded } = await etcd
         .txn()
         .if(...ranges.map((range) => when.modRevision(range, "<", at + 1)))
-        .then(...ranges.map((range) => op.delete(range)))
+        .then(...deleted.map((range) => op.delete(range)))
         .commit();
       if (!succeeded) throw changedKeysError(await changedKeysIn(context, ranges, at));
     },

@@ -12,6 +12,7 @@ import {
   whyTooLarge,
   withPairs,
   type Write,
+  writeOf,
 } from "../../../configuration/history/index.ts";
 import { bytesOfDraft, unescaped } from "../../../values/index.ts";
 import { arg, checked, draftShape, type Parsed } from "../arguments.ts";
@@ -23,6 +24,7 @@ import { conflictOf, openedShape } from "./edit-conflict.ts";
 import { describeChanges, recipeOf, typeWarningsOf } from "./key-changes.ts";
 import { jsonWarnings } from "./keys.ts";
 import type { Conflict, Plan } from "./plan.ts";
+import { chosenTypesShape, inheritedShape, withEditedTypes } from "./edited-types.ts";
 
 const rowEditShape = v.object({
   ...draftShape.entries,
@@ -31,12 +33,14 @@ const rowEditShape = v.object({
   modRevision: arg.number,
   /** That version. The page keeps it, because history may be compacted while somebody types. */
   opened: v.optional(openedShape),
+  inherited: inheritedShape,
 });
 export type RowEdit = Parsed<typeof rowEditShape>;
 
 const rowsShape = v.object({
   edits: arg.list(rowEditShape),
   showsSecrets: arg.flag,
+  types: chosenTypesShape,
 });
 export type Rows = Parsed<typeof rowsShape>;
 
@@ -104,10 +108,18 @@ async function saveRows(context: Context, args: Rows): Promise<Plan> {
       `One transaction can change ${keyCount(changesMax)}, and you have edited ${edits.length}. Discard some of your edits.`,
     );
   const isUnchanged = ({ edit, value, now }: Row): boolean =>
-    now?.modRevision === edit.modRevision && equalBytes(now.bytes, value);
+    now?.modRevision === edit.modRevision &&
+    equalBytes(now.bytes, value) &&
+    !new Map(args.types).has(edit.key);
   const rows = (await readRows(context, edits)).filter((row) => !isUnchanged(row));
   const stale = rows.filter(({ edit, now }) => edit.modRevision !== (now?.modRevision ?? 0));
-  const changes = rows.map(changeOf);
+  const { changes, typeChoices } = await withEditedTypes(
+    context,
+    rows.map((row) => ({ ...changeOf(row), inherited: row.edit.inherited })),
+    args.types,
+  );
+  const edited = new Set(rows.map(({ key }) => key));
+  const marks = changes.filter(({ key }) => !edited.has(key));
   const permissions = await permissionsOf(context);
   const tooLarge = whyTooLarge(changes);
   const refusal = tooLarge && `The console ${tooLarge}.`;
@@ -124,13 +136,18 @@ async function saveRows(context: Context, args: Rows): Promise<Plan> {
     isRefused: refusal !== undefined,
     warnings: refusal === undefined ? warnings : [refusal],
     typeWarnings: typeWarningsOf(changes),
+    typeChoices,
     prompt: "All values are saved in one transaction, so a single undo reverts them all.",
     recipe: refusal === undefined && stale.length === 0 ? recipeOf(changes) : undefined,
     async *run() {
       if (refusal !== undefined) throw new Error(refusal);
       if (stale.length > 0) throw changedKeysError(stale);
       if (rows.length > 0)
-        yield { revision: await commit(context.etcd, { writes: rows.map(writeOfRow) }) };
+        yield {
+          revision: await commit(context.etcd, {
+            writes: [...rows.map(writeOfRow), ...marks.map(writeOf)],
+          }),
+        };
     },
   };
 }

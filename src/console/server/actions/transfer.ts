@@ -1,6 +1,13 @@
 // Copying, renaming and importing keys.
 import * as v from "valibot";
-import { concatBytes, equalBytes, hasPrefix, humanSize, keyAfter } from "../../../base/index.ts";
+import {
+  concatBytes,
+  equalBytes,
+  hasPrefix,
+  humanSize,
+  keyAfter,
+  latin1FromBytes,
+} from "../../../base/index.ts";
 import {
   contains,
   keyCount,
@@ -9,6 +16,8 @@ import {
   planState,
   type RangeSet,
   readableParts,
+  readMarks,
+  StoredMarks,
   type WantedKey,
 } from "../../../configuration/history/index.ts";
 import {
@@ -18,9 +27,14 @@ import {
   importFormats,
   noteText,
   parseImport,
+  settingsOnly,
   warningsLast,
+  yamlVersions,
 } from "../../../configuration/transfer/index.ts";
+import { markOf } from "../../../settings/index.ts";
 import { escapeBytes, unescaped } from "../../../values/index.ts";
+import type { Pair } from "../../../client/index.ts";
+import { retypedNotes, withSchemaTypes } from "../../../configuration/applications/index.ts";
 import { arg, checked, type Parsed } from "../arguments.ts";
 import { type Context, currentRevision, rangeOf } from "../context.ts";
 import { hiddenKeyWarnings, permissionsOf } from "../permissions.ts";
@@ -33,6 +47,7 @@ import {
   actionPlanOf,
 } from "./key-changes.ts";
 import { type Plan, type PlanOption, waitingFor } from "./plan.ts";
+import { allowedTypesOf } from "./edited-types.ts";
 
 const moveShape = v.object({
   ...planShape.entries,
@@ -56,6 +71,8 @@ const importShape = v.object({
   encoding: arg.optionalText,
   /** Spring profiles, with commas. */
   profile: arg.optionalText,
+  /** One of `yamlVersions`. With anything else, a value on which they disagree is refused. */
+  yamlVersion: arg.optionalText,
   ifAbsent: arg.flag,
 });
 export type Import = Parsed<typeof importShape>;
@@ -77,24 +94,33 @@ async function wantedByMove(
     unescaped("key" in selection ? selection.key : selection.prefix).length,
     unescaped(target),
   ];
-  const wanted: WantedKey[] = [];
+  const { etcd, signal } = context;
+  const pairs: Pair[] = [];
   let size = 0;
-  for await (const { keyBytes, bytes, lease } of listRanges(context.etcd, ranges, {
-    revision: at,
-    signal: context.signal,
-  })) {
+  for await (const pair of listRanges(etcd, ranges, { revision: at, signal })) {
+    size += pair.bytes.length;
+    if (pairs.push(pair) * (isRename ? 2 : 1) > plannedKeysMax || size > plannedBytesMax)
+      throw new Error(
+        `This exceeds the limit of ${plannedKeysMax} writes or ${humanSize(plannedBytesMax)}. Use a longer prefix.`,
+      );
+  }
+  const marks =
+    "key" in selection
+      ? await readMarks(etcd, [{ key: ranges[0]!.from }], { revision: at, signal })
+      : new StoredMarks(pairs);
+  const names = new Set(pairs.map(({ keyBytes }) => latin1FromBytes(keyBytes)));
+  const wanted: WantedKey[] = [];
+  for (const { keyBytes, bytes, lease } of pairs) {
+    // The plan moves a mark together with its key.
+    const owner = markOf({ key: keyBytes, value: bytes })?.settingKey;
+    if (owner !== undefined && names.has(latin1FromBytes(owner))) continue;
     const key = concatBytes([start, keyBytes.subarray(sourceLength)]);
     if (isRename && ranges.some((range) => contains(range, key)))
       throw new Error(
         `${escapeBytes(key)} would be inside the range that is being renamed. Choose a name outside that range.`,
       );
-    wanted.push({ key, value: bytes, lease });
+    wanted.push({ key, value: bytes, lease, type: marks.storedTypeOf(keyBytes, bytes) });
     if (isRename) wanted.push({ key: keyBytes, value: undefined });
-    size += bytes.length;
-    if (wanted.length > plannedKeysMax || size > plannedBytesMax)
-      throw new Error(
-        `This exceeds the limit of ${plannedKeysMax} writes or ${humanSize(plannedBytesMax)}. Use a longer prefix.`,
-      );
   }
   return wanted;
 }
@@ -148,16 +174,17 @@ const hasFullKeys = ({ format, keys }: Imported, folder: Uint8Array): boolean =>
  */
 function parseInFolder(
   args: Import,
-  parse: (prefix?: Uint8Array) => Imported,
+  parse: (prefix?: Uint8Array, isProbe?: boolean) => Imported,
 ): { imported: Imported; prefix?: Uint8Array; offers: PlanOption[] } {
   const prefix = unescaped(args.prefix);
-  const plain = args.prefix !== "" && args.prefix === args.folder ? parse() : undefined;
+  const plain =
+    args.prefix !== "" && args.prefix === args.folder ? parse(undefined, true) : undefined;
   if (plain === undefined || !hasFullKeys(plain, prefix))
     return { imported: parse(prefix), prefix, offers: [] };
   const offer = { name: "addsFolder", label: `Add the prefix ${args.prefix} to every key anyway` };
   if (args.addsFolder === true) return { imported: parse(prefix), prefix, offers: [offer] };
   const warning = `This file contains full key names, so the prefix ${args.prefix} is not added.`;
-  return { imported: plain, offers: [{ ...offer, warning }] };
+  return { imported: parse(), offers: [{ ...offer, warning }] };
 }
 
 function deleteCommand(context: Context, key: string): string {
@@ -173,7 +200,8 @@ async function importFile(context: Context, args: Import): Promise<Plan> {
     );
   const encoding = args.encoding?.trim() || undefined;
   const chosen = args.profile?.match(/[^\s,]+/g) ?? [];
-  const { imported, prefix, offers } = parseInFolder(args, (start) =>
+  const allowedTypes = await allowedTypesOf(context, [{ key: unescaped(args.prefix) }]);
+  const { imported, prefix, offers } = parseInFolder(args, (start, isProbe) =>
     parseImport(Buffer.from(file.base64, "base64"), {
       name: file.name,
       format: importFormats.find((each) => each === args.format),
@@ -181,10 +209,16 @@ async function importFile(context: Context, args: Import): Promise<Plan> {
       encoding,
       profiles: chosen,
       bytesMax: plannedBytesMax,
+      yamlVersion: yamlVersions.find((each) => each === args.yamlVersion),
+      allowedTypes: isProbe === true ? () => undefined : allowedTypes,
     }),
   );
   const combined = combineFiles([imported], { prefix, profiles: chosen });
-  const { keys, notes } = combined;
+  const { notes } = combined;
+  const { writes: keys, retyped } = withSchemaTypes(
+    combined.keys,
+    settingsOnly(combined, allowedTypes),
+  );
   // All keys are read at one revision, so that the same plan can be made again.
   const at = args.at ?? (keys[0] && (await currentRevision(context, { from: keys[0].key })));
   const { etcd, signal } = context;
@@ -203,7 +237,10 @@ async function importFile(context: Context, args: Import): Promise<Plan> {
   });
   const { options = [], ...rest } = await actionPlanOf(context, plan, args, {
     permissions: await permissionsOf(context),
-    warnings,
+    warnings: [
+      ...retypedNotes(retyped).map((text) => `${text[0]!.toUpperCase()}${text.slice(1)}`),
+      ...warnings,
+    ],
     expiredLabel: "Include all keys with leases, even if they will never expire",
   });
   const [warning] = overwriteWarnings(plan);

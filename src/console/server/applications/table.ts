@@ -1,6 +1,5 @@
 // An application's settings by environment, as a machine would get them.
 import * as v from "valibot";
-import { equalBytes } from "../../../base/index.ts";
 import {
   type Application,
   type Cell,
@@ -23,6 +22,7 @@ import type { Context } from "../context.ts";
 import { storedVersionOf } from "../reads/stored-version.ts";
 import { withTimes } from "../reads/times.ts";
 import { looksSecret, type WriteOnlyRule } from "../../../configuration/secrets/index.ts";
+import { isSameValue, typeNames } from "../../../settings/index.ts";
 import { knownApplications, schemaOf } from "./known.ts";
 
 const settingsMax = 10_000;
@@ -65,6 +65,7 @@ function shownCell(cell: Cell, { environment, keyName, isMissing, isWriteOnly }:
     ownKey: cell.isInherited ? escapeText(last + cell.keyName) : key,
     inheritedFrom: cell.isInherited ? escapeText(cell.prefix) : undefined,
     revision: cell.modRevision,
+    markedType: cell.type && typeNames[cell.type],
     /** Undefined for a secret. */
     value: looksSecret(cell.key, cell.value, isWriteOnly) ? undefined : shortValue(cell.value),
   };
@@ -72,7 +73,7 @@ function shownCell(cell: Cell, { environment, keyName, isMissing, isWriteOnly }:
 
 /** Returns true only if they are known to differ. */
 function areDifferent(one: Cell, other: Cell): boolean {
-  if (one.state === "set" && other.state === "set") return !equalBytes(one.value, other.value);
+  if (one.state === "set" && other.state === "set") return !isSameValue(one, other);
   return (
     one.state !== other.state && one.state !== "not-readable" && other.state !== "not-readable"
   );
@@ -220,7 +221,18 @@ export const applicationCheck = checked(nameShape, async (context, { name }) => 
   return {
     failed: keys
       .flatMap((each) =>
-        each.outcome === "failed" ? [{ key: escapeBytes(each.key), reason: each.reason }] : [],
+        each.outcome === "failed"
+          ? [
+              {
+                key: escapeBytes(each.key),
+                reason: each.reason,
+                fix: each.fittingType && {
+                  type: each.fittingType,
+                  label: typeNames[each.fittingType],
+                },
+              },
+            ]
+          : [],
       )
       .slice(0, settingsMax),
     uncheckedCount: keys.filter(({ outcome }) => outcome === "not-checked").length,

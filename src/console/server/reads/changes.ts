@@ -23,6 +23,8 @@ import {
   type RangeSet,
   unionOf,
 } from "../../../configuration/history/index.ts";
+import { markOf, typeNames, type ValueType } from "../../../settings/index.ts";
+import { equalBytes } from "../../../base/index.ts";
 
 /** What one revision did to the keys that pass the filter. */
 export interface ChangeSet {
@@ -52,6 +54,10 @@ interface RevisionEvents {
   /** What all its keys start with. */
   prefix: Uint8Array;
   readonly events: WatchEvent[];
+  /** The last key that is not a type mark. A writer puts a key's marks right after it. */
+  lastKey: Uint8Array | undefined;
+  /** The types that the marks of `events` now name, by the position of their key. */
+  readonly types: ValueType[];
 }
 
 const revisionsMax = 30;
@@ -88,10 +94,25 @@ function keep(found: RevisionEvents[], event: WatchEvent): void {
   const { modRevision: revision, keyBytes: key } = event;
   if (found[0]?.revision !== revision) {
     const kinds = { deleted: 0, changed: 0, created: 0 };
-    found.unshift({ revision, count: 0, kinds, prefix: key, events: [] });
+    found.unshift({
+      revision,
+      count: 0,
+      kinds,
+      prefix: key,
+      events: [],
+      lastKey: undefined,
+      types: [],
+    });
   }
   if (found.length > revisionsMax) found.pop();
   const newest = found[0]!;
+  const mark = markOf({ key });
+  if (mark && newest.lastKey && equalBytes(mark.settingKey, newest.lastKey)) {
+    if (event.type === "put" && newest.count <= editsMax)
+      newest.types[newest.count - 1] = mark.type;
+    return;
+  }
+  newest.lastKey = key;
   const differsAt = newest.prefix.findIndex((byte, at) => byte !== key[at]);
   if (differsAt >= 0) newest.prefix = newest.prefix.subarray(0, differsAt);
   newest.kinds[kindOf(event)]++;
@@ -109,9 +130,10 @@ function summaryOf({ kinds, prefix }: RevisionEvents): ChangeSet["summary"] {
   };
 }
 
-function editOfEvent(event: WatchEvent, isWriteOnly: WriteOnlyRule): Edit {
+function editOfEvent(event: WatchEvent, isWriteOnly: WriteOnlyRule, type?: ValueType): Edit {
   const after = event.type === "put" ? event : undefined;
-  const edit = editOfVersions(event.keyBytes, [event.previous, after], { isWriteOnly });
+  const plain = editOfVersions(event.keyBytes, [event.previous, after], { isWriteOnly });
+  const edit = type === undefined ? plain : { ...plain, note: `as ${typeNames[type]}` };
   if (event.previous !== undefined || after?.isNew === true) return edit;
   return { ...edit, kind: kindOf(event), lines: [compactedLine, ...edit.lines] };
 }
@@ -143,8 +165,16 @@ async function changeSets(
       const digest = versionDigest(first.type === "put" ? first : undefined);
       const common = { revision, count, digest, reasons: reasons[at] };
       if (count <= editsMax)
-        return { ...common, lock, edits: events.map((event) => editOfEvent(event, isWriteOnly)) };
-      return { ...common, summary: summaryOf(each), edits: [editOfEvent(first, isWriteOnly)] };
+        return {
+          ...common,
+          lock,
+          edits: events.map((event, index) => editOfEvent(event, isWriteOnly, each.types[index])),
+        };
+      return {
+        ...common,
+        summary: summaryOf(each),
+        edits: [editOfEvent(first, isWriteOnly, each.types[0])],
+      };
     }),
   );
 }

@@ -10,7 +10,7 @@ import {
   type Side,
   unreadSecretsOf,
 } from "../../../configuration/environments/index.ts";
-import { rangeOf } from "../../../configuration/history/index.ts";
+import { rangeOf, typeNote } from "../../../configuration/history/index.ts";
 import { commonTarget, missingGrants } from "../../../configuration/requests/index.ts";
 import { obstacleOf } from "../../../configuration/review/index.ts";
 import { explainDenied } from "../../../connection/index.ts";
@@ -79,6 +79,10 @@ function itemOf(compared: Comparison, known: Known, revision: number): ComparedK
       size: "full",
       sources: source && [source.keyBytes],
       isWriteOnly: known.isWriteOnly,
+    }),
+    note: typeNote({
+      current: target && { value: target.bytes, type: target.type },
+      wanted: source && { value: source.bytes, type: source.type },
     }),
     key: escapeBytes(name),
     targetKey: escapeBytes(compared.targetKey),

@@ -7,6 +7,7 @@ import {
   isOwnTarget,
   ownRange,
   type RangeSet,
+  readMarks,
 } from "../../../configuration/history/index.ts";
 import { draftOf, escapeBytes, render, shortValue, unescaped } from "../../../values/index.ts";
 import { arg, checked, keyShape, type Parsed } from "../arguments.ts";
@@ -14,8 +15,10 @@ import { writeOnlyRuleOf } from "../applications/known.ts";
 import { helpOfKey } from "../applications/help.ts";
 import { fromCursor, hiddenKeyWarnings, readableRanges } from "../permissions.ts";
 import { looksSecret, type WriteOnlyRule } from "../../../configuration/secrets/index.ts";
+import { isMark, typeNames } from "../../../settings/index.ts";
 import { withTimes } from "./times.ts";
 import { versionDigest } from "./version-digest.ts";
+import { countWithoutMarks } from "./setting-count.ts";
 
 const rowsMax = 50;
 /** A folder with more keys or bytes than this is too expensive to read again every few seconds. */
@@ -65,7 +68,8 @@ export const folder = checked(folderShape, async (context, asked) => {
   const pairs: Pair[] = [];
   let restCount = 0;
   let revision: number | undefined;
-  for (const range of remainingRanges(ranges, asked.cursor)) {
+  const remaining = remainingRanges(ranges, asked.cursor);
+  for (const range of remaining) {
     // A full page still needs the count of each further range.
     const limit = Math.max(1, rowsMax + 1 - pairs.length);
     const page = await etcd.list(range, { limit, revision, signal }).first();
@@ -75,13 +79,21 @@ export const folder = checked(folderShape, async (context, asked) => {
   }
   const bytes = pairs.reduce((sum, pair) => sum + pair.bytes.length, 0);
   const isWriteOnly = await writeOnlyRuleOf(context);
-  const rows = pairs.slice(0, rowsMax).map((pair) => rowOf(pair, asked, isWriteOnly));
+  const shown = pairs
+    .slice(0, rowsMax)
+    .filter(({ keyBytes: key, bytes: value }) => !isMark({ key, value }));
+  const keys = shown.map(({ keyBytes: key }) => ({ key }));
+  const marks = await readMarks(etcd, keys, { revision, signal });
+  const rows = shown.map((pair) => {
+    const type = marks.typeOf(pair.keyBytes, pair.bytes);
+    return { ...rowOf(pair, asked, isWriteOnly), markedType: type && typeNames[type] };
+  });
   const next = pairs[rowsMax];
   return {
     rows: await withTimes(context, rows),
     next: next && escapeBytes(next.keyBytes),
     /** The number of keys on this page and on all later pages. */
-    restCount,
+    restCount: await countWithoutMarks(etcd, remaining, { total: restCount, revision, signal }),
     isSmall: restCount < polledKeysMax && bytes < polledBytesMax,
     warnings: hiddenKeyWarnings(selection, ranges),
   };
@@ -92,6 +104,7 @@ export const rowDraft = checked(keyShape, async (context, { key }) => {
   const { etcd, signal } = context;
   const pair = await etcd.get(unescaped(key), { signal });
   if (pair === undefined) return null;
+  const marks = await readMarks(etcd, [{ key: pair.keyBytes }], { signal });
   const plain = draftOf(pair.bytes);
   // A text field would drop carriage returns, and would not show control characters.
   const needsEscapes = plain.encoding === "text" && render(pair.bytes, "Text") !== plain.text;
@@ -99,6 +112,7 @@ export const rowDraft = checked(keyShape, async (context, { key }) => {
     ...(needsEscapes ? draftOf(pair.bytes, "escaped") : plain),
     lease: pair.lease === 0n ? "" : id64Hex(pair.lease),
     modRevision: pair.modRevision,
+    type: marks.typeOf(pair.keyBytes, pair.bytes),
     help: await helpOfKey(context, pair.keyBytes),
   };
 });

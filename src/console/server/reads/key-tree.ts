@@ -3,9 +3,11 @@ import * as v from "valibot";
 import { isOpenEnd, keyAfter, openEnd } from "../../../base/index.ts";
 import { prefixEnd } from "../../../client/wire/index.ts";
 import { intersect, rangeOf } from "../../../configuration/history/index.ts";
+import { markOf } from "../../../settings/index.ts";
 import { escapeBytes, unescaped } from "../../../values/index.ts";
 import { arg, checked } from "../arguments.ts";
 import { fromCursor, readableRanges } from "../permissions.ts";
+import { countWithoutMarks } from "./setting-count.ts";
 
 export interface TreeEntry {
   /** The whole key, or a folder's prefix. */
@@ -49,16 +51,18 @@ export const tree = checked(
       const { pairs, count } = await etcd.list(rest[0]!, { keysOnly: true, limit, signal }).first();
       let folder: Uint8Array | undefined;
       for (const { keyBytes } of pairs) {
-        folder = folderOf(keyBytes, prefix, separator);
+        const mark = markOf({ key: keyBytes });
+        folder = folderOf(mark?.settingKey ?? keyBytes, prefix, separator);
+        if (mark !== undefined) continue;
         add(folder ?? keyBytes, folder && (entries.get(escapeBytes(folder))?.count ?? 0) + 1);
       }
       if (count === pairs.length) rest = rest.slice(1);
       if (rest.length === 0 || pairs.length === 0) continue;
       if (folder !== undefined) {
+        const parts = intersect(ranges, rangeOf({ prefix: folder }));
         let total = 0;
-        for (const part of intersect(ranges, rangeOf({ prefix: folder })))
-          total += await etcd.count(part, { signal });
-        add(folder, total);
+        for (const part of parts) total += await etcd.count(part, { signal });
+        add(folder, await countWithoutMarks(etcd, parts, { total, signal }));
       }
       const from = folder === undefined ? keyAfter(pairs.at(-1)!.keyBytes) : prefixEnd(folder);
       rest = isOpenEnd(from) ? [] : intersect(rest, { from, to: openEnd });

@@ -2,7 +2,7 @@
 import * as v from "valibot";
 import { id64Hex, keyAfter } from "../../../base/index.ts";
 import { when } from "../../../client/index.ts";
-import { listRanges } from "../../../configuration/history/index.ts";
+import { listRanges, readMarks } from "../../../configuration/history/index.ts";
 import { exporter, exportFormats } from "../../../configuration/transfer/index.ts";
 import { draftOf, formats, formatted, escapeBytes, unescaped } from "../../../values/index.ts";
 import { arg, checked, keyShape } from "../arguments.ts";
@@ -14,6 +14,7 @@ import { fromCursor, hiddenKeyWarnings, readableRanges } from "../permissions.ts
 import { commandsFor, getRecipe } from "../recipes.ts";
 import type { TreeEntry } from "./key-tree.ts";
 import { looksSecret, maskedText } from "../../../configuration/secrets/index.ts";
+import { isMark } from "../../../settings/index.ts";
 
 const matchesMax = 100;
 const searchPageMs = 5000;
@@ -31,10 +32,10 @@ export const search = checked(
       keysOnly: mode !== "value",
       signal,
     })) {
-      if (
+      const isFound =
         mode === "prefix" ||
-        (mode === "value" ? valueMentions(bytes, text) : keyMentions(keyBytes, text))
-      )
+        (mode === "value" ? valueMentions(bytes, text) : keyMentions(keyBytes, text));
+      if (isFound && (text.includes("~") || !isMark({ key: keyBytes })))
         items.push({ path: escapeBytes(keyBytes), name: escapeBytes(keyBytes) });
       if (items.length === matchesMax || clock.nowMs() > untilMs)
         return { items, next: escapeBytes(keyAfter(keyBytes)) };
@@ -56,6 +57,7 @@ export const value = checked(valueShape, async (context, { key, format, showsSec
   const { bytes, version, createRevision, modRevision, lease } = pair;
   const isWriteOnly = await writeOnlyRuleOf(context);
   const isSecret = looksSecret(pair.keyBytes, bytes, isWriteOnly);
+  const marks = await readMarks(context.etcd, [{ key: pair.keyBytes }], { signal: context.signal });
   const isHidden = isSecret && showsSecrets !== true;
   return {
     version,
@@ -71,7 +73,7 @@ export const value = checked(valueShape, async (context, { key, format, showsSec
           text: maskedText(pair.keyBytes, bytes, isWriteOnly),
         }
       : formatted(bytes, format)),
-    typeNote: typeNoteOf(key, bytes),
+    typeNote: typeNoteOf(key, { value: bytes, type: marks.typeOf(pair.keyBytes, bytes) }),
     draft: isHidden ? undefined : draftOf(bytes),
     commands: commandsFor(context, getRecipe(pair.keyBytes)),
   };
@@ -112,12 +114,15 @@ export const exportKeys = checked(
     const ranges = warns === true ? await readableRanges(context, selection) : [rangeOf(selection)];
     const revision = await currentRevision(context, ranges[0]!);
     const warnings = hiddenKeyWarnings(selection, ranges);
+    const single = "key" in selection ? [{ key: ranges[0]!.from, value: undefined }] : [];
+    const marks = await readMarks(etcd, single, { revision, signal });
+    const markKeys = single.flatMap((each) => marks.changesOf(each)).map(({ key }) => key);
     const isPartial = warnings.length > 0;
     const link = context.downloads.offer({
       fileName: `keys-${revision}${isPartial ? "-partial" : ""}.${format}`,
       async *contents() {
         yield header;
-        for (const range of ranges)
+        for (const range of [...ranges, ...markKeys])
           for await (const { pairs } of etcd.list(range, { revision }).pages())
             yield pairs
               .filter(({ lease }) => marksLeases || lease === 0n)

@@ -3,11 +3,13 @@ import * as v from "valibot";
 import { isPermissionDenied, type Pair } from "../../../client/index.ts";
 import {
   decisionsPrefix,
+  foldMarkChanges,
   keyList,
   mayHideKeys,
   namedKeysMax,
   type Permissions,
   requestsPrefix,
+  typeNote,
   unwritable,
 } from "../../../configuration/history/index.ts";
 import {
@@ -252,9 +254,10 @@ export const changeRequest = checked(changeRequestShape, async (context, asked) 
     showsSecrets: asked.showsSecrets,
     isWriteOnly: reviewed.isWriteOnly,
   } as const;
-  const edits = review.changes.map(({ key, current, wanted }) =>
-    editOf(key, [current?.value, wanted?.value], options),
-  );
+  const edits = foldMarkChanges(review.changes).map((change) => ({
+    ...editOf(change.key, [change.current?.value, change.wanted?.value], options),
+    note: typeNote(change),
+  }));
   const reason = "reason" in review.request ? review.request.reason : "";
   const open = {
     digest,

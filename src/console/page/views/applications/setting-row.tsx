@@ -1,6 +1,7 @@
 // One setting in every environment, and the details of its stored keys.
 import { useState } from "preact/hooks";
 import type { ShownApplication as Application, ShownTable } from "../../../server/index.ts";
+import type { Answer } from "../../api.ts";
 import { Action } from "../../components/action-dialog.tsx";
 import { Icon, Pending } from "../../components/basics.tsx";
 import { DeliveryLink } from "../../components/delivery.tsx";
@@ -20,10 +21,11 @@ import { MarkButton } from "./mark-button.tsx";
 
 export type Row = ShownTable["rows"][number];
 type Cell = Row["cells"][number];
+type StoredFailure = Answer<"applicationCheck">["failed"][number];
 type SetCell = Extract<Cell, { state: "set" }>;
 
 /** Why the stored value of a key does not fit the schema. */
-export type Failures = ReadonlyMap<string, string>;
+export type Failures = ReadonlyMap<string, StoredFailure>;
 
 const shownSecretCharactersMax = 200;
 
@@ -107,7 +109,7 @@ function Value({ row, cell, label }: { row: Row; cell: Cell; label: string }) {
   const defaultText = row.help?.defaultText;
   return (
     <div class="content">
-      {cell.state === "set" && <ShortValue value={cell.value} />}
+      {cell.state === "set" && <ShortValue value={cell.value} markedType={cell.markedType} />}
       {cell.state === "not-readable" && <i class="muted">not readable</i>}
       {cell.state === "absent" && cell.isMissing && (
         <span class="badge warn">required, but not set</span>
@@ -118,6 +120,24 @@ function Value({ row, cell, label }: { row: Row; cell: Cell; label: string }) {
         </i>
       )}
     </div>
+  );
+}
+
+function Failure({ failure: { key, reason, fix } }: { failure: StoredFailure }) {
+  return (
+    <>
+      <small class="failure">It {reason.replace(/[^?]$/, "$&.")}</small>
+      {fix !== undefined && mayWriteOrRequest(key) && (
+        <Action
+          action="setType"
+          args={{ key, type: fix.type }}
+          title={`Store ${key} as ${fix.label}`}
+          class="quiet"
+        >
+          Store as {fix.label}
+        </Action>
+      )}
+    </>
   );
 }
 
@@ -179,9 +199,7 @@ function SettingCell({
           {edit ? "overrides" : "from"} {inheritedFrom}
         </small>
       )}
-      {failure !== undefined && edit === undefined && (
-        <small class="failure">It {failure.replace(/[^?]$/, "$&.")}</small>
-      )}
+      {failure !== undefined && edit === undefined && <Failure failure={failure} />}
       {keysOf(cell).map((key) => (
         <WaitingMark name={key} />
       ))}

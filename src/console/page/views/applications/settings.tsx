@@ -48,7 +48,7 @@ function useFailures({ name, table }: Application) {
     { isEnabled: table.schema.state === "fine" || hasOwnSchemas(table), version },
   );
   const failures: Failures = useMemo(
-    () => new Map(loaded.data?.failed.map(({ key, reason }) => [key, reason])),
+    () => new Map(loaded.data?.failed.map((failure) => [failure.key, failure])),
     [loaded.data],
   );
   return { ...loaded, failures };
