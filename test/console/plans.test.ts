@@ -200,16 +200,17 @@ test("an export warns of keys with leases, and an import of it leaves them out",
   assert.equal(await etcd.count(selection), 1);
 });
 
-test("an import asks for a profile, and names the keys that an earlier import has left", async () => {
+test("an import asks for a profile, shortens a list, and names the keys that an earlier import has left", async () => {
   await etcd.put("left/hosts[1]", "old");
-  const text = "spring.config.activate.on-profile=prod\nhosts[0]=new";
+  await etcd.put("left/db/host", "old");
+  const text = "spring.config.activate.on-profile=prod\nhosts[0]=new\ndb.host=new";
   const file = { name: "application.properties", base64: btoa(text) };
   const args = { file, prefix: "left/", format: "automatic" };
   await assert.rejects(preview("importFile", args), /Choose one with --profile/);
   const { warnings } = await preview("importFile", { ...args, profile: "prod" });
-  assert.match(warnings!.join("\n"), /left over .*: etcdctl .* del -- 'left\/hosts\[1\]'$/);
+  assert.match(warnings!.join("\n"), /left over .*: etcdctl .* del -- '?left\/db\/host'?$/);
   await run("importFile", { ...args, profile: "prod" });
-  assert.deepEqual(await state("left/"), { "hosts[0]": "new", "hosts[1]": "old" });
+  assert.deepEqual(await state("left/"), { "db.host": "new", "db/host": "old", "hosts[0]": "new" });
 });
 
 test("an export that is imported in an open folder restores its keys", async () => {

@@ -162,12 +162,12 @@ test("revert and import take more keys and bytes than one transaction holds", as
   assert.deepEqual(await stateOf(etcd, "r/"), before);
 });
 
-test("an import says when its prefix runs into the names", async (etcd) => {
+test("an import refuses a prefix that runs into the names", async (etcd) => {
   const file = fileOf("port=1\n", "app.properties");
   const said = async (prefix: string): Promise<string> =>
     (await quorate(etcd, "import", file, "--dry-run", "--prefix", prefix)).err;
-  assert.match(await said("dev"), /hint: .* the first key is devport/);
-  for (const prefix of ["dev/", "dev.", ""]) assert.doesNotMatch(await said(prefix), /hint/);
+  assert.match(await said("dev"), /Error: .*"devport"/);
+  for (const prefix of ["dev/", "dev.", ""]) assert.doesNotMatch(await said(prefix), /Error/);
 });
 
 test("top counts keys and versions by prefix", async (etcd) => {

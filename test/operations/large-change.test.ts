@@ -8,10 +8,18 @@ import {
   type Change,
   commit,
   planState,
+  RefusedWrite,
   type Write,
   whyTooLarge,
   writeOf,
 } from "../../src/configuration/history/index.ts";
+import {
+  parseRequest,
+  planApproval,
+  planRequest,
+  requestKeyOf,
+  reviewOf,
+} from "../../src/configuration/requests/index.ts";
 import { sampleOr } from "../bulk.ts";
 import { bothKinds, ServerProcess } from "../e2e/server-process.ts";
 import { cheapPasswords, connectAs, enableAuth } from "./team.ts";
@@ -116,6 +124,40 @@ async function acceptsTheSameChange(etcd: Etcd): Promise<void> {
   assert.equal(reports.flatMap(({ revisions }) => revisions).length, 1);
 }
 
+/** Searches for the largest request that the server accepts, and approves it. */
+async function approvesEveryRequest(root: Etcd): Promise<void> {
+  const statement = { by: "root", time: "2027-01-02T16:30:00.000Z", reason: "why" };
+  const id = Buffer.from("a/request/1");
+  const wanted = { value: Buffer.from("1"), lease: 0n };
+  const changesOf = (count: number): Change[] =>
+    keysOf("a/request/".padEnd(500, "k"), count).map((key) => ({
+      key,
+      current: undefined,
+      wanted,
+    }));
+  const accepted = { count: 0, revision: 0 };
+  for (let step = 1024; step >= 1; step /= 2) {
+    const count = accepted.count + step;
+    try {
+      const request = planRequest(id, changesOf(count), statement, accepted.revision);
+      Object.assign(accepted, { count, revision: await commit(root, request) });
+    } catch (error) {
+      assert.ok(error instanceof RefusedWrite, String(error));
+    }
+  }
+  assert.ok(accepted.count > 900, `only ${accepted.count} keys`);
+  const review = reviewOf({
+    id,
+    revision: accepted.revision,
+    request: parseRequest((await root.get(requestKeyOf(id)))!.bytes),
+    author: "root",
+    current: [],
+    isDecided: false,
+  });
+  await commit(root, planApproval(review, { ...statement, reason: "好".repeat(1000) }));
+  assert.equal(await root.count({ prefix: "a/request/" }), accepted.count);
+}
+
 test("a change that is split keeps each key with its type mark", () => {
   const wanted = { value: Buffer.alloc(0), lease: 0n };
   const keys = keysOf("a/", 6001);
@@ -143,6 +185,7 @@ for (const kind of bothKinds)
     await t.test("the largest change that is said to fit does", () => acceptsWhatIsSaidToFit(etcd));
     await t.test("a plan that skips busy keys ends", () => skipsBusyKeys(etcd));
     await t.test("several jobs may make the same change", () => acceptsTheSameChange(etcd));
+    await t.test("the largest request can be approved", () => approvesEveryRequest(root));
     await t.test("one forbidden key refuses all", async () => {
       const keys = [...keysOf("a/denied/", 200), Buffer.from("b/1")];
       await assert.rejects(commit(etcd, { writes: writesOf(keys, "1", 0) }), /permission denied/);
