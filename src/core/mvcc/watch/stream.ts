@@ -104,6 +104,10 @@ export class WatchStream {
     return { watchId };
   }
 
+  get size(): number {
+    return this.#watchers.size;
+  }
+
   /** Returns the range of an existing watcher, in the form of its request. */
   rangeOf(watchId: WatchId): Pick<WatchSpec, "key" | "rangeEnd"> {
     const { key, end } = this.#watchers.get(watchId)!;

@@ -11,8 +11,8 @@ export class WatchAccess {
   #user: string | undefined;
   #version: number;
   /**
-   * The watchers that were checked again at `#version`. Undefined while the roles are those with which
-   * the stream began, and under which each watcher was created.
+   * The watchers that were checked again at `#version`. Undefined once every watcher is known to be
+   * permitted at that version, so that an event then costs no lookup.
    */
   #rechecked: Set<WatchId> | undefined;
 
@@ -42,6 +42,7 @@ export class WatchAccess {
     const { key, rangeEnd } = watchers.rangeOf(watchId);
     if (!permissions.mayRead(this.#user, key, rangeEnd)) return false;
     this.#rechecked.add(watchId);
+    if (this.#rechecked.size === watchers.size) this.#rechecked = undefined;
     return true;
   }
 
