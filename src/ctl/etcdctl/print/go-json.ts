@@ -2,7 +2,14 @@
 // that mean something to HTML escaped.
 import { goString } from "../../../base/index.ts";
 
+export const base64Of = (bytes: Uint8Array): string =>
+  Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString("base64");
+
+/** Returns a value's JSON. It is called only when that is written, so that the text is short-lived. */
+type JsonText = () => string;
+
 export type GoJson =
+  | JsonText
   | string
   | number
   | bigint
@@ -22,12 +29,9 @@ export function writeGoJson(
   quoted: Quote = goString,
 ): void {
   if (typeof value === "string") return write(quoted(value));
+  if (typeof value === "function") return write(value());
   if (typeof value !== "object" || value === null) return write(String(value));
-  if (value instanceof Uint8Array) {
-    return write(
-      `"${Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString("base64")}"`,
-    );
-  }
+  if (value instanceof Uint8Array) return write(`"${base64Of(value)}"`);
   const isList = Array.isArray(value);
   let separator = "";
   write(isList ? "[" : "{");

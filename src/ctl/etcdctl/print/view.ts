@@ -64,7 +64,7 @@ export function render<Answer>(view: View<Answer>, answer: Answer, style: Style)
 export class OutputPage {
   /** Holds one character for each byte. Joining strings is far cheaper than joining many small buffers. */
   #latin1 = "";
-  /** The output before `#latin1`, which is moved here because a string can hold at most 512 MiB. */
+  /** The output before `#latin1`, which is moved here because a long chain of joined strings is slow to collect. */
   readonly #earlier: Buffer[] = [];
 
   /** Appends text as UTF-8. */
@@ -94,7 +94,7 @@ export class OutputPage {
   }
 }
 
-const stringLengthMax = 16 * 1024 * 1024;
+const stringLengthMax = 64 * 1024;
 const isAscii = /^\p{ASCII}*$/u;
 
 export interface Headed {
