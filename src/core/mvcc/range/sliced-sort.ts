@@ -145,7 +145,7 @@ export class SlicedSort {
       }
       if (this.#isTimed(this.#written) && isSliceOver?.() === true) break;
     }
-    this.#addDeferred(ItemList.of(items), writer);
+    this.#addDeferred(ItemList.of(items), fitted(writer));
     return isRead;
   }
 
@@ -214,4 +214,13 @@ export class SlicedSort {
     };
     this.body.addDeferred(written, { write, want });
   }
+}
+
+/** A step that ran out of time has filled little of its buffer, which the next step can then reuse. */
+function fitted(writer: ByteWriter): ByteWriter {
+  if (2 * writer.length >= writer.buffer.length) return writer;
+  const small = new ByteWriter(writer.length);
+  small.bytes(writer.buffer, writer.start, writer.at);
+  writer.release();
+  return small;
 }
