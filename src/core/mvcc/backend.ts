@@ -106,4 +106,9 @@ export interface RecordCursor {
    * of them. They are borrowed like `buffer`.
    */
   takeRun(run: RecordRun): void;
+  /**
+   * If the current record and the following ones up to revision `mainMax` are stored back to back, returns
+   * their keys and values as one borrowed array, and moves to the last of them.
+   */
+  takeAdjacent?(mainMax: number): Uint8Array | undefined;
 }

@@ -268,6 +268,31 @@ test("a stop gives up the last commit on a full disk, but makes it if space has 
   }
 });
 
+test("adjacent records are taken as stored, up to a revision and around pending changes", () => {
+  const disk = new ManualDisk();
+  const backend = open(disk);
+  const append = (main: number): void => {
+    const value = new Uint8Array(main % 97 === 0 ? 9000 : main % 50).fill(main);
+    backend.records.append(main, 0, main % 7 === 0, value, 0, value.length);
+  };
+  for (let main = 1; main <= 600; main++) append(main);
+  commitNow(disk, backend);
+  backend.records.remove(250, 0, false);
+  append(601);
+  const rows = rowsOf(backend, "key").map((row) => row.replace("=", ""));
+  for (const mainMax of [1, 30, 249, 251, 400, 601]) {
+    const cursor = backend.records.borrowingCursor();
+    const parts: string[] = [];
+    const rowAt = (main: number): number => main - (main > 250 ? 2 : 1);
+    for (let more = cursor.seekFrom(1, 0); more && cursor.main <= mainMax; more = cursor.next()) {
+      const adjacent = cursor.takeAdjacent!(mainMax);
+      parts.push(adjacent ? Buffer.from(adjacent).toString("hex") : rows[rowAt(cursor.main)]!);
+    }
+    assert.equal(parts.join(""), rows.slice(0, rowAt(mainMax) + 1).join(""));
+    assert.ok(parts.length <= Math.ceil(mainMax / 2), `${parts.length} parts up to ${mainMax}`);
+  }
+});
+
 test("a failed sync stops the member", () => {
   const disk = new ManualDisk();
   let failure: Error | undefined;

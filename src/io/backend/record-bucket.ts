@@ -117,6 +117,27 @@ class FileRecordCursor implements RecordCursor {
     this.#take();
   }
 
+  takeAdjacent(mainMax: number): Uint8Array | undefined {
+    const cursor = this.#cursor;
+    const { leaf } = cursor;
+    if (leaf === undefined || leaf.bytes !== this.buffer) return undefined;
+    const { position, keyStart } = cursor;
+    const { bytes } = leaf;
+    let end = this.end;
+    let last = position;
+    for (const stop = position + cursor.countInLeaf; last + 1 < stop; last++) {
+      const key = leaf.leafKeyStart(last + 1);
+      const value = key + leaf.leafKeyLength(last + 1);
+      if (key !== end || !isRevision(bytes, key, value) || readUint64BE(bytes, key) > mainMax)
+        break;
+      end = value + leaf.leafValueLength(last + 1);
+    }
+    if (last === position) return undefined;
+    cursor.skip(last - position);
+    this.#take();
+    return bytes.subarray(keyStart, end);
+  }
+
   #seekBehind(): boolean {
     const { main, sub } = this;
     let found = this.seekFrom(main, sub);

@@ -11,7 +11,7 @@ import type { Backend } from "../backend.ts";
 import { type BucketName, bucketNames } from "../buckets.ts";
 import { firstPosition, scanning } from "../cold-reads.ts";
 import { leastKey } from "../key.ts";
-import { sumRecord } from "./record-sums.ts";
+import { sumAdjacent } from "./record-sums.ts";
 
 /** Keys that a hash leaves out, by bucket. */
 export type HashIgnores = ReadonlyMap<BucketName, readonly Uint8Array[]>;
@@ -51,8 +51,7 @@ export function backendHash(backend: Backend, ignores: HashIgnores, budget: Budg
     scanning(backend, firstPosition, budget, ({ main, sub }) => {
       for (let more = cursor.seekFrom(main, sub); more; more = cursor.next()) {
         if (budget.left <= 0) return { main: cursor.main, sub: cursor.sub };
-        budget.left -= 1 + ((cursor.end - cursor.start) >>> 10);
-        crc = sumRecord(crc, cursor);
+        crc = sumAdjacent(crc, cursor, Infinity, budget);
       }
       return undefined;
     });

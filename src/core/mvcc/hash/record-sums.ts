@@ -1,5 +1,5 @@
-import { crc32c } from "../../../base/index.ts";
-import type { ScanPosition } from "../backend.ts";
+import { type Budget, crc32c } from "../../../base/index.ts";
+import type { RecordCursor, ScanPosition } from "../backend.ts";
 import { tombstoneKeyLength, writeRevisionKey } from "../record/revision-key.ts";
 
 /** Each entry takes 20 bytes, so checksums are cached only while records average at least this size. */
@@ -9,6 +9,9 @@ const averageBytesMin = 512;
  */
 const countMin = 4096;
 const countMax = 8 * 1024 * 1024;
+
+/** Summing this many bytes costs one unit of a budget. */
+export const bytesPerUnit = 1024;
 
 const tombstoneBit = 0x8000_0000;
 const lengthMask = 0x7fff_ffff;
@@ -27,6 +30,21 @@ const key = new Uint8Array(tombstoneKeyLength);
 export function sumRecord(crc: number, record: StoredRecord): number {
   const keyEnd = writeRevisionKey(record.main, record.sub, record.tombstone, key, 0);
   return crc32c(crc32c(crc, key, 0, keyEnd), record.buffer, record.start, record.end);
+}
+
+/**
+ * Continues `crc` over the cursor's record, and over those up to revision `mainMax` that are stored right
+ * behind it, because one long sum is much faster than many short ones. The cursor moves to the last.
+ */
+export function sumAdjacent(
+  crc: number,
+  cursor: RecordCursor,
+  mainMax: number,
+  budget: Budget,
+): number {
+  const adjacent = cursor.takeAdjacent?.(mainMax);
+  budget.left -= 1 + (adjacent?.length ?? cursor.end - cursor.start) / bytesPerUnit;
+  return adjacent === undefined ? sumRecord(crc, cursor) : crc32c(crc, adjacent);
 }
 
 /** The bytes that `sumRecord` covers. */

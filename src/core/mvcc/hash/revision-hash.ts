@@ -9,7 +9,14 @@ import type { Backend, RecordCursor, ScanPosition } from "../backend.ts";
 import { firstPosition, scanning } from "../cold-reads.ts";
 import { neverCompacted } from "../key.ts";
 import type { TreeIndex } from "../tree/index.ts";
-import { type RecordSums, summedBytes, sumRecord, type SumVisitor } from "./record-sums.ts";
+import {
+  bytesPerUnit,
+  type RecordSums,
+  sumAdjacent,
+  summedBytes,
+  sumRecord,
+  type SumVisitor,
+} from "./record-sums.ts";
 
 /** A hash of the key space, and the revisions that it covers. */
 export interface KeyValueHash {
@@ -20,7 +27,6 @@ export interface KeyValueHash {
 }
 
 const bucketName = bytesFromLatin1("key");
-const bytesPerUnit = 1024;
 export const sumsPerUnit = 4;
 /**
  * The skipped revisions are spread over this many Sets, because one Set holds at most 2^24 entries.
@@ -111,6 +117,11 @@ export class RevisionHash {
         this.#sums = undefined;
       }
       if (cursor.main > this.#revision && this.#sums === undefined) return undefined;
+      // No record after the compacted revision is skipped.
+      if (this.#sums === undefined && cursor.main > this.#compactRevision) {
+        this.#crc = sumAdjacent(this.#crc, cursor, this.#revision, budget);
+        continue;
+      }
       budget.left -= 1 + (cursor.end - cursor.start) / bytesPerUnit;
       this.#addRecord(cursor);
     }
