@@ -31,13 +31,13 @@ const newKey = (key: string, text: string) => ({
   modRevision: 0,
 });
 
-/** Such as `prod db/pool 10 -> 20`. */
 /** The key of each finding of a kind, or its text if it has none. */
-const found = (plan: Awaited<ReturnType<typeof preview>>, kind: string): string[] =>
+const found = (plan: Answer<"preview">, kind: string): string[] =>
   plan
     .effects!.findings.filter((group) => group.kind === kind)
     .flatMap(({ items }) => items.map(({ key, text }) => key ?? text));
 
+/** Such as `prod db/pool 10 -> 20`. */
 function altered({ effects }: Answer<"preview">): string[] {
   return effects!.environments.flatMap(({ name, altered: list }) =>
     list.map((each) => {

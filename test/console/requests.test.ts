@@ -305,7 +305,9 @@ async function namesEqualKeys({ root, write }: Team): Promise<void> {
     (await quorate(root, ...words, "port")).err,
     /leaves out .*: prod\/port\n[^]*1 key requested/,
   );
-  assert.match((await quorate(root, ...words)).err, /^1 key requested/);
+  const { err } = await quorate(root, ...words);
+  assert.match(err, /these changes are already requested/);
+  assert.doesNotMatch(err, /leaves out/);
 }
 
 async function advisesSplitting({ signIn, revision }: Team): Promise<void> {

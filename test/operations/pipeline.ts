@@ -30,3 +30,23 @@ export async function keysBelow(etcd: Etcd, prefix: string): Promise<Record<stri
   const pairs = await etcd.list({ prefix }).all();
   return Object.fromEntries(pairs.map(({ key, text }) => [key.slice(prefix.length), text]));
 }
+
+export const schemaKey = "_quorate/applications/shop/environments/prod/schema";
+export const schemaOf = (poolMax: number): string =>
+  JSON.stringify({
+    properties: {
+      pool: { type: "integer", maximum: poolMax },
+      port: { type: "string" },
+      licence: { type: "string", writeOnly: true },
+    },
+  });
+
+export const applying = (yaml: string, ...flags: string[]): string[] => [
+  "apply",
+  fileOf("prod.yaml", yaml),
+  "--app=shop",
+  "--env=prod",
+  ...flags,
+];
+export const schemaFlag = (poolMax: number): string =>
+  `--schema=${fileOf("schema.json", schemaOf(poolMax))}`;

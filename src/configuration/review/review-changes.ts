@@ -38,7 +38,12 @@ export type Proposal =
   | { readonly kind: "files"; readonly files: Files; readonly changes: readonly Change[] }
   | { readonly kind: "promotion"; readonly promotion: Promotion }
   /** An edit changes single items of a list, and an import gives whole lists. */
-  | { readonly kind: "edit" | "import"; readonly changes: readonly Change[] }
+  | { readonly kind: "edit"; readonly changes: readonly Change[] }
+  | {
+      readonly kind: "import";
+      readonly changes: readonly Change[];
+      readonly ifAbsent?: boolean | undefined;
+    }
   /** These are only checked. A restore brings back earlier values, and is never blocked. */
   | { readonly kind: "final" | "restore"; readonly changes: readonly Change[] };
 
@@ -132,12 +137,12 @@ const withMarks = async (
 
 /** The planned changes stay as they are, with their marks, unless the review has replaced them. */
 async function completedPlan(
-  changes: readonly Change[],
+  proposal: Extract<Proposal, { kind: "edit" | "import" }>,
   reviewing: Reviewing,
-  isEdit: boolean,
 ): Promise<Draft> {
+  const { changes } = proposal;
   const settings = foldMarkChanges(changes);
-  const dropped = isEdit ? new Set<string>() : undefined;
+  const dropped = proposal.kind === "edit" ? new Set<string>() : undefined;
   const draft = await completed({ changes: settings, findings: [] }, reviewing, {
     dropped,
     ifUnread: "block",
@@ -150,7 +155,12 @@ async function completedPlan(
   );
   const isKept = ({ key }: Change): boolean =>
     [key, markOf({ key })?.settingKey ?? key].some((each) => kept.has(latin1FromBytes(each)));
-  const marked = await withMarks({ ...draft, changes: added }, reviewing, reviewing.options.at);
+  // A name that is absent from the settings may exist among the secrets.
+  const isAbsent = ({ current, wanted }: Change): boolean =>
+    current === undefined || wanted === undefined;
+  const allowed =
+    proposal.kind === "import" && proposal.ifAbsent === true ? added.filter(isAbsent) : added;
+  const marked = await withMarks({ ...draft, changes: allowed }, reviewing, reviewing.options.at);
   return { ...draft, changes: [...changes.filter(isKept), ...marked.changes] };
 }
 
@@ -178,7 +188,7 @@ async function draftOf(proposal: Proposal, reviewing: Reviewing): Promise<Draft>
     }
     case "edit":
     case "import":
-      return completedPlan(proposal.changes, reviewing, proposal.kind === "edit");
+      return completedPlan(proposal, reviewing);
     case "final": {
       const draft = { changes: foldMarkChanges(proposal.changes), findings: [] };
       const written = await readWrittenEnvironments(reader, known.applications, draft.changes);
@@ -236,5 +246,13 @@ export async function reviewChanges(
   ]
     .map((each) => (proposal.kind === "restore" ? { ...each, blocks: false } : each))
     .sort((a, b) => Number(b.blocks) - Number(a.blocks));
-  return { changes, findings, effects, check, isWriteOnly };
+  // A key that moves to the secrets is deleted under its old name.
+  const moved = new Set(
+    findings
+      .filter(({ kind }) => kind === "stored-as-secret")
+      .map(({ key }) => latin1FromBytes(key!)),
+  );
+  const hides: WriteOnlyRule = (key, value) =>
+    isWriteOnly(key, value) || moved.has(latin1FromBytes(key));
+  return { changes, findings, effects, check, isWriteOnly: hides };
 }

@@ -146,7 +146,9 @@ export function withSecretsPlaced(
       continue;
     }
     added.push(...movedChanges(group, written, draft));
-    if (!group.stored.some((setting) => isStoredAsSecret(environment, setting)))
+    // Files name their secrets in every run, so only a new one is mentioned for them.
+    const isKnown = group.stored.some((setting) => isStoredAsSecret(environment, setting));
+    if (!isKnown || placement.ifUnread === "block")
       findings.push(
         ...findingsOf(
           group,

@@ -4,6 +4,7 @@ import { atLeast, between, type CommandSpec, exactly, flags } from "../../io/com
 import type { ImportFormat } from "../../configuration/transfer/index.ts";
 import { dryRun, json, reasonFlags, reviewFlags, valueFlags } from "./flags.ts";
 import { app } from "./app/commands.ts";
+import { apply, request } from "./pipeline/commands.ts";
 import { render, run } from "./render/commands.ts";
 
 const { bool, int64, string } = flags;
@@ -358,6 +359,8 @@ export const keyCommands = [
   history,
   diff,
   promote,
+  apply,
+  request,
   show,
   undelete,
   revert,

@@ -34,6 +34,8 @@ export interface ValueCall extends Call {
   readonly user: string;
   /** Reads the applications once. */
   readonly reviewContext: () => Promise<ReviewContext>;
+  /** Returns a call that reads them again. */
+  readonly renewed: () => Promise<ValueCall>;
 }
 
 async function valueCallOf(call: Call, etcd: Etcd, settings: Settings): Promise<ValueCall> {
@@ -43,14 +45,22 @@ async function valueCallOf(call: Call, etcd: Etcd, settings: Settings): Promise<
     (context ??= readPermissions(etcd, user).then((permissions) =>
       readReviewContext(etcd, permissions),
     ));
-  if (call.flags.bool("show-secrets")) return { ...call, user, reviewContext, secrets: "shown" };
+  const renewed = (): Promise<ValueCall> => valueCallOf(call, etcd, settings);
+  if (call.flags.isChanged("show-secrets") && call.flags.bool("show-secrets"))
+    return { ...call, user, reviewContext, renewed, secrets: "shown" };
   const isWriteOnly = combinedRule((await reviewContext()).rules);
-  return { ...call, user, reviewContext, secrets: { isWriteOnly } };
+  return { ...call, user, reviewContext, renewed, secrets: { isWriteOnly } };
 }
 
-/** A change may publish a schema that declares more secrets. */
-export const hidingFor = (call: ValueCall, { isWriteOnly }: ChangeReview): ValueCall =>
-  call.secrets === "shown" ? call : { ...call, secrets: { isWriteOnly } };
+/** A change may publish a schema that declares more secrets, and the user may name some. */
+export function hidingFor(call: ValueCall, review: ChangeReview): ValueCall {
+  if (call.secrets === "shown") return call;
+  const names = call.flags.isChanged("secret") ? call.flags.strings("secret") : [];
+  const isWriteOnly: WriteOnlyRule = (key, value) =>
+    review.isWriteOnly(key, value) ||
+    names.some((name) => Buffer.from(key).toString().endsWith(name));
+  return { ...call, secrets: { isWriteOnly } };
+}
 
 /** Like `withEtcd`, for a command that prints values. */
 export const withValues = (

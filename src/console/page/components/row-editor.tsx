@@ -29,8 +29,8 @@ export async function openRow(key: string, from = key): Promise<void> {
   if (found === null) throw new Error(`${from} no longer exists.`);
   const { modRevision, help, type, ...opened } = found;
   const { encoding, text } = opened;
-  const base = from === key ? { modRevision } : { modRevision: 0, inherited: { text, type } };
-  openOnce({ key, ...base, opened, encoding, text, help });
+  const copy = { modRevision: 0, inherited: { text, type }, origin: { key: from, modRevision } };
+  openOnce({ key, ...(from === key ? { modRevision } : copy), opened, encoding, text, help });
 }
 
 const editorLinesMax = 12;

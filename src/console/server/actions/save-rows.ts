@@ -34,6 +34,8 @@ const rowEditShape = v.object({
   /** That version. The page keeps it, because history may be compacted while somebody types. */
   opened: v.optional(openedShape),
   inherited: inheritedShape,
+  /** The key from which a new override took its first text, and the revision that it had then. */
+  origin: v.optional(v.object({ key: arg.text, modRevision: arg.number })),
 });
 export type RowEdit = Parsed<typeof rowEditShape>;
 
@@ -49,6 +51,13 @@ interface Row {
   readonly key: Uint8Array;
   readonly value: Uint8Array;
   readonly now: Pair | undefined;
+}
+
+interface Origin {
+  readonly edit: RowEdit;
+  readonly key: Uint8Array;
+  /** The revision that was opened. */
+  readonly replaces: number;
 }
 
 function valueOf(edit: RowEdit): Uint8Array {
@@ -73,12 +82,16 @@ const changeOf = ({ key, value, now }: Row): Change => ({
 });
 
 /** The user resolves one conflict at a time. Each choice replaces that row in the list of edits. */
-function conflictOfRow({ edit, key, now }: Row, args: Rows & EditOptions): Conflict | undefined {
+function conflictOfRow(
+  { edit, key, now }: Omit<Row, "value">,
+  args: Rows & EditOptions,
+  finish = (resolved: RowEdit): RowEdit => resolved,
+): Conflict | undefined {
   const { edits } = args;
   const conflict = conflictOf(key, { ...edit, lease: edit.opened?.lease ?? "" }, now, args);
   if (conflict === undefined) return undefined;
   const withRow = (changed: object) => ({
-    edits: edits.map((each) => (each === edit ? { ...each, ...changed } : each)),
+    edits: edits.map((each) => (each === edit ? finish({ ...each, ...changed }) : each)),
   });
   // The dialog has no editor, in which the markers of a failed merge could be removed.
   const { merge } = conflict;
@@ -92,6 +105,37 @@ function conflictOfRow({ edit, key, now }: Row, args: Rows & EditOptions): Confl
     merge: isClean ? withRow(merge) : undefined,
     discard: { edits: edits.filter((each) => each !== edit) },
   };
+}
+
+const originsOf = (rows: readonly Row[]): Origin[] =>
+  rows.flatMap(({ edit }) =>
+    edit.origin === undefined || edit.modRevision > 0
+      ? []
+      : [{ edit, key: unescaped(edit.origin.key), replaces: edit.origin.modRevision }],
+  );
+
+/** An override that began as a copy would take back what somebody has since changed in the inherited key. */
+async function inheritedConflictOf(
+  { etcd, signal }: Context,
+  origins: readonly Origin[],
+  args: Rows & EditOptions,
+): Promise<Conflict | undefined> {
+  for await (const [{ edit, key, replaces }, now] of withPairs(etcd, origins, { signal })) {
+    const opened = { ...edit, key: edit.origin!.key, modRevision: replaces };
+    const edits = args.edits.map((each) => (each === edit ? opened : each));
+    const conflict = conflictOfRow(
+      { edit: opened, key, now },
+      { ...args, edits },
+      ({ modRevision, ...rest }) => ({
+        ...rest,
+        key: edit.key,
+        modRevision: 0,
+        origin: { key: opened.key, modRevision },
+      }),
+    );
+    if (conflict !== undefined) return conflict;
+  }
+  return undefined;
 }
 
 const writeOfRow = ({ key, value, edit }: Row): Write => ({
@@ -126,19 +170,24 @@ async function saveRows(context: Context, args: Rows): Promise<Plan> {
   const warnings = rows.flatMap(({ edit, value, now }) =>
     now === undefined ? [] : jsonWarnings(now.bytes, value).map((text) => `${edit.key}: ${text}`),
   );
+  const options = { ...args, isWriteOnly: await writeOnlyRuleOf(context) };
+  const guards = originsOf(rows);
+  const conflict =
+    stale[0] === undefined
+      ? await inheritedConflictOf(context, guards, options)
+      : conflictOfRow(stale[0], options);
   return {
     ...describeChanges(changes, permissions),
     recordable: { changes, permissions },
     // Each row is guarded by its own revision, which gives a better message than a fingerprint.
     fingerprint: "",
-    conflict:
-      stale[0] && conflictOfRow(stale[0], { ...args, isWriteOnly: await writeOnlyRuleOf(context) }),
+    conflict,
     isRefused: refusal !== undefined,
     warnings: refusal === undefined ? warnings : [refusal],
     typeWarnings: typeWarningsOf(changes),
     typeChoices,
     prompt: "All values are saved in one transaction, so a single undo reverts them all.",
-    recipe: refusal === undefined && stale.length === 0 ? recipeOf(changes) : undefined,
+    recipe: refusal === undefined && conflict === undefined ? recipeOf(changes) : undefined,
     async *run() {
       if (refusal !== undefined) throw new Error(refusal);
       if (stale.length > 0) throw changedKeysError(stale);
@@ -146,6 +195,7 @@ async function saveRows(context: Context, args: Rows): Promise<Plan> {
         yield {
           revision: await commit(context.etcd, {
             writes: [...rows.map(writeOfRow), ...marks.map(writeOf)],
+            guards,
           }),
         };
     },

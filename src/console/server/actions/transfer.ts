@@ -244,7 +244,7 @@ async function importFile(context: Context, args: Import): Promise<Plan> {
     expiredLabel: "Include all keys with leases, even if they will never expire",
   });
   const [warning] = overwriteWarnings(plan);
-  const proposal = { kind: "import", changes: plan.changes } as const;
+  const proposal = { kind: "import", changes: plan.changes, ifAbsent } as const;
   const keep = { name: "ifAbsent", label: "Keep existing keys", warning };
   return {
     ...rest,

@@ -32,7 +32,13 @@ import { Refusal, withErrorsApart } from "../exit-codes.ts";
 import { bytesJson, versionsJson } from "../json.ts";
 import { revisionOf } from "../moments.ts";
 import { linesOf } from "../run-plan.ts";
-import { shownVersions, type ValueCall, versionsOf, withValues } from "../shown-values.ts";
+import {
+  hidingFor,
+  shownVersions,
+  type ValueCall,
+  versionsOf,
+  withValues,
+} from "../shown-values.ts";
 import { findingsJson, reviewOf } from "./review.ts";
 import { checkReasonFlags, outcomeJson, outcomeText, submit } from "./submit.ts";
 import { declaredApplicationOf } from "../../../configuration/applications/index.ts";
@@ -178,7 +184,7 @@ async function runPromotion(call: ValueCall, etcd: Etcd): Promise<void> {
   call.out(
     isJson(call)
       ? jsonLine({ at, ...outcomeJson(outcome), changes: listed, findings: findingsJson(findings) })
-      : linesOf(call, changes, { sourceOf: sourceKeysOf(promotion) }),
+      : linesOf(hidingFor(call, review), changes, { sourceOf: sourceKeysOf(promotion) }),
   );
   if (outcome.kind === "planned") call.err(`to promote exactly these changes, use --at ${at}\n`);
   call.err(outcomeText(call, outcome, { verb: "promoted", changes, prefix }));

@@ -17,8 +17,8 @@ import { Refusal } from "../exit-codes.ts";
 import { bytesJson } from "../json.ts";
 import type { ValueCall } from "../shown-values.ts";
 
-/** Of each kind. */
-const printedMax = 100;
+/** Of each kind. A schema that covers few settings would otherwise fill the log. */
+const printedMaxOf = (kind: FindingKind): number => (kind === "unchecked" ? 10 : 100);
 
 /** Reads a flag that not every reviewing command has. */
 export const isSet = ({ flags }: Call, name: string): boolean =>
@@ -92,13 +92,15 @@ export function printFindings(call: Call, findings: readonly Finding[]): void {
   const counts = new Map<FindingKind, number>();
   const printed = findings.filter(({ kind }) => {
     counts.set(kind, (counts.get(kind) ?? 0) + 1);
-    return counts.get(kind)! <= printedMax || call.flags.bool("full");
+    return counts.get(kind)! <= printedMaxOf(kind) || call.flags.bool("full");
   });
-  for (const finding of printed) call.err(`${labelOf(call, finding)}${finding.text}\n`);
+  const print = (finding: Finding): void => call.err(`${labelOf(call, finding)}${finding.text}\n`);
+  for (const finding of printed) if (!finding.blocks) print(finding);
   if (printed.length < findings.length)
-    call.err(`and ${findings.length - printed.length} more; --full lists them\n`);
+    call.err(`${counted(findings.length - printed.length, "more finding")}; --full lists them\n`);
   for (const hint of new Set(findings.flatMap(({ kind }) => hints[kind] ?? [])))
     call.err(`hint: ${hint}\n`);
+  for (const finding of printed) if (finding.blocks) print(finding);
 }
 
 function remedyOf(finding: Finding): string | undefined {

@@ -47,7 +47,7 @@ export function checkReasonFlags({ flags }: Call): void {
 export const statementOf = (call: ValueCall, { overrides } = { overrides: false }): Statement => ({
   by: call.user,
   time: new Date().toISOString(),
-  reason: call.flags.string("reason").trim(),
+  reason: call.flags.isChanged("reason") ? call.flags.string("reason").trim() : "",
   ...(overrides && { overridesSchema: true }),
 });
 
@@ -84,11 +84,11 @@ async function planWritten(
   const context = await call.reviewContext();
   const { etcd, permissions } = context;
   const forbidden = unwritable(changes, permissions);
-  if (forbidden.length > 0) {
-    const why = `your roles do not let you write ${keyList(forbidden)}. To ask for approval, add --request`;
-    // Checking a change needs no right to make it.
-    if (!call.flags.bool("dry-run") && !call.flags.isChanged("check")) throw denied(why);
-  }
+  // Checking a change needs no right to make it.
+  if (forbidden.length > 0 && !call.flags.bool("dry-run"))
+    throw denied(
+      `your roles do not let you write ${keyList(forbidden)}. To ask for approval, add --request`,
+    );
   const target = filingOf(context, changes, "reason");
   const missing = missingGrants("reason", target, permissions);
   if (statement.reason !== "" && missing !== undefined && forbidden.length === 0)

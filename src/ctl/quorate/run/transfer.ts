@@ -39,7 +39,7 @@ import { readPath, readStream } from "../import-input.ts";
 import { exportPages } from "../export-pages.ts";
 import { bytesJson } from "../json.ts";
 import { checkWritable, planOptionsOf, runPlan } from "../run-plan.ts";
-import { withValues } from "../shown-values.ts";
+import { hidingFor, withValues } from "../shown-values.ts";
 import { userNameOf } from "../../../connection/index.ts";
 import { checkFindings, findingsJson, reviewOf } from "./review.ts";
 
@@ -62,7 +62,11 @@ export const importKeys = (call: Call): Promise<number | void> =>
     const keys = [...typedKeysOf(call, combined, allowedTypes), ...stored.deletions];
     const planned = await planWrites(etcd, keys, { ...planOptionsOf(call), ifAbsent });
     const targets = combined.keys.map(({ key }) => key);
-    const review = await reviewOf(call, { kind: "import", changes: planned.changes }, targets);
+    const review = await reviewOf(
+      call,
+      { kind: "import", changes: planned.changes, ifAbsent },
+      targets,
+    );
     checkFindings(call, review, "imported");
     const plan = { ...planned, changes: review.changes };
     const overwritten = foldMarkChanges(plan.changes).filter(
@@ -71,7 +75,7 @@ export const importKeys = (call: Call): Promise<number | void> =>
     if (call.flags.bool("dry-run") && overwritten.length > 0)
       call.err(`this would overwrite ${keyCount(overwritten.length)}: ${keyList(overwritten)}\n`);
     checkWritable(call, plan, await readPermissions(etcd, await userNameOf(settings)));
-    const status = await runPlan(call, etcd, plan, {
+    const status = await runPlan(hidingFor(call, review), etcd, plan, {
       onConflict: onConflictOf(plan, { ifAbsent }),
       acceptsWanted: !ifAbsent,
       acceptsConflicts: ifAbsent,
@@ -133,11 +137,11 @@ const omittedJson = ({ key, reason, origin }: OmittedKey): object => ({
   origin,
 });
 
-function printInformation(call: Call, notes: readonly Note[]): void {
+export function printInformation(call: Call, notes: readonly Note[]): void {
   for (const note of notes.filter((each) => !isWarning(each))) call.err(`${noteText(note)}\n`);
 }
 
-function printWarnings(call: Call, notes: readonly Note[]): void {
+export function printWarnings(call: Call, notes: readonly Note[]): void {
   const ending = call.flags.bool("dry-run") ? ". Do so only after the real import:" : ":";
   for (const note of notes.filter(isWarning)) {
     const { obsolete = [] } = note;
@@ -165,10 +169,15 @@ function sharedOptionsOf({ flags }: Call): {
 }
 
 /** The path `-` is standard input. */
-async function readImport(call: Call, path: string, allowedTypes: AllowedTypes): Promise<Imported> {
+export async function readImport(
+  call: Call,
+  path: string,
+  allowedTypes: AllowedTypes,
+  shared = sharedOptionsOf(call),
+): Promise<Imported> {
   const name = path === "-" ? "standard input" : path;
   const options = {
-    ...sharedOptionsOf(call),
+    ...shared,
     name,
     encoding: call.flags.string("encoding") || undefined,
     format: choiceOf(call, "format", importFormats),

@@ -1,0 +1,151 @@
+// quorate apply.
+import { equalBytes, errorText, escapeForTerminal, latin1FromBytes } from "../../../base/index.ts";
+import type { Etcd } from "../../../client/index.ts";
+import {
+  declaredApplicationOf,
+  environmentSchemaKeyOf,
+  ownPrefixOf,
+  parseSchema,
+  readAllowedTypes,
+} from "../../../configuration/applications/index.ts";
+import { environmentOf } from "../../../configuration/environments/index.ts";
+import {
+  type Change,
+  currentOf,
+  foldMarkChanges,
+  keyCount,
+  type WantedKey,
+} from "../../../configuration/history/index.ts";
+import type { ChangeReview, Files, Proposal } from "../../../configuration/review/index.ts";
+import { combineFiles, type Imported } from "../../../configuration/transfer/index.ts";
+import { type Call, ExitError } from "../../../io/command-line/index.ts";
+import { settingKeysOf } from "../../../settings/index.ts";
+import { isJson, jsonLine } from "../../printing/index.ts";
+import { Refusal, withErrorsApart } from "../exit-codes.ts";
+import { readPath } from "../import-input.ts";
+import { changeJson } from "../json.ts";
+import { linesOf } from "../run-plan.ts";
+import { findingsJson, printFindings, reviewOf } from "../run/review.ts";
+import { checkReasonFlags, outcomeJson, outcomeText, submit } from "../run/submit.ts";
+import { printInformation, printWarnings, readImport } from "../run/transfer.ts";
+import { hidingFor, type ValueCall, withValues } from "../shown-values.ts";
+
+type Place = Pick<Files, "application" | "environment">;
+
+function checkFlags(call: Call): void {
+  const { flags } = call;
+  if (flags.string("app") === "" || flags.string("env") === "")
+    throw new ExitError(128, "apply requires --app and --env");
+  if (call.arguments.length === 0 && (flags.string("schema") === "" || flags.bool("prune")))
+    throw new ExitError(128, "name the files to apply");
+  if (flags.bool("check") && flags.bool("request"))
+    throw new ExitError(128, "--check and --request cannot be used together");
+  checkReasonFlags(call);
+}
+
+/** Returns no change if there is no --schema, or it is already published. */
+async function schemaChangesOf(
+  call: Call,
+  etcd: Etcd,
+  { application, environment }: Place,
+): Promise<Change[]> {
+  const path = call.flags.string("schema");
+  if (path === "") return [];
+  const value = await readPath(path).catch((error: unknown) => {
+    throw new ExitError(2, escapeForTerminal(`${path}: ${errorText(error)}`));
+  });
+  const schema = parseSchema(value);
+  if ("problem" in schema)
+    throw new ExitError(
+      2,
+      `${escapeForTerminal(path)} cannot be used as a schema: ${schema.problem}`,
+    );
+  const key = Buffer.from(environmentSchemaKeyOf(application.name, environment.name));
+  const current = currentOf(await etcd.get(key));
+  if (current !== undefined && equalBytes(current.value, value)) return [];
+  return [{ key, current, wanted: { value, lease: 0n } }];
+}
+
+async function readSettings(
+  call: ValueCall,
+  place: Place,
+  changes: readonly Change[],
+): Promise<WantedKey[]> {
+  const { etcd, known, permissions } = await call.reviewContext();
+  const options = {
+    prefix: Buffer.from(ownPrefixOf(place.environment)),
+    separator: place.application.definition.separator,
+    profiles: call.flags.strings("profile").map((each) => each.trim()),
+    asWritten: false,
+  };
+  const allowedTypes = await readAllowedTypes(etcd, known.applications, options.prefix, {
+    permissions,
+    changes,
+  });
+  const files: Imported[] = [];
+  for (const path of call.arguments)
+    files.push(await readImport(call, path, allowedTypes, options));
+  const combined = combineFiles(files, options);
+  printInformation(call, combined.notes);
+  for (const { notes } of [...files, combined]) printWarnings(call, notes);
+  // The last value of a key counts. An export may also have marks, folders and keys of running processes.
+  const last = new Map(combined.keys.map((each) => [latin1FromBytes(each.key), each]));
+  const stored = [...last.values()].flatMap(({ value, lease, ...rest }) =>
+    value === undefined || lease ? [] : [{ ...rest, value }],
+  );
+  return settingKeysOf(stored);
+}
+
+async function proposalOf(call: ValueCall, etcd: Etcd, place: Place): Promise<Proposal> {
+  const changes = await schemaChangesOf(call, etcd, place);
+  if (call.arguments.length === 0) return { kind: "final", changes };
+  const keys = await readSettings(call, place, changes);
+  const prunes = call.flags.bool("prune");
+  if (prunes && keys.length === 0 && !call.flags.bool("override-check"))
+    throw new Refusal(
+      "nothing was applied, because the files have no settings, so --prune would delete all of them",
+      "if that is what you want, add --override-check",
+    );
+  return { kind: "files", files: { ...place, keys, prunes }, changes };
+}
+
+function printChanges(call: ValueCall, { changes, findings }: ChangeReview, fields: object): void {
+  if (!isJson(call)) return call.out(linesOf(call, changes));
+  const listed = foldMarkChanges(changes).map((change) => ({
+    type: change.wanted ? "put" : "delete",
+    ...changeJson(call, change),
+  }));
+  call.out(jsonLine({ ...fields, changes: listed, findings: findingsJson(findings) }));
+}
+
+/** Settings that the files lack are a difference too, but secrets and shared keys are not. */
+function reportDrift(call: ValueCall, review: ChangeReview): number {
+  const surplus = review.findings.filter(({ kind }) => kind === "surplus");
+  const count = foldMarkChanges(review.changes).length + surplus.length;
+  printChanges(call, review, { differs: count > 0 });
+  printFindings(call, review.findings);
+  call.err(count === 0 ? "no differences\n" : `the files differ in ${keyCount(count)}\n`);
+  return count === 0 ? 0 : 1;
+}
+
+async function runApply(given: ValueCall, etcd: Etcd): Promise<number> {
+  const { flags } = given;
+  const application = declaredApplicationOf(
+    (await given.reviewContext()).known,
+    flags.string("app"),
+  );
+  const place = { application, environment: environmentOf(application, flags.string("env")) };
+  const prefix = Buffer.from(ownPrefixOf(place.environment));
+  const review = await reviewOf(given, await proposalOf(given, etcd, place), [prefix]);
+  const call = hidingFor(given, review);
+  if (flags.bool("check")) return reportDrift(call, review);
+  const outcome = await submit(call, review, { verb: "applied", isDryRun: flags.bool("dry-run") });
+  printChanges(call, review, outcomeJson(outcome));
+  call.err(outcomeText(call, outcome, { verb: "applied", changes: review.changes, prefix }));
+  return 0;
+}
+
+export function apply(call: Call): Promise<number | void> {
+  checkFlags(call);
+  return withErrorsApart(() => withValues(call, runApply));
+}

@@ -1,0 +1,107 @@
+// The arguments and flags of `quorate apply` and `quorate request`.
+import { between, type CommandSpec, exactly, flags } from "../../../io/command-line/index.ts";
+import { dryRun, json, overrideCheck, reasonFlags, reviewFlags, valueFlags } from "../flags.ts";
+
+const { bool, int64, string, strings } = flags;
+
+const exitStatus = `Exit status:
+  0    done, or nothing to do
+  1    refused, different or not delivered
+  2    an error, such as a lost connection or a missing permission
+  128  a wrong command line`;
+
+export const apply: CommandSpec = {
+  use: "apply [options] <file>...",
+  short: "Make an environment's own settings equal to files, in one reviewed transaction",
+  long: `Make an environment's own settings equal to files, in one reviewed transaction.
+The files are read as by import, and a later one overrides an earlier one.
+
+${exitStatus}`,
+  example: "  quorate apply config/prod.yaml --app shop --env prod --schema schema.json",
+  flags: [
+    string("app", "the application"),
+    string("env", "the environment"),
+    string("schema", "a JSON Schema file to publish as this environment's own"),
+    bool("prune", "delete the settings that are not in the files, except secrets and shared keys"),
+    bool("check", "write nothing, and exit with 1 if the environment differs from the files"),
+    dryRun,
+    ...reasonFlags,
+    ...reviewFlags,
+    string("format", "the file format, if it cannot be detected"),
+    string("encoding", "the encoding of a file that is not UTF-8"),
+    strings("profile", "the Spring profiles to apply"),
+    string("yaml-version", "the version of YAML that decides about no, off or 0755: 1.1 or 1.2", {
+      completions: ["1.1", "1.2"],
+    }),
+    ...valueFlags,
+    json,
+  ],
+  usageExitCode: 128,
+  run: async (call) => (await import("./apply.ts")).apply(call),
+};
+
+const revision = int64("revision", "the revision of the request that was reviewed");
+
+const list: CommandSpec = {
+  use: "list [options] [prefix]",
+  short: "List the open requests, newest first",
+  flags: [
+    string("app", "only those of this application"),
+    string("env", "only those of this environment"),
+    bool("decided", "list the decisions instead"),
+    int64("limit", "how many are listed", { default: 100n }),
+    json,
+  ],
+  arguments: between(0, 1),
+  run: async (call) => (await import("./read-requests.ts")).list(call),
+};
+
+const show: CommandSpec = {
+  use: "show [options] <id>",
+  short: "Show a request with its review, or its decision",
+  flags: [...valueFlags, json],
+  arguments: exactly(1),
+  run: async (call) => (await import("./read-requests.ts")).show(call),
+};
+
+const approve: CommandSpec = {
+  use: "approve [options] <id>",
+  short: "Write a request's changes; without --revision, show the review and ask first",
+  flags: [
+    revision,
+    string("reason", "a remark for the decision"),
+    overrideCheck,
+    ...valueFlags,
+    json,
+  ],
+  arguments: exactly(1),
+  run: async (call) => (await import("./decide.ts")).approve(call),
+};
+
+const reject: CommandSpec = {
+  use: "reject [options] <id>",
+  short: "Close a request, and record why",
+  flags: [revision, string("reason", "why it is rejected"), json],
+  arguments: exactly(1),
+  run: async (call) => (await import("./decide.ts")).reject(call),
+};
+
+const withdraw: CommandSpec = {
+  use: "withdraw [options] <id>",
+  short: "Delete a request without a decision",
+  flags: [revision, json],
+  arguments: exactly(1),
+  run: async (call) => (await import("./decide.ts")).withdraw(call),
+};
+
+export const request: CommandSpec = {
+  use: "request <subcommand>",
+  short: "List, try and decide change requests",
+  long: `List, try and decide change requests. To make one, add --request to apply or promote.
+
+${exitStatus}`,
+  commands: [list, show, approve, reject, withdraw].map((each) => ({
+    ...each,
+    usageExitCode: 128,
+  })),
+};

@@ -1,0 +1,144 @@
+// quorate request approve, reject and withdraw. A job that runs again finds its own decision, and succeeds.
+import type { Etcd } from "../../../client/index.ts";
+import { commit, keyList, RefusedWrite, unwritable } from "../../../configuration/history/index.ts";
+import {
+  type CheckedDecision,
+  isUndone,
+  planApproval,
+  planRejection,
+  planWithdrawal,
+  type Review,
+} from "../../../configuration/requests/index.ts";
+import { type Call, ExitError } from "../../../io/command-line/index.ts";
+import { askToContinue, isJson, jsonLine, suggestedCommand } from "../../printing/index.ts";
+import { Refusal, withErrorsApart } from "../exit-codes.ts";
+import { checkFindings } from "../run/review.ts";
+import { statementOf } from "../run/submit.ts";
+import { type ValueCall, withValues } from "../shown-values.ts";
+import {
+  checkGranted,
+  checkRevision,
+  namedRequest,
+  requestText,
+  reviewed,
+} from "./stored-request.ts";
+
+/** Returns the revision of a decision that already has the wanted outcome. */
+async function earlierDecision(
+  call: ValueCall,
+  etcd: Etcd,
+  { decided, wanted }: { decided: CheckedDecision; wanted: "applied" | "rejected" },
+): Promise<number> {
+  const { decision, evidence, revision } = decided;
+  if ("problem" in decision || evidence === "contradicted")
+    throw new ExitError(2, "the request is closed, but its decision does not match what happened");
+  const verb = decision.outcome === "applied" ? "approved" : "rejected";
+  if (decision.outcome !== wanted)
+    throw new Refusal(`the request was already ${verb}, in revision ${revision}`);
+  checkRevision(call, decision.request?.revision);
+  if ((await isUndone(etcd, decided, {})) === true)
+    throw new Refusal(
+      `the request was approved in revision ${revision}, and has been undone since`,
+    );
+  call.err(`the request was already ${verb}, in revision ${revision}\n`);
+  return revision;
+}
+
+/**
+ * Shows the review of a request whose values go to machines. The user has either named the revision that was
+ * reviewed, or confirms now. Returns true if they override a failed check.
+ */
+export async function confirmRelease(
+  given: ValueCall,
+  request: Review,
+  verb: string,
+): Promise<boolean> {
+  checkRevision(given, request.revision);
+  if (request.refusal !== undefined) throw new RefusedWrite(request.refusal);
+  const forbidden = unwritable(request.changes, (await given.reviewContext()).permissions);
+  if (forbidden.length > 0)
+    throw new ExitError(
+      2,
+      `permission denied: your roles do not let you write ${keyList(forbidden)}`,
+    );
+  const shown = await reviewed(given, request);
+  const { call } = shown;
+  if (!isJson(call)) call.out(requestText(shown));
+  const overrides = checkFindings(call, shown.review, verb);
+  if (call.flags.isChanged("revision")) return overrides;
+  const hint = `in a script, pass the revision that was reviewed. It is now --revision ${request.revision}`;
+  if (isJson(call)) throw new ExitError(128, "--json requires --revision", hint);
+  await askToContinue(call).catch((error: unknown) => {
+    if (!(error instanceof ExitError)) throw error;
+    throw new Refusal(`nothing was ${verb}`, hint);
+  });
+  // The settings and schemas may have changed while the user was reading.
+  const again = await reviewed(await given.renewed(), request);
+  const isNew = again.review.findings.some(
+    ({ blocks, text }) => blocks && !shown.review.findings.some((each) => each.text === text),
+  );
+  if (isNew)
+    throw new RefusedWrite("the review has changed in the meantime. Run the command again");
+  return overrides;
+}
+
+function printDecision(call: Call, state: string, revision: number, fields: object = {}): void {
+  if (isJson(call)) call.out(jsonLine({ request: call.arguments[0], state, revision, ...fields }));
+}
+
+async function runApprove(call: ValueCall, etcd: Etcd): Promise<number> {
+  await checkGranted(call, "decide");
+  const stored = await namedRequest(call);
+  let revision: number;
+  if (stored.state === "decided")
+    revision = await earlierDecision(call, etcd, { ...stored, wanted: "applied" });
+  else {
+    const overrides = await confirmRelease(call, stored.request, "approved");
+    revision = await commit(etcd, planApproval(stored.request, statementOf(call, { overrides })));
+    const undo = suggestedCommand(call, ["quorate", "undo", String(revision)], {
+      flags: ["--readable"],
+    });
+    call.err(`approved in revision ${revision}; to undo this, run: ${undo}\n`);
+  }
+  printDecision(call, "applied", revision);
+  return 0;
+}
+
+async function runReject(call: ValueCall, etcd: Etcd): Promise<void> {
+  if (call.flags.string("reason").trim() === "")
+    throw new ExitError(128, "a rejection requires a --reason");
+  await checkGranted(call, "decide");
+  const stored = await namedRequest(call);
+  if (stored.state === "decided")
+    return printDecision(
+      call,
+      "rejected",
+      await earlierDecision(call, etcd, { ...stored, wanted: "rejected" }),
+    );
+  checkRevision(call, stored.request.revision);
+  printDecision(
+    call,
+    "rejected",
+    await commit(etcd, planRejection(stored.request, statementOf(call))),
+  );
+  call.err("rejected\n");
+}
+
+async function runWithdraw(call: ValueCall, etcd: Etcd): Promise<void> {
+  await checkGranted(call, "request");
+  const stored = await namedRequest(call);
+  if (stored.state === "decided")
+    throw new Refusal(`the request was already decided, in revision ${stored.decided.revision}`);
+  checkRevision(call, stored.request.revision);
+  printDecision(call, "withdrawn", await commit(etcd, planWithdrawal(stored.request)));
+  call.err("withdrawn\n");
+}
+
+const command =
+  (run: (call: ValueCall, etcd: Etcd) => Promise<number | void>) =>
+  (call: Call): Promise<number | void> =>
+    withErrorsApart(() => withValues(call, run));
+
+export const approve = command(runApprove);
+export const reject = command(runReject);
+export const withdraw = command(runWithdraw);

@@ -1,0 +1,147 @@
+// quorate apply makes an environment equal to files.
+import assert from "node:assert/strict";
+import { test, type TestContext } from "node:test";
+import type { Etcd } from "../../src/client/index.ts";
+import {
+  applying,
+  fileOf,
+  keysBelow,
+  schemaFlag,
+  schemaKey,
+  schemaOf,
+  serverWith,
+} from "./pipeline.ts";
+import { outputOf, quorate } from "./quorate.ts";
+
+async function shopOn(t: TestContext, keys: Record<string, string> = {}): Promise<Etcd> {
+  const etcd = await serverWith(t, keys);
+  await outputOf(etcd, "app", "create", "shop", "--env=staging,prod", "--yes");
+  return etcd;
+}
+
+const revisionOf = async (etcd: Etcd): Promise<number> => (await etcd.list("any").first()).revision;
+
+test("apply writes files and their schema in one transaction, and a second run writes nothing", async (t) => {
+  const etcd = await shopOn(t);
+  const many = Array.from({ length: 300 }, (_, at) => `n${at}: ${at}\n`).join("");
+  const words = applying(
+    `${many}pool: 5\nport: 1234\nlicence: hush\n`,
+    schemaFlag(10),
+    "--reason=first",
+  );
+  const before = await revisionOf(etcd);
+  const dry = await quorate(etcd, ...words, "--dry-run");
+  assert.deepEqual([dry.status, await revisionOf(etcd)], [0, before], dry.err);
+  const real = await quorate(etcd, ...words);
+  assert.deepEqual([real.status, await revisionOf(etcd)], [0, before + 1], real.err);
+  assert.doesNotMatch(dry.out + dry.err + real.out + real.err, /hush/);
+  assert.deepEqual(await keysBelow(etcd, "secrets/shop/prod/"), { licence: "hush" });
+  assert.deepEqual(await keysBelow(etcd, "shop/prod/p"), {
+    ort: "1234",
+    "ort~string/": "",
+    ool: "5",
+  });
+  assert.equal((await etcd.get(schemaKey))?.text, schemaOf(10));
+  assert.equal(await etcd.count({ prefix: "_quorate/decisions/shop/prod/" }), 1);
+  assert.match((await quorate(etcd, ...words)).err, /nothing to do/);
+  assert.equal((await quorate(etcd, ...words, "--check")).status, 0);
+  assert.equal(await revisionOf(etcd), before + 1);
+  await outputOf(etcd, .../quorate (undo .*) --endpoints/.exec(real.err)![1]!.split(" "));
+  assert.deepEqual(await keysBelow(etcd, "shop/prod/"), {});
+});
+
+test("drift and pruning cover the surplus, but never a secret, a shared key or a lease", async (t) => {
+  const etcd = await shopOn(t, {
+    "shop/shared/level": "info",
+    "secrets/shop/prod/stripe": "hush",
+    "shop/prod/db/password": "hush",
+    "shop/prod/pool": "5",
+    "shop/prod/old": "1",
+    "shop/prod/both/x": "1",
+    "_quorate/applications/cron/definition":
+      '{"version":1,"environments":[{"name":"prod","prefixes":["shop/prod/both/"]}]}',
+  });
+  await using lease = await etcd.lease({ ttlSeconds: 60 });
+  await etcd.put("shop/prod/leader", "me", { lease: lease.id });
+  const drift = await quorate(etcd, ...applying("pool: 5", "--check"));
+  assert.equal(drift.status, 1);
+  assert.match(drift.err, /shop\/prod\/old is not in the files\n[^]*differ in 1 key/);
+  await outputOf(etcd, ...applying("pool: 5"));
+  assert.ok(await etcd.get("shop/prod/old"));
+  assert.equal((await quorate(etcd, ...applying("# nothing\n{}", "--prune"))).status > 0, true);
+  await outputOf(etcd, ...applying("pool: 5", "--prune"));
+  assert.deepEqual(Object.keys(await keysBelow(etcd, "shop/")), [
+    "prod/both/x",
+    "prod/db/password",
+    "prod/leader",
+    "prod/pool",
+    "shared/level",
+  ]);
+  assert.ok(await etcd.get("secrets/shop/prod/stripe"));
+  assert.equal((await quorate(etcd, ...applying("pool: 5", "--check"))).status, 0);
+  assert.equal((await quorate(etcd, ...applying("pool: [", "--check"))).status, 2);
+  assert.equal((await quorate(etcd, ...applying("pool: 5", "--check", "--env=live"))).status, 2);
+});
+
+test("a shortened list loses its surplus items without --prune", async (t) => {
+  const etcd = await shopOn(t, { "shop/prod/n[0]": "a", "shop/prod/n[1]": "b" });
+  await outputOf(etcd, "apply", fileOf("a.properties", "n[0]=b\n"), "--app=shop", "--env=prod");
+  assert.deepEqual(await keysBelow(etcd, "shop/prod/"), { "n[0]": "b" });
+});
+
+test("a new name that only looks secret stops the change once", async (t) => {
+  const etcd = await shopOn(t);
+  const yaml = "saltRounds: 12\ndb: {password: hush}\nSTRIPE: hush\n";
+  const stopped = await quorate(etcd, ...applying(yaml, "--override-check"));
+  assert.deepEqual([stopped.status, await keysBelow(etcd, "shop/")], [1, {}]);
+  assert.match(
+    stopped.err,
+    /saltRounds is new, and may be a secret[^]*--secret NAME or --not-secret NAME/,
+  );
+  await outputOf(etcd, ...applying(yaml, "--not-secret=saltRounds", "--secret=*,STRIPE"));
+  const again = await quorate(
+    etcd,
+    ...applying(yaml.replaceAll("hush", "hush2").replace("12", "13")),
+  );
+  assert.equal(again.status, 0, again.err);
+  assert.doesNotMatch(again.out + again.err, /hush/);
+  assert.deepEqual(await keysBelow(etcd, "shop/prod/"), { saltRounds: "13" });
+  assert.deepEqual(await keysBelow(etcd, "secrets/shop/prod/"), {
+    STRIPE: "hush2",
+    "db/password": "hush2",
+  });
+  // An import goes to the same place.
+  await outputOf(etcd, "import", fileOf("a.env", "STRIPE=hush3"), "--prefix=shop/prod/");
+  assert.equal((await etcd.get("secrets/shop/prod/STRIPE"))?.text, "hush3");
+  await outputOf(
+    etcd,
+    "import",
+    fileOf("a.env", "STRIPE=default"),
+    "--prefix=shop/prod/",
+    "--if-absent",
+  );
+  assert.equal((await etcd.get("secrets/shop/prod/STRIPE"))?.text, "hush3");
+});
+
+test("a list with a secret item is stored with the secrets as a whole", async (t) => {
+  const etcd = await shopOn(t, { "shop/prod/u[0].name": "a", "shop/prod/x": "1" });
+  const file = fileOf("a.properties", "u[0].name=a\nu[0].password=hush\n");
+  await outputOf(etcd, "apply", file, "--app=shop", "--env=prod", "--secret=*");
+  assert.deepEqual(await keysBelow(etcd, "shop/prod/"), { x: "1" });
+  assert.deepEqual(await keysBelow(etcd, "secrets/shop/prod/"), {
+    "u[0].name": "a",
+    "u[0].password": "hush",
+  });
+});
+
+test("publishing a schema lists the values that no longer fit, and they block no other change", async (t) => {
+  const etcd = await shopOn(t, { "shop/prod/pool": "50" });
+  const published = await quorate(etcd, "apply", "--app=shop", "--env=prod", schemaFlag(10));
+  assert.equal(published.status, 0, published.err);
+  assert.match(published.err, /the stored value of shop\/prod\/pool does not fit the new schema/);
+  await outputOf(etcd, ...applying("pool: 50\nother: 1"));
+  assert.equal((await quorate(etcd, ...applying("pool: 51"))).status, 1);
+  await outputOf(etcd, ...applying("pool: 51", schemaFlag(99)));
+  const broken = `--schema=${fileOf("broken.json", "{")}`;
+  assert.equal((await quorate(etcd, ...applying("pool: 1", broken))).status, 2);
+});
