@@ -183,7 +183,7 @@ async function checksAtApproval({ developer, releaser, write, state }: Scene): P
   );
   assert.equal((await state())[key], undefined);
   await confirm(releaser, "approveRequest", { ...args, override: await tokenOf() });
-  const { lines } = (await call(developer, "changeRequest", { id })).summary;
+  const { lines } = (await call(developer, "changeRequest", { id })).summary!;
   assert.deepEqual(
     lines.map(({ verb, remarks }) => [verb, remarks]),
     [

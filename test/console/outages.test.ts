@@ -51,7 +51,6 @@ test("pages that stay open through a restore name the right authors", async () =
   await until("the cluster", () => root.count("prod/pool").then(String, () => undefined));
   assert.equal(await putAs("rel", "kept"), revision);
 
-  await Promise.all([signIn(live), signIn(paused)]);
   await sees(change(live), "by rel");
   assert.match(await change(live).innerText(), /kept/);
   assert.match(await change(paused).innerText(), /by bob.*lost/s);

@@ -54,7 +54,7 @@ async function merges({ root, write, request, review, approve, open, state }: Te
   await (await review("renewRequest", second, "again")).confirm();
   await approve(second);
   assert.equal((await state())["prod/app.yml"], file(3, 2));
-  const { name, reason } = (await open(second)).summary.lines[0]!;
+  const { name, reason } = (await open(second)).summary!.lines[0]!;
   assert.deepEqual([name, reason], ["releaser", "again (first requested by developer)"]);
 }
 
@@ -94,10 +94,10 @@ async function marksUndone({ write, request, approve, list, open, releaser, revi
     const id = await request(key, text);
     await approve(id);
     const approvedAt = await revision();
-    assert.equal((await open(id)).summary.isUndone, false);
+    assert.equal((await open(id)).summary!.isUndone, false);
     await write({ other: "" });
     await undo(approvedAt);
-    assert.equal((await open(id)).summary.isUndone, true);
+    assert.equal((await open(id)).summary!.isUndone, true);
   }
   await approve(await request("prod/a", "2"));
   await write({ "prod/a": "3", "prod/new": "3" });

@@ -30,7 +30,7 @@ async function promotes({ developer, releaser, url, state, isQuorate }: Scene): 
   await press(button(developer, "Select new and changed"));
   await press(button(developer, "Add 1 secret"));
   await press(button(developer, "Request 2 keys"));
-  await sees(dialog(developer), "including secrets, to the readers of prod/db/");
+  await sees(dialog(developer), "all new values to the readers of prod/db/");
   await confirm(developer, "Request", { Reason: reason });
   await button(developer, "Withdraw").waitFor();
   assert.equal(await button(developer, "Approve").count(), 0);
@@ -212,7 +212,7 @@ async function outlastsHistory(scene: Scene): Promise<void> {
   rmSync(server.dataDirectory, { recursive: true });
   await space.run(`etcdutl snapshot restore saved.db --data-dir ${server.dataDirectory}`);
   await server.restart();
-  await sees(releaser, "does not exist. The cluster may have been restored");
+  await sees(releaser, "its record no longer exists");
   assert.equal(await button(releaser, "Undo").count(), 0);
 }
 

@@ -193,13 +193,13 @@ async function distrusts({
   );
   assert.equal((await newestChange()).reasons, undefined);
   const edited = await open(id);
-  assert.deepEqual([edited.revision, edited.summary.lines[0]!.isVerified], [undefined, false]);
-  assert.match(told(edited.summary.lines)[1]!, /^Approved releaser unverified/);
+  assert.deepEqual([edited.revision, edited.summary!.lines[0]!.isVerified], [undefined, false]);
+  assert.match(told(edited.summary!.lines)[1]!, /^Approved releaser unverified/);
   await etcdctl("colleague", "put", requests + id, stored);
   await assert.rejects((await review(id, "rejectRequest")).confirm(), /already decided/);
   await etcdctl("colleague", "put", `${requests}prod/junk`, "{");
   await (await review("prod/junk", "rejectRequest")).confirm();
-  assert.equal((await open("prod/junk")).summary.state, "rejected");
+  assert.equal((await open("prod/junk")).summary!.state, "rejected");
 }
 
 async function hidesSecrets({ write, request, review, open, releaser }: Team): Promise<void> {
@@ -439,7 +439,7 @@ async function lasts(team: Team): Promise<void> {
     "Requested developer unverified load",
     "Approved releaser unverified ok",
   ]);
-  assert.deepEqual((await open(decided)).summary.lines, reasons);
+  assert.deepEqual((await open(decided)).summary!.lines, reasons);
 }
 
 const cases = {

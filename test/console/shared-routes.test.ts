@@ -133,6 +133,7 @@ function callArguments(store: Store): Record<keyof Calls, object[]> {
     applicationCheck: [closedApplication],
     applicationMachines: [closedApplication],
     applications: [{ text: "", start: 0 }],
+    applicationSearch: [{ ...closedApplication, text: "" }],
     applicationSummaries: [{ names: [closedApplication.name] }],
     authors: [{ revisions: [revision] }],
     canaries: [{}],
@@ -158,6 +159,7 @@ function callArguments(store: Store): Record<keyof Calls, object[]> {
     lingering: [{}, closedRequest],
     metrics: [{}],
     moment: [{ text: "1s ago" }],
+    newTicket: [{}],
     oldestVersion: [{ key: closedKey, compactedAt: revision + 1 }],
     prefixSuggestions: [{ typed: ["prod/"] }],
     preview: actions,
@@ -265,7 +267,7 @@ for (const kind of sampledKinds) {
       stranger.headers = { authorization: await root.auth.authenticate("root", "root's password") };
       for (const [name, [args]] of routes.filter(([each]) => each !== "signIn"))
         assert.equal(
-          (await stranger.first(name, args, { user: "root" })).failure?.needsSignIn,
+          (await stranger.first(name, args, { user: "root" })).failure?.kind === "signIn",
           true,
           name,
         );
@@ -297,7 +299,10 @@ for (const kind of sampledKinds) {
       for (const [name, requests] of routes)
         assert.doesNotMatch(await shownBy(dev, name, requests), new RegExp(secret), name);
       assert.deepEqual(await closed(), before);
-      assert.ok((await dev.first("identity")).failure?.needsSignIn, "the last route signed out");
+      assert.ok(
+        (await dev.first("identity")).failure?.kind === "signIn",
+        "the last route signed out",
+      );
     });
 
     await t.test("while authentication is off, nothing is served, and logins end", async () => {
@@ -307,7 +312,7 @@ for (const kind of sampledKinds) {
       for (const path of ["", "main.js", "playground/", "download/x"])
         assert.equal((await admin.get(path)).status, 503);
       await root.auth.enable();
-      assert.ok((await admin.first("identity")).failure?.needsSignIn);
+      assert.ok((await admin.first("identity")).failure?.kind === "signIn");
       assert.equal((await admin.get("")).status, 200);
     });
   });

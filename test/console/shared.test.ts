@@ -57,13 +57,13 @@ for (const [kind, tokens] of servers) {
 
     await root.auth.changePassword("ann", "new");
     await root.put("app/a", "third");
-    assert.match(await next(annSees), /^{"failure".*"needsSignIn":true/);
-    assert.ok((await annElsewhere.first("cluster")).failure?.needsSignIn);
+    assert.match(await next(annSees), /^{"failure".*"kind":"signIn"/);
+    assert.ok((await annElsewhere.first("cluster")).failure?.kind === "signIn");
     await assert.rejects(signIn("ann"), /Incorrect user name or password/);
     await signIn("ann", "new");
 
     await root.auth.deleteUser("bob");
-    assert.ok((await bob.first("cluster")).failure?.needsSignIn);
+    assert.ok((await bob.first("cluster")).failure?.kind === "signIn");
   });
 }
 
@@ -83,11 +83,11 @@ test("a login outlives a restart of the member, and ends after twelve hours", as
   clock.advance(11 * 3_600_000);
   await ann.ask("identity");
   assert.ok(
-    (await ann.first("identity", {}, { user: "bob" })).failure?.needsSignIn,
+    (await ann.first("identity", {}, { user: "bob" })).failure?.kind === "signIn",
     "a tab of another user",
   );
   clock.advance(3_600_000);
-  assert.ok((await ann.first("identity")).failure?.needsSignIn);
+  assert.ok((await ann.first("identity")).failure?.kind === "signIn");
 
   await t.test("a renewed certificate is served, but not half of one", async () => {
     const renewed = await certificates.issue("renewed");

@@ -60,7 +60,7 @@ async function meetsColleague({ page, etcd, inspect }: StepContext): Promise<voi
   await type(page, "db/host", "mine");
   await type(page, "db/pool", "30");
   await etcd.put(`${prefix}db/host`, "theirs");
-  await sees(rowOf(page, "db/host"), "Somebody changed this key");
+  await sees(rowOf(page, "db/host"), "This key changed after you opened it");
   await press(link(page, "Leases"));
   await page.goBack();
   assert.equal(await field(page, `Value of ${prefix}db/host`).inputValue(), "mine");

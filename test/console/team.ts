@@ -5,6 +5,7 @@ import { type Agent, request } from "node:https";
 import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
 import { connect, type ConnectOptions, type Etcd } from "../../src/client/index.ts";
+import type { ClusterAccess } from "../../src/connection/index.ts";
 import { type ConsoleOptions, type Failure, startConsole } from "../../src/console/server/index.ts";
 import type { Clock } from "../../src/io/host/index.ts";
 import { nodeClock } from "../../src/io/host/node/index.ts";
@@ -48,8 +49,10 @@ export async function addTeam(
   });
 }
 
+export type ClusterAddress = Pick<ClusterAccess, "endpoints" | "tls" | "commandTimeoutMs">;
+
 export async function startSharedConsole(
-  endpoint: string,
+  endpoint: string | ClusterAddress,
   { member }: Certificates,
   {
     clock = nodeClock,
@@ -65,7 +68,10 @@ export async function startSharedConsole(
 ) {
   const port = (await freePorts(1))[0]!;
   const login = { username: "", password: "", token: "" };
-  const access = { endpoints: [endpoint], tls: undefined, login, commandTimeoutMs: waitMsMax };
+  const access =
+    typeof endpoint === "string"
+      ? { endpoints: [endpoint], tls: undefined, login, commandTimeoutMs: waitMsMax }
+      : { ...endpoint, login };
   const sharing =
     proxyOrigin === undefined
       ? { origin: `https://127.0.0.1:${port}`, tls: member, trustedProxies }

@@ -22,12 +22,14 @@ export class PrefixReader {
   readonly #etcd: Etcd;
   readonly #options: ReadAtOptions;
   readonly #contents = new Map<string, PrefixContent>();
-  #keysLeft = readKeysMax;
-  #bytesLeft = readBytesMax;
+  #keysLeft: number;
+  #bytesLeft: number;
 
   constructor(etcd: Etcd, options: ReadAtOptions) {
     this.#etcd = etcd;
     this.#options = options;
+    this.#keysLeft = options.limit?.keys ?? readKeysMax;
+    this.#bytesLeft = options.limit?.bytes ?? readBytesMax;
   }
 
   /** The prefixes are read one after another, so that the limits apply to the same ones every time. */

@@ -11,6 +11,8 @@ export interface ReadOptions {
 export interface ReadAtOptions extends ReadOptions {
   /** The revision at which all prefixes are read. */
   readonly at: number;
+  /** For all prefixes together. A prefix that does not fit is "too-large". */
+  readonly limit?: { readonly keys: number; readonly bytes: number };
 }
 
 export function asDenied(error: unknown): "denied" {

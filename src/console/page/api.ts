@@ -10,6 +10,25 @@ export type Answer<Name extends CallName> =
     ? Item
     : Awaited<ReturnType<Calls[Name]>>;
 
+/** `disconnected` means that no complete response of the console's server arrived. */
+type FailureKind = Failure["kind"] | "disconnected";
+
+class CallFailure extends Error {
+  readonly kind: FailureKind;
+
+  constructor(kind: FailureKind, message: string) {
+    super(message);
+    this.kind = kind;
+  }
+}
+
+export const failureKindOf = (error: unknown): FailureKind =>
+  error instanceof CallFailure ? error.kind : "other";
+
+/** The call may succeed later, and says nothing against what the page shows. */
+export const isOutage = (error: unknown): boolean =>
+  ["disconnected", "noResponse"].includes(failureKindOf(error));
+
 interface CallKind {
   readonly isPoll?: boolean;
 }
@@ -25,17 +44,22 @@ async function post(
   const response = await host
     .post(`api/${name}`, { headers: { "quorate-login": loginId.get() }, body, signal })
     .catch(() => {
-      throw new Error("The console server is not responding. Is it still running?");
+      throw new CallFailure(
+        "disconnected",
+        "The console server is not responding. Is it still running?",
+      );
     });
   if (response.ok) return response;
+  const kind = response.status >= 500 ? "disconnected" : "other";
   // The console sends its errors as plain text, so an HTML page comes from a proxy.
   if (response.headers.get("content-type")?.startsWith("text/html") !== true)
-    throw new Error(await response.text());
+    throw new CallFailure(kind, await response.text());
   const hint =
     response.status === 413
       ? "The proxy must accept request bodies of up to 16 MiB."
       : "Is the console running?";
-  throw new Error(
+  throw new CallFailure(
+    kind,
     `The proxy in front of the console responded with status ${response.status}. ${hint}`,
   );
 }
@@ -45,7 +69,8 @@ async function* linesOf(response: Response): AsyncGenerator<string> {
   let rest = "";
   const next = () =>
     reader.read().catch(() => {
-      throw new Error(
+      throw new CallFailure(
+        "disconnected",
         "The connection to the console server was lost before the response was complete.",
       );
     });
@@ -72,9 +97,9 @@ export async function* stream<Name extends CallName>(
   for await (const line of linesOf(await post(name, args, signal, kind))) {
     const { answer, failure } = JSON.parse(line) as { answer: Answer<Name>; failure?: Failure };
     if (failure !== undefined) {
-      if (failure.needsSignIn && name === "signOut") return yield answer;
-      if (!failure.needsSignIn || hasAnswered || name === "signIn")
-        throw new Error(failure.message);
+      if (failure.kind === "signIn" && name === "signOut") return yield answer;
+      if (failure.kind !== "signIn" || hasAnswered || name === "signIn")
+        throw new CallFailure(failure.kind, failure.message);
       if (signIns.peek() === signInsBefore) await askToSignIn();
       return yield* stream(name, args, signal);
     }

@@ -6,6 +6,7 @@ import { host } from "./host.ts";
 import { type Loaded, useCall } from "./loading.ts";
 import { ActionDialog } from "./components/action-dialog.tsx";
 import { counted, Icon, Pending } from "./components/basics.tsx";
+import { PageAge } from "./components/page-age.tsx";
 import { Toast } from "./components/toast.tsx";
 import { useWaitingCount } from "./components/waiting.tsx";
 import { isRoot, readsEverything } from "./rights.ts";
@@ -28,15 +29,17 @@ import { SignIn } from "./sign-in.tsx";
 
 const changesView = { name: "changes", title: "Changes", View: Changes, shortcut: "1" } as const;
 
-const views = [
+const teamViews = [
   { name: "applications", title: "Applications", View: Applications, shortcut: "a" },
+  { name: "requests", title: "Requests", View: Requests, shortcut: "r" },
   changesView,
   { name: "keys", title: "Keys", View: Keys, shortcut: "2" },
   { name: "deleted", title: "Deleted keys", View: Deleted, shortcut: "3" },
   { name: "compare", title: "Compare", View: Compare, shortcut: "4" },
-  { name: "environments", title: "Environments", View: Environments, shortcut: "v" },
-  { name: "requests", title: "Requests", View: Requests, shortcut: "r" },
   { name: "services", title: "Services", View: Services, shortcut: "s" },
+] as const;
+
+const clusterViews = [
   { name: "leases", title: "Leases", View: Leases, shortcut: "5" },
   { name: "access", title: "Access", View: Access, shortcut: "6" },
   { name: "cluster", title: "Cluster", View: Cluster, shortcut: "7" },
@@ -44,8 +47,18 @@ const views = [
   { name: "traffic", title: "Traffic", View: Traffic, shortcut: "9" },
 ] as const;
 
-/** Only links lead to this view, so it is not in the navigation. */
-const deliveryView = { name: "delivery", title: "Delivery", View: DeliveryView };
+const groups = [
+  { title: "Configuration", views: teamViews },
+  { title: "Operations", views: clusterViews },
+];
+
+/** Only links and tabs lead to these views. */
+const linkedViews = [
+  { name: "delivery", title: "Delivery", View: DeliveryView },
+  { name: "environments", title: "Environments", View: Environments },
+];
+
+const views = [...teamViews, ...clusterViews, ...linkedViews];
 
 function isOfferedView(name: string): boolean {
   if (identity.value?.isShared !== true) return true;
@@ -65,12 +78,11 @@ export const App = () => (
 
 function Frame() {
   const cluster = useCall("cluster", {}, { everyMs: 3000 });
-  const identityCall = useIdentity(cluster.error === undefined);
+  const identityCall = useIdentity(cluster.error === undefined && cluster.isStale !== true);
   const { scopes = [], hasApplications = false } = identity.value ?? {};
   const readable = [...new Set(scopes.map(({ label }) => label))].join(", ");
   const offered = views.filter((view) => isOfferedView(view.name));
-  const { name, title, View } =
-    [...offered, deliveryView].find((view) => view.name === viewName.value) ?? changesView;
+  const { name, title, View } = offered.find((view) => view.name === viewName.value) ?? changesView;
   useEffect(() => void (document.title = `${title} · Quorate console`), [title]);
   return (
     <div class="frame">
@@ -80,11 +92,12 @@ function Frame() {
           Quorate
         </div>
         {isReadOnly.value && <p class="badge warn read-only">Read-only</p>}
-        <Navigation current={name} offered={offered} />
+        <Navigation current={name === "environments" ? "compare" : name} />
         <Health cluster={cluster} />
         <Preferences />
       </header>
       <main>
+        <PageAge />
         {host.notice && <p class="notice accent">{host.notice}</p>}
         {cluster.data?.alarms.some(({ alarm }) => alarm === "NOSPACE") === true &&
           name !== "cluster" && (
@@ -104,26 +117,33 @@ function Frame() {
   );
 }
 
-function Navigation({ current, offered }: { current: string; offered: (typeof views)[number][] }) {
+function Navigation({ current }: { current: string }) {
   const waitingCount = useWaitingCount();
   const countOf = (name: string) => (name === "requests" ? waitingCount : undefined);
   return (
     <nav aria-label="Views">
-      {offered.map(({ name, title, shortcut }) => (
-        <a
-          href={`#${name}`}
-          aria-current={name === current && "page"}
-          aria-keyshortcuts={shortcut}
-          aria-description={countOf(name) && `${countOf(name)} waiting`}
-        >
-          <Icon name={name} />
-          {title}
-          {countOf(name) && (
-            <span class="badge warn" aria-hidden="true">
-              {countOf(name)}
-            </span>
-          )}
-        </a>
+      {groups.map((group) => (
+        <div role="group" aria-label={group.title}>
+          <small aria-hidden="true">{group.title}</small>
+          {group.views
+            .filter(({ name }) => isOfferedView(name))
+            .map(({ name, title, shortcut }) => (
+              <a
+                href={`#${name}`}
+                aria-current={name === current && "page"}
+                aria-keyshortcuts={shortcut}
+                aria-description={countOf(name) && `${countOf(name)} waiting`}
+              >
+                <Icon name={name} />
+                {title}
+                {countOf(name) && (
+                  <span class="badge warn" aria-hidden="true">
+                    {countOf(name)}
+                  </span>
+                )}
+              </a>
+            ))}
+        </div>
       ))}
       <a href={host.playgroundUrl} target="_blank">
         <Icon name="play" />
@@ -133,9 +153,14 @@ function Navigation({ current, offered }: { current: string; offered: (typeof vi
   );
 }
 
-function Health({ cluster: { data, error } }: { cluster: Loaded<Answer<"cluster">> }) {
-  if (data === undefined)
-    return <div class="health">{error !== undefined && <b class="dot bad">No response</b>}</div>;
+function Health({ cluster: { data, error, isStale } }: { cluster: Loaded<Answer<"cluster">> }) {
+  if (error !== undefined || isStale === true)
+    return (
+      <div class="health">
+        <b class="dot bad">No response</b>
+      </div>
+    );
+  if (data === undefined) return null;
   const { members, alarms, revision, endpoints } = data;
   const downCount = members.filter(({ status }) => status === undefined).length;
   const trouble = [

@@ -20,11 +20,7 @@ function accept(received: Identity): void {
 
 /** Polls for changes to the user's roles. */
 export function useIdentity(isAnswering: boolean): Loaded<Identity> {
-  const loaded = useCall(
-    "identity",
-    {},
-    { version: isAnswering, everyMs: 10_000, pollsWhile: ({ user }) => user !== "" },
-  );
+  const loaded = useCall("identity", {}, { version: isAnswering, everyMs: 10_000 });
   const { data } = loaded;
   useLayoutEffect(() => {
     if (data !== undefined) batch(() => accept(data));

@@ -2,7 +2,8 @@
 import { signal } from "@preact/signals";
 import { useLayoutEffect, useState } from "preact/hooks";
 import { errorText } from "../../base/index.ts";
-import { type Answer, type Arguments, call, type CallName } from "./api.ts";
+import { type Answer, type Arguments, call, type CallName, isOutage } from "./api.ts";
+import { type Age, ageFromNow, type Freshness, freshnessOf, useAge } from "./freshness.ts";
 import { signIns } from "./session.ts";
 
 /** Incremented to make every view reload. */
@@ -29,47 +30,94 @@ export function useTask(
 }
 
 export interface Loaded<Data> {
-  /** The last response. It stays while a newer one loads. */
+  /** The last response. It stays while a newer one loads, and during an outage. */
   readonly data?: Data | undefined;
   readonly error?: string | undefined;
+  /** Set if `data` could not be refreshed. The frame says so. */
+  readonly isStale?: boolean;
   readonly isLoading: boolean;
+}
+
+/** What a view has of a call. */
+export interface Shown<Data> {
+  readonly data?: Data | undefined;
+  readonly error?: string | undefined;
+  readonly age?: Age | undefined;
+}
+
+/** An outage keeps the last response. Any other error replaces it, because it may be a revoked permission. */
+export function afterFailure<Data>({ data, age }: Shown<Data>, error: unknown): Shown<Data> {
+  if (data === undefined || !isOutage(error)) return { error: errorText(error) };
+  const currentMs = age?.currentMs ?? Date.now();
+  return { data, age: { currentMs, dueMs: currentMs, failure: errorText(error) } };
 }
 
 interface CallOptions<Data> {
   /** While this is false, no call is made and there is no data. */
   readonly isEnabled?: boolean;
+  readonly freshness?: Freshness;
   readonly everyMs?: number;
-  /** Polling stops at the first response for which this returns false. */
+  /** Polling stops at the first response for which this returns false. The page then shows its age. */
   readonly pollsWhile?: (data: Data) => boolean;
   readonly version?: unknown;
 }
 
-/** Calls again when the arguments or `version` change, after each action, and every `everyMs`. */
+const usualPollMs = 5000;
+
+async function nextPoll(everyMs: number): Promise<void> {
+  await sleep(everyMs);
+  while (!isVisible.peek())
+    await new Promise((resolve) =>
+      document.addEventListener("visibilitychange", resolve, { once: true }),
+    );
+}
+
+/** An equal response keeps its identity, so that a poll draws nothing again. */
+const unlessEqual = <Data>(data: Data, before: Data | undefined): Data =>
+  JSON.stringify(data) === JSON.stringify(before) ? before! : data;
+
+/** Calls again when the arguments or `version` change, after each action, and as `freshness` says. */
 export function useCall<Name extends CallName>(
   name: Name,
   args: Arguments<Name>,
-  { isEnabled = true, everyMs, pollsWhile, version }: CallOptions<Answer<Name>> = {},
+  options: CallOptions<Answer<Name>> = {},
 ): Loaded<Answer<Name>> {
-  const [state, setState] = useState<{ data?: Answer<Name>; error?: string; asked?: string }>({});
-  const asked = JSON.stringify(isEnabled && [name, args, version, refreshes.value]);
+  const { isEnabled = true, everyMs = usualPollMs, pollsWhile, version } = options;
+  const { freshness = freshnessOf(name) } = options;
+  const [state, setState] = useState<Shown<Answer<Name>> & { question?: string; asked?: string }>(
+    {},
+  );
+  const question = JSON.stringify([name, args]);
+  const asked = JSON.stringify(isEnabled && [question, version, refreshes.value]);
+  const ids = { question, asked };
+  /** Returns whether to poll. */
+  async function load(abort: AbortSignal, isPoll: boolean): Promise<boolean> {
+    try {
+      const data = await call(name, args, abort, { isPoll });
+      const age = ageFromNow(everyMs);
+      if (!abort.aborted)
+        setState((before) => ({ data: unlessEqual(data, before.data), age, ...ids }));
+      return pollsWhile?.(data) ?? true;
+    } catch (error) {
+      const keeps = (before: typeof state) => freshness !== "fixed" && before.question === question;
+      if (!abort.aborted)
+        setState((before) => ({ ...afterFailure(keeps(before) ? before : {}, error), ...ids }));
+      return true;
+    }
+  }
   useTask(
     async (abort) => {
       if (!isEnabled) return setState({ asked });
       for (let isPoll = false; !abort.aborted; isPoll = true) {
-        const outcome = await call(name, args, abort, { isPoll }).then(
-          (data) => ({ data }),
-          (error: unknown) => ({ error: errorText(error) }),
-        );
-        if (!abort.aborted) setState({ ...outcome, asked });
-        if (everyMs === undefined || ("data" in outcome && pollsWhile?.(outcome.data) === false))
-          return;
-        do await sleep(everyMs);
-        while (!isVisible.peek());
+        if (!(await load(abort, isPoll)) || freshness !== "polled") return;
+        await nextPoll(everyMs);
       }
     },
-    [asked],
+    [asked, freshness],
   );
-  return { ...state, isLoading: state.asked !== asked };
+  const { data, error, age } = state;
+  useAge(freshness === "fixed" ? undefined : age);
+  return { data, error, isStale: age?.failure !== undefined, isLoading: state.asked !== asked };
 }
 
 const reconnectMs = 3000;

@@ -30,7 +30,7 @@ async function signOut(): Promise<void> {
 
 const shortcuts = {
   "1 … 9": "Go to a view",
-  "a v r s": "Go to Applications, Environments, Requests or Services",
+  "a r s": "Go to Applications, Requests or Services",
   "/": "Search",
   "j k ↓ ↑": "Move through a list",
   "→ ←": "Open or close a folder",

@@ -1,9 +1,14 @@
 // Every call that the page can make. The page takes its types from this table.
 import { type Handler } from "./arguments.ts";
-import { preview, previewMore, run } from "./actions/index.ts";
+import { newTicket, preview, previewMore, run } from "./actions/index.ts";
 import { applicationMachines, applications, applicationSummaries } from "./applications/list.ts";
 import { prefixSuggestions } from "./applications/prefixes.ts";
-import { application, applicationCheck, lastChanges } from "./applications/table.ts";
+import {
+  application,
+  applicationCheck,
+  applicationSearch,
+  lastChanges,
+} from "./applications/table.ts";
 import type { Context } from "./context.ts";
 import { accounts, applicationAccess, identity, signIn, signOut, whoMay } from "./reads/access.ts";
 import { canaries } from "./reads/canaries.ts";
@@ -38,6 +43,7 @@ const calls = {
   applicationCheck,
   applicationMachines,
   applications,
+  applicationSearch,
   applicationSummaries,
   authors,
   canaries,
@@ -60,6 +66,7 @@ const calls = {
   lingering,
   metrics,
   moment,
+  newTicket,
   oldestVersion,
   prefixSuggestions,
   preview,

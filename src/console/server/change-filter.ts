@@ -1,9 +1,10 @@
 // Which changes a list shows.
 import * as v from "valibot";
+import { hasPrefix } from "../../base/index.ts";
 import type { WatchEvent } from "../../client/index.ts";
 import { contains, isOwnTarget, isRecordKey, rangeOf } from "../../configuration/history/index.ts";
 import { canariesPrefix, isReportKey, reportsPrefix } from "../../settings/index.ts";
-import { escapeBytes, render } from "../../values/index.ts";
+import { escapeBytes, render, unescaped } from "../../values/index.ts";
 import { arg, type Parsed } from "./arguments.ts";
 
 export const changeFilterShape = v.object({
@@ -41,7 +42,7 @@ const covers = (name: string, key: string): boolean =>
 
 export function passes(
   event: WatchEvent,
-  { selection, text = "", onlyDeletions, hidesLeased, hidden = [] }: ChangeFilter,
+  { selection, text = "", onlyDeletions, hidesLeased, hidden = [], within }: ChangeFilter,
 ): boolean {
   const after = event.type === "put" ? event : undefined;
   // Each change of a setting is followed by a report from every machine, which would push it off the page.
@@ -51,6 +52,8 @@ export function passes(
   // listed, because it changes what machines get.
   const isCanary = contains(canariesRange, event.keyBytes);
   if (isRecordKey(event.keyBytes) && !isCanary && !isOwnTarget({ prefix: selected })) return false;
+  if (within?.some((prefix) => hasPrefix(event.keyBytes, unescaped(prefix))) === false)
+    return false;
   if (hidden.some((name) => covers(name, escapeBytes(event.keyBytes)))) return false;
   if (onlyDeletions === true && after !== undefined) return false;
   if (hidesLeased === true && ((after ?? event.previous)?.lease ?? 0n) !== 0n) return false;

@@ -15,6 +15,7 @@ import { failureOf } from "./failure.ts";
 import { type CallBody, callBodyShape, type Gate } from "./gate.ts";
 import { loopbackGate } from "./loopback-gate.ts";
 import { sendPageFile } from "./page-files.ts";
+import { Runs } from "./runs.ts";
 import { SharedGate } from "./shared/shared-gate.ts";
 import { createTlsServer } from "./shared/tls-server.ts";
 
@@ -27,7 +28,7 @@ const keepAliveMs = 20_000;
 const callBytesMax = 16 * 1024 * 1024;
 const signInBytesMax = 16 * 1024;
 
-interface ServerState extends ConsoleOptions, Pick<Context, "access" | "clock"> {
+interface ServerState extends ConsoleOptions, Pick<Context, "access" | "clock" | "runs"> {
   readonly gate: Gate;
 }
 
@@ -44,7 +45,7 @@ export async function startConsole(
   const access = { ...given, endpoints };
   const { sharing } = options;
   const gate = sharing ? new SharedGate(access, clock, sharing) : loopbackGate(access, clock);
-  const state = { ...options, access, clock, gate };
+  const state = { ...options, access, clock, gate, runs: new Runs() };
   const server = sharing?.tls ? createTlsServer(sharing.tls, clock) : createServer();
   server.on("request", (request: IncomingMessage, response: ServerResponse) => {
     // Destroy the connection, so that an interrupted response, such as a snapshot, does not look

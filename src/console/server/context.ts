@@ -15,6 +15,7 @@ import type { Clock } from "../../io/host/index.ts";
 import { unescaped } from "../../values/index.ts";
 import type { Sharing } from "../../server/extensions/console-settings/index.ts";
 import type { Downloads } from "./downloads.ts";
+import type { Runs } from "./runs.ts";
 
 export type Selection = { readonly key: string } | { readonly prefix: string };
 
@@ -41,6 +42,8 @@ export interface Login {
   /** The secret that the browser keeps. */
   readonly id: string;
   readonly user: string;
+  /** For further connections of this user. */
+  readonly password: string;
   readonly etcd: Etcd;
   /** @throws SignInNeeded if the login has ended, or its password is no longer the user's. */
   readonly verify: () => Promise<void>;
@@ -62,6 +65,7 @@ export interface Context extends ConsoleOptions {
   readonly signal: AbortSignal;
   readonly access: ClusterAccess;
   readonly downloads: Downloads;
+  readonly runs: Runs;
   readonly clock: Clock;
 }
 

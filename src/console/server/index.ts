@@ -17,6 +17,7 @@ export type { Author } from "./audit-search.ts";
 export type { ShownChange } from "./authors.ts";
 export { answerLines, callNames, type Calls, failureLine } from "./calls.ts";
 export { Downloads } from "./downloads.ts";
+export { Runs } from "./runs.ts";
 export type { Failure } from "./failure.ts";
 export { type Credentials, Logins } from "./login/logins.ts";
 export type { ChangeFilter } from "./change-filter.ts";

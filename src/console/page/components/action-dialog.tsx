@@ -2,16 +2,17 @@
 import { signal } from "@preact/signals";
 import type { ButtonHTMLAttributes } from "preact";
 import { useLayoutEffect, useState } from "preact/hooks";
-import { errorText } from "../../../base/index.ts";
 import type { ActionArguments, ActionName } from "../../server/index.ts";
-import { type Answer, download, stream } from "../api.ts";
+import type { Answer, Arguments } from "../api.ts";
 import { hasDraft, mayDiscardDraft } from "../draft.ts";
 import { type Loaded, refresh, useCall, useSettled } from "../loading.ts";
 import { isOffered, mayWrite } from "../rights.ts";
 import { linkTo } from "../route.ts";
-import { counted, Dialog, Pending } from "./basics.tsx";
+import { isUnconfirmed, useRun } from "../running.ts";
+import { Dialog, Pending } from "./basics.tsx";
 import { Reached } from "./effects.tsx";
 import { type Field, Fields, type Values } from "./fields.tsx";
+import { reveal, RunButtons, RunNotice } from "./run-status.tsx";
 import { announce, announceError } from "./toast.tsx";
 import { PlanView, type Respell } from "./action-preview.tsx";
 import { mustRequest, RequestChoice, withReasonField } from "./reason-field.tsx";
@@ -71,69 +72,34 @@ export function Action<Name extends ActionName>(
 export const ActionDialog = () =>
   openAction.value === undefined ? null : <OpenDialog {...openAction.value} />;
 
-type Report = NonNullable<Answer<"run">["report"]>;
-
 /** A preview that is not current shows the effects of other arguments. */
 const fingerprintsOf = (plan: Answer<"preview"> | undefined, isCurrent: boolean) => ({
   fingerprint: plan?.fingerprint,
   effects: isCurrent ? plan?.effects?.fingerprint : undefined,
 });
 
-type Fingerprints = ReturnType<typeof fingerprintsOf>;
+/** The last action of this page, if it made one revision. `keys` is undefined if its preview listed only some. */
+export const lastChange = signal<
+  { revision: number; keys: readonly string[] | undefined } | undefined
+>();
+export const forgetLastChange = (): void => void (lastChange.value = undefined);
 
-function useRun({ action, title, onDone }: ActionRequest) {
-  const [stage, setStage] = useState<"ready" | "running" | "done">("ready");
-  const [results, setResults] = useState<readonly string[]>([]);
-  const [failure, setFailure] = useState<string>();
-  const [report, setReport] = useState<Report>();
-  const [doneCount, setDoneCount] = useState<number>();
-  const run = async (args: Values, reviewed: Fingerprints): Promise<void> => {
-    let reported: readonly string[] = [];
-    let last: Answer<"run"> = {};
-    setStage("running");
-    for (const reset of [setFailure, setReport, setDoneCount]) reset(undefined);
-    try {
-      for await (last of stream("run", { action, args, ...reviewed })) {
-        if (last.link !== undefined) download(last.link);
-        if (last.stepResult !== undefined) setResults((reported = [...reported, last.stepResult]));
-        setDoneCount(last.doneCount);
-      }
-      setReport(last.report);
-      setStage(last.report === undefined ? "done" : "ready");
-      if (last.report === undefined) {
-        if (reported.length === 0) closeAction();
-        announce(`${last.request === undefined ? "Done" : "Requested"}: ${title}`);
-        onDone?.(args, last);
-        if (last.request !== undefined) location.hash = linkTo("requests", { id: last.request });
-      }
-    } catch (error) {
-      if (last.doneCount === undefined) setFailure(errorText(error));
-      else
-        setReport({
-          summary: `At least ${counted(last.doneCount, "key")} changed.`,
-          notes: [errorText(error)],
-        });
-      setStage("ready");
-    }
-    refresh();
-  };
-  const forgetFailure = (): void => setFailure(undefined);
-  return { stage, results, failure, report, doneCount, run, forgetFailure };
+function finish(
+  { title, onDone }: ActionRequest,
+  plan: Answer<"preview"> | undefined,
+  { args }: Arguments<"run">,
+  last: Answer<"run">,
+): void {
+  const { revision, request, stepResult } = last;
+  const keys = plan?.edits?.map(({ key }) => key);
+  const areAll = (plan?.count ?? 1) === keys?.length;
+  lastChange.value =
+    revision === undefined ? undefined : { revision, keys: areAll ? keys : undefined };
+  if (stepResult === undefined) closeAction();
+  announce(`${request === undefined ? "Done" : "Requested"}: ${title}`);
+  onDone?.(args, last);
+  if (request !== undefined) location.hash = linkTo("requests", { id: request });
 }
-
-const reveal = (element: HTMLElement | null): void => element?.scrollIntoView({ block: "center" });
-
-const ReportView = ({ summary, notes }: Report) => (
-  <div class="notice bad report" role="alert" ref={reveal}>
-    <b>Not finished: {summary}</b>
-    <ul>
-      {notes.map((note) => (
-        <li>{note}</li>
-      ))}
-    </ul>
-    <p>Review the remaining changes, and confirm again to finish.</p>
-  </div>
-);
 
 /** The dialog may be scrolled to the end of a long preview. */
 const Failure = ({ text }: { text: string }) => (
@@ -253,48 +219,82 @@ function labelOf(
   return (respell && losesType(plan)) || isOverride ? `${label} anyway` : label;
 }
 
-function OpenDialog(props: ActionRequest) {
-  const { action, title, fields = [], isDangerous = false } = props;
+/** The arguments, their preview and the run, and what the user can do with them. */
+function useDialog(props: ActionRequest) {
+  const { action, fields = [] } = props;
   const { values, setValues, settled, preview, isCurrent } = usePreview(props);
-  const { stage, results, failure, report, doneCount, run, forgetFailure } = useRun(props);
   const plan = preview.data;
-  const start = (): void => void run({ ...values, at: plan?.at }, fingerprintsOf(plan, isCurrent));
+  const { state, setState, results, run, follow } = useRun((request, last) =>
+    finish(props, plan, request, last),
+  );
+  const { stage } = state;
+  const start = (): void =>
+    run({ action, args: { ...values, at: plan?.at }, ...fingerprintsOf(plan, isCurrent) });
   const { isWaiting, setWaiting } = useTypeCheck(preview, isCurrent, start);
   const change = (changed: object): void => {
     setValues((before) => ({ ...before, ...changed }));
     props.onChange?.({ ...values, ...changed });
     setWaiting(false);
-    forgetFailure();
+    if (state.stage === "ready") setState({ stage: "ready", report: state.report });
   };
   const { needsPreview = fields.length === 0 } = props;
   const isSeen = !needsPreview || (plan !== undefined && isCurrent);
   const canRun = stage === "ready" && isSeen && plan?.count !== 0 && !isBlocked(plan);
-  const submit = (): void =>
-    isCurrent || props.respell === undefined ? start() : setWaiting(true);
+  const submit = (): void => {
+    if (state.stage === "lost") void follow(state.request);
+    if (stage !== "ready") return;
+    if (isCurrent || props.respell === undefined) start();
+    else setWaiting(true);
+  };
   useDraft(values["text"] !== (props.args as Values)["text"]);
   const cancel = (): void => {
     if (stage === "running" || !mayDiscardDraft()) return;
+    if (isUnconfirmed(state)) forgetLastChange();
     closeAction();
     props.onCancel?.();
   };
+  const review = (): void => setState({ stage: "ready" });
+  return {
+    values,
+    settled,
+    preview,
+    isCurrent,
+    state,
+    results,
+    isWaiting,
+    canRun,
+    change,
+    submit,
+    cancel,
+    review,
+  };
+}
+
+function OpenDialog(props: ActionRequest) {
+  const { action, title, fields = [], isDangerous = false } = props;
+  const dialog = useDialog(props);
+  const { values, settled, preview, isCurrent, state, results, change, cancel } = dialog;
+  const plan = preview.data;
+  const { stage } = state;
+  const isRequest = values["isRequest"] === true;
   return (
-    <Dialog title={title} onCancel={cancel} onSubmit={submit}>
+    <Dialog title={title} onCancel={cancel} onSubmit={dialog.submit}>
       <Reached effects={plan?.effects} />
       <Fields
         fields={withReasonField(fields, plan?.offers, values)}
         values={values}
         onChange={change}
       />
-      {report && <ReportView {...report} />}
-      {stage === "ready" && (
+      <RunNotice state={state} isRequest={isRequest} />
+      {state.stage === "ready" && (
         <Problems
           preview={preview}
-          failure={failure}
+          failure={state.failure}
           isFromComparison={values["at"] !== undefined}
         />
       )}
       {plan === undefined && preview.isLoading && <Pending />}
-      {plan && (stage === "ready" || results.length === 0) && (
+      {plan && !isUnconfirmed(state) && (stage === "ready" || results.length === 0) && (
         <PlanView
           plan={plan}
           request={{ action, args: { ...settled, at: plan.at }, fingerprint: plan.fingerprint }}
@@ -307,17 +307,17 @@ function OpenDialog(props: ActionRequest) {
       {results.length > 0 && <StepResults results={results} />}
       <div class="buttons">
         <RequestChoice offers={plan?.offers} values={values} onChange={change} />
-        {stage === "running" && doneCount !== undefined && (
-          <progress aria-label="Keys changed" value={doneCount} max={plan?.count ?? doneCount} />
-        )}
-        <button type="button" disabled={stage === "running"} onClick={cancel}>
-          {stage === "done" ? "Close" : "Cancel"}
-        </button>
-        {stage !== "done" && (
-          <button class={isDangerous ? "primary danger" : "primary"} disabled={!canRun}>
-            {stage === "running" || isWaiting ? "Working…" : labelOf(props, values, plan)}
+        <RunButtons
+          state={state}
+          count={plan?.count}
+          onCancel={cancel}
+          // What was typed is not lost. Unlike a request, a second write is guarded by the key's revision.
+          onReview={props.respell && !isRequest ? dialog.review : undefined}
+        >
+          <button class={isDangerous ? "primary danger" : "primary"} disabled={!dialog.canRun}>
+            {stage === "running" || dialog.isWaiting ? "Working…" : labelOf(props, values, plan)}
           </button>
-        )}
+        </RunButtons>
       </div>
     </Dialog>
   );

@@ -20,7 +20,6 @@ const icons = {
   keys: "M9 11a3.5 3.5 0 1 0 .01.01L17 3M14 6l3 3",
   deleted: "M3 6h14M8 6V3h4v3M5 6l1 11h8l1-11",
   compare: "M3 4h5v12H3zM12 4h5v12h-5z",
-  environments: "M2 6h5v8H2zM13 6h5v8h-5zM8 10h4l-1.5-1.5M12 10l-1.5 1.5",
   requests: "M4 3h12v14H4zM7 10l2 2 4-4",
   services:
     "M10 3a2 2 0 1 0 .01 0M4 13a2 2 0 1 0 .01 0M16 13a2 2 0 1 0 .01 0M9 7l-4 6M11 7l4 6M6 15h8",

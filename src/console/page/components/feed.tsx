@@ -4,7 +4,8 @@ import { useState } from "preact/hooks";
 import { errorText } from "../../../base/index.ts";
 import type { ChangeFilter, ChangeSet } from "../../server/index.ts";
 import { type Answer, stream } from "../api.ts";
-import { isVisible, refreshes, sleep, useTask } from "../loading.ts";
+import { useAge } from "../freshness.ts";
+import { afterFailure, isVisible, type Shown, refreshes, sleep, useTask } from "../loading.ts";
 import { signIns } from "../session.ts";
 import { ChangeAuthor, useAuditedAuthors, useAuthors } from "./authors.tsx";
 import { Icon, More, Pending } from "./basics.tsx";
@@ -41,39 +42,50 @@ function withNewer(page: Page, { items, isFull }: Answer<"watch">): Page {
 
 /** With `until`, the list ends at that revision and does not follow the cluster. */
 export function useFeed(filter: ChangeFilter, until?: number) {
-  const [state, setState] = useState<{ data?: Page | undefined; error?: string; asked?: string }>(
-    {},
-  );
+  const [state, setState] = useState<Shown<Page> & { question?: string; asked?: string }>({});
   const [isPaused, setPaused] = useState(false);
   const isLive = !isPaused && isVisible.value && until === undefined;
-  const asked = JSON.stringify([filter, until, refreshes.value]);
+  const question = JSON.stringify([filter, until]);
+  const asked = JSON.stringify([question, refreshes.value]);
   const follow = async (abort: AbortSignal): Promise<void> => {
     let data: Page | undefined;
     for await (data of stream("changes", { ...filter, cursor: until }, abort))
-      setState({ data, asked });
+      setState({ data, question, asked });
     if (!isLive || data === undefined) return;
     let drawing: Promise<void> | undefined;
     for await (const newer of stream("watch", { ...filter, after: data.revision }, abort)) {
       data = withNewer(data, newer);
       drawing ??= nextRedraw().then(() => {
         drawing = undefined;
-        if (!abort.aborted) setState({ data, asked });
+        if (!abort.aborted) setState({ data, question, asked });
       });
     }
   };
+  const fail = (error: unknown): void =>
+    setState((before) => ({
+      ...afterFailure(before.question === question ? before : {}, error),
+      question,
+    }));
+  useAge(state.age);
   useTask(
     async (abort) => {
       if (!isLive && state.asked === asked && state.data?.searchedTo === undefined) return;
       do {
-        await follow(abort).catch(
-          (error: unknown) => abort.aborted || setState({ error: errorText(error) }),
-        );
+        await follow(abort).catch((error: unknown) => abort.aborted || fail(error));
         await sleep(retryMs);
       } while (isLive && !abort.aborted);
     },
     [asked, isLive, signIns.value],
   );
-  return { ...state, filter, isPaused, setPaused, isLoading: state.asked !== asked };
+  const isStale = state.age !== undefined;
+  return {
+    ...state,
+    filter,
+    isPaused,
+    setPaused,
+    isStale,
+    isLoading: state.asked !== asked && !isStale,
+  };
 }
 
 interface FeedProps {
@@ -150,13 +162,13 @@ function ChangeCards({
             </div>
             <Edits {...items[at]!}>
               <Reasons lines={items[at]!.reasons} />
-              {summary && (
+              {summary?.map(({ text, folder }) => (
                 <p class="summary">
-                  {summary.text}
-                  {summary.folder && " under "}
-                  <span class="key">{summary.folder}</span>
+                  {text}
+                  {folder && " under "}
+                  <span class="key">{folder}</span>
                 </p>
-              )}
+              ))}
             </Edits>
             <div class="change-buttons">
               {buttons(items[at]!)}
@@ -224,9 +236,11 @@ function OlderPage({ cursor, ...props }: FeedProps & { cursor: number }) {
   );
 }
 
-export const PauseButton = ({ feed: { isPaused, setPaused, error } }: Pick<FeedProps, "feed">) => (
+export const PauseButton = ({
+  feed: { isPaused, setPaused, error, isStale },
+}: Pick<FeedProps, "feed">) => (
   <>
-    {error === undefined && (
+    {error === undefined && !isStale && (
       <span class={isPaused ? "dot warn" : "dot good"}>{isPaused ? "Paused" : "Live"}</span>
     )}
     <button aria-keyshortcuts="p" onClick={() => setPaused(!isPaused)}>

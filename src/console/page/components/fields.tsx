@@ -18,7 +18,7 @@ export interface Field {
   readonly name: string;
   readonly label: string;
   /** A kind of input, or the options to choose from. */
-  readonly input?: "password" | "number" | "editor" | "file" | readonly string[];
+  readonly input?: "key" | "password" | "number" | "editor" | "file" | readonly string[];
   /** Replaces the input and its label. */
   readonly Input?: FunctionComponent<InputProps>;
   readonly placeholder?: string;
@@ -34,6 +34,13 @@ export const respellInEditor = (values: Values, { spelling }: { spelling: string
 
 /** The editor sets the arguments `text` and `encoding`; every other field sets its own. */
 export function Fields({ fields, values, onChange }: InputProps & { fields: readonly Field[] }) {
+  const [isEditorNext, setEditorNext] = useState(false);
+  // Enter in a field before the editor would save an empty value, so it moves on to the editor.
+  const enterEditor = (event: KeyboardEvent): void => {
+    if (event.key !== "Enter" || event.ctrlKey || event.metaKey || event.isComposing) return;
+    event.preventDefault();
+    setEditorNext(true);
+  };
   const inputOf = (field: Field, at: number) => {
     if (field.Input !== undefined) return <field.Input values={values} onChange={onChange} />;
     if (field.input === "file")
@@ -45,7 +52,7 @@ export function Fields({ fields, values, onChange }: InputProps & { fields: read
           key={JSON.stringify([values["modRevision"], values["respellings"]])}
           draft={{ text: values["text"], encoding: values["encoding"] } as Draft}
           name={values["key"] as string}
-          takesFocus={at === 0}
+          takesFocus={at === 0 || isEditorNext}
           onChange={onChange}
         />
       );
@@ -57,7 +64,21 @@ export function Fields({ fields, values, onChange }: InputProps & { fields: read
       />
     );
   };
-  return <div class="fields">{fields.map(inputOf)}</div>;
+  const editorAt = Math.max(
+    0,
+    fields.findIndex(({ input }) => input === "editor"),
+  );
+  const inputs = fields.map(inputOf);
+  return (
+    <div class="fields">
+      {editorAt > 0 && (
+        <div class="contents" onKeyDown={enterEditor} onFocusIn={() => setEditorNext(false)}>
+          {inputs.slice(0, editorAt)}
+        </div>
+      )}
+      {inputs.slice(editorAt)}
+    </div>
+  );
 }
 
 function FileInput({
@@ -92,7 +113,9 @@ function FileInput({
   );
 }
 
-function FieldInput({
+const escapeHint = String.raw`A backslash starts an escape: \t is a tab, and \n a line feed. Type \\ for a backslash.`;
+
+export function FieldInput({
   field,
   value,
   onInput,
@@ -113,7 +136,10 @@ function FieldInput({
   return (
     <div class="field">
       <label for={common.id}>{label}</label>
-      {input === undefined && <input {...common} placeholder={placeholder} autocomplete="off" />}
+      {(input === undefined || input === "key") && (
+        <input {...common} placeholder={placeholder} autocomplete="off" />
+      )}
+      {input === "key" && value.includes("\\") && <small role="status">{escapeHint}</small>}
       {input === "password" && <input {...common} type="password" autocomplete="new-password" />}
       {input === "number" && <input {...common} type="number" min={0} />}
       {typeof input === "object" && (

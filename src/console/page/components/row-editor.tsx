@@ -9,6 +9,7 @@ import {
   closeAllRows,
   closeRow,
   editedRows,
+  isEdited,
   type OpenRow,
   openRows,
   setRow,
@@ -92,9 +93,14 @@ export function RowEditor(props: {
       </div>
       {help && <HelpText help={props.showsHelp ? help : { ...help, description: undefined }} />}
       {encoding !== "text" && <small>{encodingHints[encoding]}</small>}
+      {edit.modRevision === 0 && !isEdited(edit) && (
+        <button class="quiet" onClick={() => setRow({ ...edit, opened: undefined })}>
+          {text === "" ? "Set an empty value" : "Set this value here"}
+        </button>
+      )}
       {isStale && (
         <p class="dot warn" role="status">
-          Somebody changed this key after you opened it.
+          This key changed after you opened it.
         </p>
       )}
     </>
@@ -109,8 +115,15 @@ const respellRow: Respell = (values, { key, spelling }) => ({
   ),
 });
 
+/** The editor and the bar are gone after a save, so the focus would fall to the top of the page. */
+function focusPencil(key: string): void {
+  requestAnimationFrame(() =>
+    document.querySelector<HTMLElement>(`[data-edits="${CSS.escape(key)}"]`)?.focus(),
+  );
+}
+
 /** Stays at the bottom of the screen while any row is edited, also one of another page or folder. */
-export function UnsavedRows({ onSaved }: { onSaved?: (revision: number, keys: string[]) => void }) {
+export function UnsavedRows() {
   const edits = editedRows.value;
   if (edits.length === 0) return null;
   return (
@@ -126,13 +139,9 @@ export function UnsavedRows({ onSaved }: { onSaved?: (revision: number, keys: st
         class="primary"
         respell={respellRow}
         onChange={(values) => (openRows.value = editsOf(values))}
-        onDone={(values, { revision }) => {
+        onDone={() => {
           closeAllRows();
-          if (revision !== undefined)
-            onSaved?.(
-              revision,
-              editsOf(values).map(({ key }) => key),
-            );
+          focusPencil(edits.at(-1)!.key);
         }}
       >
         {edits.every(({ key }) => mayWrite({ key })) ? "Review and save" : "Review and request"}

@@ -56,9 +56,11 @@ function useCodeEditor({ draft: { encoding, text }, takesFocus, onChange }: Edit
       onChange({ encoding, text: fromEditor(typed, endings) }),
     );
     abort.addEventListener("abort", () => editor.destroy());
-    if (takesFocus) editor.focus();
     setState({ editor });
   }, []);
+  useLayoutEffect(() => {
+    if (takesFocus) state.editor?.focus();
+  }, [state.editor, takesFocus]);
   return { host, endings, ...state };
 }
 

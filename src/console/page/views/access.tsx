@@ -12,7 +12,7 @@ const password: Field = { name: "password", label: "Password", input: "password"
 const permissionFields: readonly Field[] = [
   { name: "access", label: "Access", input: ["read", "write", "readwrite"] },
   { name: "covers", label: "Covers", input: ["prefix", "key"] },
-  { name: "key", label: "Prefix or key", isOptional: true },
+  { name: "key", label: "Prefix or key", input: "key", isOptional: true },
 ];
 
 export function Access() {
@@ -54,7 +54,7 @@ export function Access() {
 function WhoMay({ isEnabled }: { isEnabled: boolean }) {
   const access = setting("access") === "read" ? "read" : "write";
   const question = useSettled({ access, key: setting("key") } as const);
-  const answer = useCall("whoMay", question);
+  const answer = useCall("whoMay", question, { isEnabled: question.key !== "" });
   return (
     <section class="card stack" aria-label="Who may">
       <div class="row">
@@ -176,6 +176,7 @@ const Roles = ({ roles }: Accounts) => (
           args={{ role, access: "read", covers: "prefix", key: "" }}
           title={`Grant a permission to ${role}`}
           fields={permissionFields}
+          needsPreview
           class="quiet"
         >
           Grant permission

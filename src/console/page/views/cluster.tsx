@@ -5,6 +5,7 @@ import type { Answer } from "../api.ts";
 import { type Loaded, useCall } from "../loading.ts";
 import { Action } from "../components/action-dialog.tsx";
 import { Heading, More, Pending } from "../components/basics.tsx";
+import { DateAndTime } from "../components/time.tsx";
 import { isRoot, readsEverything } from "../rights.ts";
 import { linkTo } from "../route.ts";
 
@@ -35,6 +36,7 @@ export function Cluster({ cluster }: { cluster: Loaded<Answer<"cluster">> }) {
         <Action action="snapshot" args={{}} title="Download snapshot" />
       </Heading>
       <Pending {...cluster} />
+      {alarms.length > 0 && <Space alarms={alarms} />}
       <Findings findings={findings} />
       <div class="cards members">
         {members.map((member) => (
@@ -45,63 +47,75 @@ export function Cluster({ cluster }: { cluster: Loaded<Answer<"cluster">> }) {
         <section class="card stack" aria-label="Data consistency">
           <h2>Data consistency</h2>
           {members.every(({ status }) => (status?.databaseBytes ?? 0) <= comparedBytesMax) ? (
-            <Comparison />
+            <Comparison members={members} />
           ) : (
             <More label="Compare the members (each member reads its whole database)">
-              <Comparison />
+              <Comparison members={members} />
             </More>
           )}
         </section>
       )}
-      <section class="card stack">
-        <div class="row">
-          <h2 class="grow">Space and alarms</h2>
-          <Action
-            action="recover"
-            needsPreview
-            args={{ keep: "" }}
-            title="Recover space"
-            fields={[keepField]}
-            class={alarms.length > 0 ? "primary" : ""}
-            isDangerous
-          />
-        </div>
-        {cluster.data?.alarms.length === 0 && <p class="muted">No active alarms.</p>}
-        {alarms.map(({ id, name, alarm }) => (
-          <p class="notice bad row">
-            <span class="grow">
-              Alarm {alarm} on {name}
-            </span>
-            <Action action="disarm" args={{ id, alarm }} title={`Disarm ${alarm} on ${name}`}>
-              Disarm
-            </Action>
-          </p>
-        ))}
-        {readsEverything.value && (
-          <More label="Show what is using the space">
-            <Largest />
-          </More>
-        )}
-      </section>
+      {cluster.data !== undefined && alarms.length === 0 && <Space alarms={alarms} />}
     </>
   );
 }
 
-function Comparison() {
-  const [version, setVersion] = useState(0);
-  const { isLoading, ...loaded } = useCall("compareMembers", {}, { version });
+function Space({ alarms }: Pick<Answer<"cluster">, "alarms">) {
+  return (
+    <section class="card stack">
+      <div class="row">
+        <h2 class="grow">Space and alarms</h2>
+        <Action
+          action="recover"
+          needsPreview
+          args={{ keep: "" }}
+          title="Recover space"
+          fields={[keepField]}
+          class={alarms.length > 0 ? "primary" : ""}
+          isDangerous
+        />
+      </div>
+      {alarms.length === 0 && <p class="muted">No active alarms.</p>}
+      {alarms.map(({ id, name, alarm }) => (
+        <p class="notice bad row">
+          <span class="grow">
+            Alarm {alarm} on {name}
+          </span>
+          <Action action="disarm" args={{ id, alarm }} title={`Disarm ${alarm} on ${name}`}>
+            Disarm
+          </Action>
+        </p>
+      ))}
+      {readsEverything.value && (
+        <More label="Show what is using the space">
+          <Largest />
+        </More>
+      )}
+    </section>
+  );
+}
+
+/** It is made again when a member comes or goes. Each member reads its whole database, so it is not polled. */
+function Comparison({ members }: { members: readonly Member[] }) {
+  const [presses, setPresses] = useState(0);
+  const responding = members.filter(({ status }) => status !== undefined).map(({ id }) => id);
+  const { isLoading, ...loaded } = useCall(
+    "compareMembers",
+    {},
+    { version: [presses, responding] },
+  );
   if (isLoading) return <p class="empty">Comparing…</p>;
   if (loaded.data === undefined) return <Pending {...loaded} />;
-  const { result, detail, findings } = loaded.data;
+  const { result, detail, findings, timeMs } = loaded.data;
   return (
     <>
       <Findings findings={findings} />
       <div class="row">
         <p class="grow muted">
           {result === "ok" && "The members have the same data. "}
-          {detail && `Details: ${detail}.`}
+          {detail && `Details: ${detail}. `}Compared at <DateAndTime ms={timeMs} />.
         </p>
-        <button type="button" onClick={() => setVersion(version + 1)}>
+        <button type="button" onClick={() => setPresses(presses + 1)}>
           Compare again
         </button>
       </div>
@@ -222,15 +236,18 @@ function Largest() {
 
 const tones = { critical: "bad", warning: "warn", note: "accent" };
 
+const withCode = (text: string) =>
+  text.split("`").map((part, at) => (at % 2 === 0 ? part : <code>{part}</code>));
+
 const Findings = ({ findings }: Pick<Answer<"cluster">, "findings">) => (
   <>
     {findings.map(({ severity, member, what, advice }) => (
       <div class={`notice finding ${tones[severity]}`}>
         <b>
           {member && `Member ${member} `}
-          {what}
+          {withCode(what)}
         </b>
-        <p>Advice: {advice}</p>
+        <p>Advice: {withCode(advice)}</p>
         {/`(?:quorate|etcdctl) /.test(advice) && (
           <p>Add this cluster's --endpoints, TLS flags and --user to the command.</p>
         )}

@@ -5,6 +5,7 @@ import { useCall, useSettled } from "../loading.ts";
 import { Action } from "../components/action-dialog.tsx";
 import { CopyCommand, Heading, More, Pending } from "../components/basics.tsx";
 import { EditTitle, SideBySide } from "../components/edits.tsx";
+import { CompareTabs } from "../components/compare-tabs.tsx";
 import { DateAndTime } from "../components/time.tsx";
 import { bound, setting } from "../route.ts";
 import { Revealable, sidesOf } from "../components/secrets.tsx";
@@ -27,6 +28,7 @@ export function Compare() {
       >
         {page && !loaded.isLoading && <UndoButtons page={page} selection={selection} />}
       </Heading>
+      <CompareTabs />
       <div class="fields">
         <label class="field">
           {isOneKey ? "Key" : "Prefix"}
@@ -97,7 +99,7 @@ const UndoButtons = ({ page: { from, to, at, sides }, selection }: PageProps) =>
   ) : (
     <Action
       action="revert"
-      args={{ selection, to: from, at }}
+      args={{ selection, to: from, at, shownTo: at === undefined ? to : undefined }}
       title={`Revert to revision ${from}`}
     />
   );
@@ -112,7 +114,12 @@ const Differences = ({ page, selection }: PageProps) => (
           </div>
           <Action
             action="revert"
-            args={{ selection: { key: edit.key }, to: page.from, at: page.at }}
+            args={{
+              selection: { key: edit.key },
+              to: page.from,
+              at: page.at,
+              shownTo: page.at === undefined ? page.to : undefined,
+            }}
             title={`Revert ${edit.key} to revision ${page.from}`}
             isKeyboardStop
           >

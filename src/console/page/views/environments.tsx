@@ -5,6 +5,7 @@ import type { Answer } from "../api.ts";
 import { refresh, useCall, useSettled } from "../loading.ts";
 import { Action } from "../components/action-dialog.tsx";
 import { counted, Heading, KeyName, More, Pending } from "../components/basics.tsx";
+import { CompareTabs } from "../components/compare-tabs.tsx";
 import { type ShowLastChange, useLastChanges } from "../components/last-change.tsx";
 import { Released } from "../components/released.tsx";
 import { SideBySide } from "../components/edits.tsx";
@@ -24,12 +25,13 @@ export function Environments() {
   return (
     <>
       <Heading
-        title="Environments"
+        title="Compare environments"
         hint="Compare two prefixes, and promote keys from one to the other."
       >
         <button onClick={() => changeSettings({ source: target, target: source })}>Swap</button>
         <button onClick={refresh}>Refresh</button>
       </Heading>
+      <CompareTabs />
       <div class="fields">
         <label class="field">
           Promote from

@@ -174,6 +174,7 @@ function ValueCell(props: { row: Row; onToggle: () => void; onEdit: () => void }
       {mayWriteOrRequest(key) && (
         <button
           class="quiet"
+          data-edits={key}
           aria-label={`Change ${key}`}
           title="Change this value"
           onClick={props.onEdit}

@@ -11,6 +11,7 @@ import { DeliveryLink } from "../components/delivery.tsx";
 import { DiffLines } from "../components/edits.tsx";
 import { Feed, PauseButton, useFeed } from "../components/feed.tsx";
 import { type Field, respellInEditor } from "../components/fields.tsx";
+import { VisibleEnds } from "../components/spaces.tsx";
 import { ChangeTime } from "../components/time.tsx";
 import { announceError } from "../components/toast.tsx";
 import { WaitingMark } from "../components/waiting.tsx";
@@ -37,13 +38,20 @@ export function KeyPanel({ name }: { name: string }) {
   const feed = useFeed({ selection });
   const newest = feed.data?.items[0]?.revision;
   const [showsSecrets, setShowsSecrets] = useState(false);
-  const loaded = useCall("value", { key: name, format, showsSecrets }, { version: newest });
+  const isFollowed = !feed.isPaused && !feed.isStale;
+  const loaded = useCall(
+    "value",
+    { key: name, format, showsSecrets },
+    { version: newest, freshness: isFollowed ? "fixed" : "onRequest" },
+  );
   const value = loaded.data;
   return (
     <div class="stack">
       <section class="card stack" aria-label="Current value">
         <div class="row">
-          <h2 class="key grow">{name}</h2>
+          <h2 class="key grow">
+            <VisibleEnds text={name} showsStart />
+          </h2>
           <WaitingMark name={name} />
           {value && <ValueButtons name={name} value={value} />}
         </div>

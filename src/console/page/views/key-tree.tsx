@@ -3,9 +3,9 @@ import { useEffect, useState } from "preact/hooks";
 import type { TreeEntry } from "../../server/index.ts";
 import type { Answer, Arguments } from "../api.ts";
 import { useCall } from "../loading.ts";
-import { Icon, More, Pending } from "../components/basics.tsx";
+import { Icon, KeyName, More, Pending } from "../components/basics.tsx";
 import { requestsBelow, requestsFor, WaitingDot } from "../components/waiting.tsx";
-import { changeSettings, linkWith, setting } from "../route.ts";
+import { linkWith, setting } from "../route.ts";
 
 type Source = "tree" | "search";
 
@@ -20,7 +20,7 @@ const ownFolderLast = (a: TreeEntry, b: TreeEntry): number =>
 export function KeyList({ source, args }: { source: Source; args: Arguments<Source> }) {
   const page = useCall(source, args, {
     everyMs: 3000,
-    pollsWhile: (data) => source === "tree" && isSmall(data),
+    pollsWhile: isSmall,
   });
   if (page.data === undefined) return <Pending {...page} />;
   const { items, next } = page.data;
@@ -53,7 +53,7 @@ const Leaf = ({ path, name }: TreeEntry) => (
     aria-current={setting("key") === path}
   >
     <Icon name="keys" />
-    <span class="key">{name || path}</span>
+    <KeyName name={name || path} />
     <WaitingDot isWaiting={requestsFor(path).length > 0} />
   </a>
 );
@@ -67,7 +67,7 @@ function Folder({ path, name, count }: TreeEntry) {
   const isSelected = setting("prefix") === path;
   const toggle = (): void => {
     setOpen(!isOpen);
-    changeSettings({ key: "", prefix: path });
+    location.hash = linkWith({ key: "", prefix: path });
   };
   return (
     <>
@@ -79,7 +79,7 @@ function Folder({ path, name, count }: TreeEntry) {
         onClick={toggle}
       >
         <Icon name="chevron" />
-        <span class="key">{name}</span> <WaitingDot isWaiting={requestsBelow([path]).length > 0} />
+        <KeyName name={name} /> <WaitingDot isWaiting={requestsBelow([path]).length > 0} />
         <small>{count?.toLocaleString("en")}</small>
       </button>
       {isOpen && (

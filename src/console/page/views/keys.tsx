@@ -112,7 +112,7 @@ const NewKeyButton = ({ prefix }: { prefix: string }) => (
     args={{ key: prefix, text: "", encoding: "text", lease: "", ttl: "", modRevision: 0 }}
     title="Create a key"
     fields={[
-      { name: "key", label: "Key" },
+      { name: "key", label: "Key", input: "key" },
       valueField,
       {
         name: "ttl",

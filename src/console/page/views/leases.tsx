@@ -4,14 +4,18 @@ import type { Answer } from "../api.ts";
 import { useCall, useSettled } from "../loading.ts";
 import { Action } from "../components/action-dialog.tsx";
 import { counted, Heading, KeyLink, Pending } from "../components/basics.tsx";
-import { bound, setting } from "../route.ts";
+import { bound, changeSettings, setting } from "../route.ts";
 
 export function Leases() {
   const text = useSettled(setting("text"));
-  const [page, setPage] = useState(0);
+  const [wantedPage, setPage] = useState(0);
   useEffect(() => setPage(0), [text]);
-  const loaded = useCall("leases", { text, page }, { everyMs: 950 });
-  const { items = [], count = 0, pageCount = 0 } = loaded.data ?? {};
+  const loaded = useCall(
+    "leases",
+    { text, page: wantedPage },
+    { everyMs: 950, pollsWhile: ({ isSmall }) => isSmall },
+  );
+  const { items = [], count, page = 0, pageCount = 0, stoppedAt } = loaded.data ?? {};
   return (
     <>
       <Heading title="Leases" hint="When a lease expires, etcd deletes its keys.">
@@ -20,6 +24,7 @@ export function Leases() {
           args={{ seconds: "300" }}
           title="Grant a lease"
           fields={[{ name: "seconds", label: "Seconds to live", input: "number" }]}
+          onDone={(_, { lease = "" }) => changeSettings({ text: lease })}
           class="primary"
         />
       </Heading>
@@ -32,12 +37,26 @@ export function Leases() {
           aria-keyshortcuts="/"
           {...bound("text")}
         />
-        <span class="muted">{counted(count, "lease")}</span>
+        {count !== undefined && (
+          <span class="muted">
+            {stoppedAt !== undefined && "at least "}
+            {counted(count, "lease")}
+          </span>
+        )}
         {page > 0 && <button onClick={() => setPage(page - 1)}>Previous</button>}
         {page + 1 < pageCount && <button onClick={() => setPage(page + 1)}>Next</button>}
       </div>
       <Pending {...loaded} />
-      {loaded.data?.items.length === 0 && <p class="card empty">No leases found.</p>}
+      {stoppedAt !== undefined && (
+        <p class="notice warn">
+          The search stopped at <KeyLink name={stoppedAt} />, because this prefix is too large.
+          Enter a longer prefix to search the keys from there on.
+        </p>
+      )}
+      {count === 0 && stoppedAt === undefined && <p class="card empty">No leases found.</p>}
+      {(count ?? 0) > 0 && items.length === 0 && (
+        <p class="card empty">These leases have expired, or have keys that you may not read.</p>
+      )}
       <div class="cards">
         {items.map((lease) => (
           <Lease key={lease.id} {...lease} />

@@ -29,6 +29,8 @@ function BasePrefixes({ bases }: { bases: readonly string[] }) {
   );
 }
 
+const polledCharactersMax = 100_000;
+
 export function RenderedFile({ prefix }: { prefix: string }) {
   const bases = setting("bases") === "" ? [] : setting("bases").split("\n");
   const format = formats.find((each) => each === setting("format")) ?? "yaml";
@@ -38,7 +40,11 @@ export function RenderedFile({ prefix }: { prefix: string }) {
   const [revealed, setRevealed] = useState<string>();
   const showsSecrets = revealed === JSON.stringify(prefixes);
   const separator = setting("separator", "/");
-  const loaded = useCall("renderedFile", { prefixes, format, separator, showsSecrets });
+  const loaded = useCall(
+    "renderedFile",
+    { prefixes, format, separator, showsSecrets },
+    { pollsWhile: (file) => JSON.stringify(file).length < polledCharactersMax },
+  );
   const file = loaded.data;
   return (
     <div class="stack" aria-busy={loaded.isLoading}>

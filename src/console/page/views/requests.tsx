@@ -78,7 +78,14 @@ function ListPage({ list, cursor }: Arguments<"requests">) {
   );
 }
 
-const tones = { open: "accent", applied: "good", undone: "warn", rejected: "bad", invalid: "bad" };
+const tones = {
+  open: "accent",
+  outdated: "warn",
+  applied: "good",
+  undone: "warn",
+  rejected: "bad",
+  invalid: "bad",
+};
 
 function SummaryCard({
   summary,
@@ -104,6 +111,9 @@ function SummaryCard({
         {children}
       </div>
       <Reasons lines={lines} showsTimes />
+      {state === "outdated" && (
+        <small>A key changed after it was requested, so it must be requested again.</small>
+      )}
       {problem && <p class="notice warn">{problem}</p>}
     </article>
   );
@@ -141,6 +151,18 @@ const ChangedNotice = ({ onReview }: { onReview: () => void }) => (
   </p>
 );
 
+/** `missing` names the grants without which a decision cannot be told from a withdrawal. */
+const Closed = ({ id, missing }: { id: string; missing: string | undefined }) => (
+  <>
+    <p class="card empty">
+      {missing === undefined
+        ? "This request was withdrawn, or its record no longer exists."
+        : `This request is no longer open. To see decisions, you need ${missing}.`}
+    </p>
+    <Lingering id={id} />
+  </>
+);
+
 function OneRequest({ id }: { id: string }) {
   const [showsSecrets, setShowsSecrets] = useState(false);
   const [hasUndone, setUndone] = useState(false);
@@ -148,13 +170,7 @@ function OneRequest({ id }: { id: string }) {
   const { hasChanged, reviewAgain, setRenewedAt } = useReviewed(id, loaded.data?.open);
   if (hasChanged) return <ChangedNotice onReview={reviewAgain} />;
   if (loaded.data === undefined) return <Pending {...loaded} />;
-  if (loaded.data === null)
-    return (
-      <>
-        <p class="card empty">This request was withdrawn, or its record no longer exists.</p>
-        <Lingering id={id} />
-      </>
-    );
+  if (loaded.data?.summary === undefined) return <Closed id={id} missing={loaded.data?.missing} />;
   const { summary, open, revision, uncheckedRevision } = loaded.data;
   const isUndone = hasUndone || summary.isUndone === true;
   return (

@@ -1,8 +1,16 @@
 // Registered instances, leaders and lock holders, as they come and go.
 import { useState } from "preact/hooks";
-import { errorText } from "../../../base/index.ts";
 import { type Answer, stream } from "../api.ts";
-import { isVisible, refreshes, sleep, useSettled, useTask } from "../loading.ts";
+import { useAge } from "../freshness.ts";
+import {
+  afterFailure,
+  type Shown,
+  isVisible,
+  refreshes,
+  sleep,
+  useSettled,
+  useTask,
+} from "../loading.ts";
 import { counted, Heading, KeyLink, Pending } from "../components/basics.tsx";
 import { DateAndTime } from "../components/time.tsx";
 import { bound, linkTo, setting } from "../route.ts";
@@ -21,16 +29,22 @@ const sections = {
 type Kind = keyof typeof sections;
 
 function useOverview(prefix: string) {
-  const [state, setState] = useState<{ data?: Overview; error?: string }>({});
+  const [state, setState] = useState<Shown<Overview> & { prefix?: string }>({});
+  useAge(state.age);
   const isLive = isVisible.value;
   useTask(
     async (abort) => {
       if (!isLive) return;
       while (!abort.aborted) {
         try {
-          for await (const data of stream("services", { prefix }, abort)) setState({ data });
+          for await (const data of stream("services", { prefix }, abort))
+            setState({ data, prefix });
         } catch (error) {
-          if (!abort.aborted) setState({ error: errorText(error) });
+          if (!abort.aborted)
+            setState((before) => ({
+              ...afterFailure(before.prefix === prefix ? before : {}, error),
+              prefix,
+            }));
         }
         await sleep(retryMs);
       }
@@ -40,8 +54,7 @@ function useOverview(prefix: string) {
   return state;
 }
 
-/** While the cluster does not answer, the watch waits without an error. So `cluster` tells whether this is live. */
-export function Services({ cluster }: { cluster: { error?: string | undefined } }) {
+export function Services() {
   const loaded = useOverview(useSettled(setting("prefix")));
   const { data } = loaded;
   return (
@@ -50,11 +63,7 @@ export function Services({ cluster }: { cluster: { error?: string | undefined } 
         title="Services"
         hint="Registered instances, elected leaders, and the clients that hold or are waiting for locks."
       >
-        {data && (
-          <span class={cluster.error === undefined ? "dot good" : "dot bad"}>
-            {cluster.error === undefined ? "Live" : "May be out of date"}
-          </span>
-        )}
+        {data && loaded.age === undefined && <span class="dot good">Live</span>}
       </Heading>
       <input
         aria-label="Prefix"

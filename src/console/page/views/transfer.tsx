@@ -18,7 +18,7 @@ export function MoveButtons({ selection }: { selection: Selection }) {
             action={action}
             args={{ selection, target: name }}
             title={`${verb} ${name}`}
-            fields={[{ name: "target", label: `New ${kind}` }]}
+            fields={[{ name: "target", label: `New ${kind}`, input: "key" }]}
             needsPreview
             onDone={({ target }) =>
               changeSettings({ key: "", prefix: "", [kind]: target as string })
@@ -63,6 +63,7 @@ export const ImportButton = ({ prefix }: { prefix: string }) => (
       {
         name: "prefix",
         label: "Prefix to add to every key",
+        input: "key",
         placeholder: "nothing",
         isOptional: true,
       },

@@ -1,11 +1,13 @@
 // Changes to users, roles and permissions.
 import * as v from "valibot";
-import type { Access, Target } from "../../../client/index.ts";
-import { isOneKey, type KeyRange } from "../../../configuration/history/index.ts";
+import { type Access, type Etcd, EtcdError, type Target } from "../../../client/index.ts";
+import { isOneKey, type KeyRange, rangeOfGrant } from "../../../configuration/history/index.ts";
 import { shownValuesText, targetShownBy } from "../../../configuration/requests/index.ts";
+import { errors } from "../../../core/errors/index.ts";
 import { unescaped } from "../../../values/index.ts";
 import { arg, checked } from "../arguments.ts";
 import { rangeOf } from "../context.ts";
+import { labelOf } from "../permissions.ts";
 import { rangeForms } from "../recipes.ts";
 import type { Plan } from "./plan.ts";
 
@@ -33,6 +35,35 @@ function prefixWarnings(prefix: string, access: Access): string[] {
   return [`This grant ${shownValuesText(shown)}. Give it only to readers of those keys.`];
 }
 
+/** etcd replaces a permission on the same range. */
+async function lostAccessWarnings(
+  etcd: Etcd,
+  role: string,
+  access: Access,
+  range: KeyRange,
+): Promise<string[]> {
+  const replaced = (await etcd.auth.permissionsOf(role)).find(
+    (held) => labelOf(rangeOfGrant(held)) === labelOf(range),
+  );
+  if (replaced === undefined || access.includes(replaced.access)) return [];
+  const lost = access === "read" ? "write" : "read";
+  return [
+    `This replaces ${replaced.access} on ${labelOf(range)}, so ${role} loses its permission to ${lost}. Choose readwrite to keep it.`,
+  ];
+}
+
+/** etcd accepts the change for a user who cannot have a password. Only a sign-in shows that. */
+async function changePassword(etcd: Etcd, user: string, password: string): Promise<void> {
+  await etcd.auth.changePassword(user, password);
+  const refusal: unknown = await etcd.auth
+    .authenticate(user, password)
+    .catch((error: unknown) => error);
+  if (refusal instanceof EtcdError && refusal.message === errors.noPasswordUser().message)
+    throw new Error(
+      `${user} cannot have a password, because this user was added with --no-password. Delete the user, and add it again with a password.`,
+    );
+}
+
 export const accessActions = {
   addUser: checked(passwordShape, ({ etcd }, { user, password }): Plan => ({
     recipe: {
@@ -42,13 +73,18 @@ export const accessActions = {
     },
     run: () => etcd.auth.addUser(user, password),
   })),
-  changePassword: checked(passwordShape, ({ etcd }, { user, password }): Plan => ({
+  changePassword: checked(passwordShape, async ({ etcd }, { user, password }): Promise<Plan> => ({
+    warnings: (await etcd.auth.isEnabled())
+      ? []
+      : [
+          "This has no effect on a user who was added with --no-password. That cannot be checked while authentication is off.",
+        ],
     recipe: {
       etcdctl: ["user", "passwd", "--", user],
       gateway: ["auth/user/changepw", { name: user, password: "PASSWORD" }],
       typescript: `await etcd.auth.changePassword(${code(user)}, password);`,
     },
-    run: () => etcd.auth.changePassword(user, password),
+    run: () => changePassword(etcd, user, password),
   })),
   deleteUser: checked(userShape, ({ etcd }, { user }): Plan => ({
     recipe: {
@@ -90,11 +126,14 @@ export const accessActions = {
     },
     run: () => etcd.auth.deleteRole(role),
   })),
-  allow: checked(allowShape, ({ etcd }, { role, access, covers, key }): Plan => {
+  allow: checked(allowShape, async ({ etcd }, { role, access, covers, key }): Promise<Plan> => {
     const range = rangeOf(covers === "prefix" ? { prefix: key } : { key });
     const forms = rangeForms(range, role, access);
     return {
-      warnings: covers === "prefix" ? prefixWarnings(key, access) : [],
+      warnings: [
+        ...(await lostAccessWarnings(etcd, role, access, range)),
+        ...(covers === "prefix" ? prefixWarnings(key, access) : []),
+      ],
       recipe: {
         etcdctl: ["role", "grant-permission", ...forms.words],
         gateway: [

@@ -43,6 +43,10 @@ async function markDifference(context: Context, args: Marking): Promise<Plan> {
   const isMarked = others.length < definition.differ.length;
   const marked = isMarked ? definition.differ : [...others, setting];
   const differ = args.differs ? marked : others;
+  if (!args.differs && !isMarked)
+    throw new Error(
+      `${args.name} has no such mark. Another application that reads this key may have one: remove it there.`,
+    );
   const name = settingNameOf(definition, setting);
   const wider = definition.differ.filter(
     (mark) => !differ.includes(mark) && settingNameOf(definition, mark) !== name,

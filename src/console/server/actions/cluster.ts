@@ -74,16 +74,30 @@ const addLearner = checked(v.object({ peerUrl: arg.text }), ({ etcd }, { peerUrl
   run: () => etcd.cluster.add([peerUrl], { isLearner: true }),
 }));
 
-const memberChange = (verb: "promote" | "remove", ...warnings: string[]) =>
-  checked(memberShape, ({ etcd }, { id }): Plan => ({
-    warnings,
-    recipe: {
-      etcdctl: ["member", verb, id],
-      gateway: [`cluster/member/${verb}`, { ID: id64FromHex(id) }],
-      typescript: `await etcd.cluster.${verb}(0x${id}n);`,
-    },
-    run: () => etcd.cluster[verb](id64FromHex(id)),
-  }));
+const memberChange = (verb: "promote" | "remove", { etcd }: Context, id: string): Plan => ({
+  recipe: {
+    etcdctl: ["member", verb, id],
+    gateway: [`cluster/member/${verb}`, { ID: id64FromHex(id) }],
+    typescript: `await etcd.cluster.${verb}(0x${id}n);`,
+  },
+  run: () => etcd.cluster[verb](id64FromHex(id)),
+});
+
+async function removeMember(context: Context, { id }: MemberArguments): Promise<Plan> {
+  const { etcd, signal } = context;
+  const statuses = await Promise.allSettled(
+    etcd.endpoints.map((endpoint) =>
+      etcd.maintenance.status({ endpoint, timeoutMs: 2000, signal }),
+    ),
+  );
+  const reachesOthers = statuses.some(
+    (status) => status.status === "fulfilled" && status.value.memberId !== id64FromHex(id),
+  );
+  const warnings = ["The member will stop, and cannot rejoin with its existing data."];
+  if (!reachesOthers)
+    warnings.push("This console is connected to no other member, so this page will stop working.");
+  return { ...memberChange("remove", context, id), warnings };
+}
 
 const alarmShape = v.object({ ...memberShape.entries, alarm: v.picklist(["NOSPACE", "CORRUPT"]) });
 
@@ -153,11 +167,8 @@ export const clusterActions = {
   defragment: checked(memberShape, defragment),
   disarm,
   moveLeader: checked(memberShape, moveLeader),
-  promote: memberChange("promote"),
+  promote: checked(memberShape, (context, { id }) => memberChange("promote", context, id)),
   recover,
-  removeMember: memberChange(
-    "remove",
-    "The member will stop, and cannot rejoin with its existing data.",
-  ),
+  removeMember: checked(memberShape, removeMember),
   snapshot,
 };

@@ -1,6 +1,6 @@
 // What an editor is offered when somebody else has written the key meanwhile.
 import * as v from "valibot";
-import { id64FromHex, id64Hex } from "../../../base/index.ts";
+import { equalBytes, id64FromHex, id64Hex } from "../../../base/index.ts";
 import type { Pair } from "../../../client/index.ts";
 import { bytesOfDraft, draftOf, textOf } from "../../../values/index.ts";
 import { arg, draftShape, type Parsed } from "../arguments.ts";
@@ -51,7 +51,16 @@ export function conflictOf(
   const before = opened && { bytes: bytesOfDraft(opened), lease: id64FromHex(opened.lease || "0") };
   const theirs = editOfVersions(key, [before, now], { size: "whole", showsSecrets, isWriteOnly });
   const override = { modRevision, opened: now && openedVersionOf(now) };
+  if (now !== undefined && equalBytes(now.bytes, bytesOfDraft(mine)))
+    return { message: "This key already has the value that you typed.", theirs, override };
   if (mine.modRevision === 0) return { message: "This key already exists.", theirs, override };
+  if (now === undefined && mine.lease !== "")
+    return {
+      message:
+        "This key is gone: its lease has ended, or somebody deleted it. Your version would have no lease.",
+      theirs,
+      override: { ...override, lease: "" },
+    };
   if (now === undefined)
     return { message: "Somebody deleted this key after you opened it.", theirs, override };
   const draft = opened && mergedDraft(mine, opened, now);

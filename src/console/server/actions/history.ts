@@ -35,7 +35,7 @@ const targetOf = ({ selection, isWhole }: RevisionArguments): KeyRange =>
   isWhole === true ? rangeOf({ prefix: "" }) : rangeOf(selection);
 
 /**
- * Moves the keys that the list's search hides from the plan's changes to its other keys. Keys that are
+ * Moves the keys that the list's filter hides from the plan's changes to its other keys. Keys that are
  * hidden only for their leases stay, so that the plan's own rule for leases decides.
  */
 async function onlyListedKeys(
@@ -44,8 +44,8 @@ async function onlyListedKeys(
   args: RevisionArguments,
   permissions: Permissions | undefined,
 ): Promise<KeyPlan> {
-  const { revision, isWhole, text, hidden = [] } = args;
-  if (isWhole === true || (!text && hidden.length === 0)) return plan;
+  const { revision, isWhole, text, hidden = [], within } = args;
+  if (isWhole === true || (!text && hidden.length === 0 && within === undefined)) return plan;
   const listed = new Set<string>();
   const ranges = readableParts(targetOf(args), permissions);
   for await (const event of eventsBetween(context, ranges, revision, revision))
@@ -116,7 +116,13 @@ async function undelete(context: Context, args: RevisionArguments): Promise<Plan
   });
 }
 
-const revertShape = v.object({ ...planShape.entries, selection: arg.selection, to: arg.number });
+const revertShape = v.object({
+  ...planShape.entries,
+  selection: arg.selection,
+  to: arg.number,
+  /** The last revision of the comparison, if that is not the present. */
+  shownTo: arg.optionalNumber,
+});
 
 async function revert(context: Context, args: Parsed<typeof revertShape>): Promise<Plan> {
   const { selection, to } = args;
@@ -127,7 +133,14 @@ async function revert(context: Context, args: Parsed<typeof revertShape>): Promi
     permissions,
     to,
   });
-  if ("key" in selection) return actionPlanOf(context, plan, args, { permissions });
+  const unshown =
+    args.shownTo === undefined || args.shownTo >= plan.revision
+      ? []
+      : [
+          `This also takes back any change after revision ${args.shownTo}, which the comparison does not show.`,
+        ];
+  if ("key" in selection)
+    return actionPlanOf(context, plan, args, { permissions, warnings: unshown });
   const time = (await withTimes(context, [{ revision: to }]))[0]!.time;
   const made =
     time?.isExact === true ? `, which was made at ${timeText(time.ms, context.timeZone)}` : "";
@@ -140,6 +153,7 @@ async function revert(context: Context, args: Parsed<typeof revertShape>): Promi
     warnings: [
       ...hiddenKeyWarnings(selection, readableParts(range, permissions)),
       `This reverts every change here since revision ${to}${made}.${kept}`,
+      ...unshown,
     ],
   });
 }

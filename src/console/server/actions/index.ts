@@ -190,18 +190,28 @@ export const previewMore = checked(
   },
 );
 
-export const run = checked(
-  requestShape,
-  async function* (context, request): AsyncGenerator<Progress> {
-    const { plan, review, confirmation, blocker } = await checkedPlanOf(context, request);
-    const changed = await changedSinceReview(plan, request);
-    if (changed.length > 0) throw changedKeysError(changed);
-    checkFingerprint(plan, request.fingerprint);
-    if (plan.forbidden !== undefined) throw new Error(plan.forbidden);
-    if (blocker !== undefined) throw refusalOf(blocker);
-    if (plan.allowsBusyKeys !== true) checkEffects(review, request.effects);
-    const running = plan.run(confirmation);
-    if (running instanceof Promise) await running;
-    else yield* running;
-  },
-);
+async function* runPlan(context: Context, request: Request): AsyncGenerator<Progress> {
+  const { plan, review, confirmation, blocker } = await checkedPlanOf(context, request);
+  const changed = await changedSinceReview(plan, request);
+  if (changed.length > 0) throw changedKeysError(changed);
+  checkFingerprint(plan, request.fingerprint);
+  if (plan.forbidden !== undefined) throw new Error(plan.forbidden);
+  if (blocker !== undefined) throw refusalOf(blocker);
+  if (plan.allowsBusyKeys !== true) checkEffects(review, request.effects);
+  const running = plan.run(confirmation);
+  if (running instanceof Promise) await running;
+  else yield* running;
+}
+
+export const newTicket = async ({ runs, user }: Context): Promise<string> => runs.newTicket(user);
+
+const runShape = v.object({ ...requestShape.entries, ticket: arg.optionalText });
+
+export const run = checked(runShape, async function* (context, { ticket, ...request }) {
+  if (ticket === undefined) return yield* runPlan(context, request);
+  // This tells the page that any failure from here on is the run's own.
+  yield {} as Progress;
+  yield* context.runs.once(context.user, ticket, (signal) =>
+    runPlan({ ...context, signal }, request),
+  );
+});

@@ -14,7 +14,7 @@ import { writesRecipe } from "../recipes.ts";
 import { ownKeyWarnings } from "./applications.ts";
 import { conflictOf, openedShape } from "./edit-conflict.ts";
 import { hasConflictMarkers } from "./merge.ts";
-import type { Plan } from "./plan.ts";
+import type { Plan, Progress } from "./plan.ts";
 import { remove } from "./remove.ts";
 import { typeWarningsOf } from "./key-changes.ts";
 import { chosenTypesShape, withEditedTypes } from "./edited-types.ts";
@@ -59,18 +59,28 @@ function ttlSecondsOf(text: string): number | undefined {
   throw new Error("Enter a time to live in whole seconds, or as a duration such as 10m or 2h30m.");
 }
 
+function expiryOf(args: Put): { lease: bigint; ttlSeconds: number | undefined } {
+  if (!/^[\da-f]{0,16}$/i.test(args.lease.trim()))
+    throw new Error("A lease ID must consist of at most 16 hexadecimal digits.");
+  const lease = id64FromHex(args.lease.trim().toLowerCase() || "0");
+  const ttlSeconds = ttlSecondsOf(args.ttl?.trim() ?? "");
+  if (ttlSeconds !== undefined && lease !== 0n)
+    throw new Error("Enter either a time to live or a lease ID, not both.");
+  return { lease, ttlSeconds };
+}
+
 /** Grants a lease that nobody renews, and revokes it again if `write` fails. */
 async function withNewLease(
   etcd: Etcd,
   ttlSeconds: number,
-  write: (lease: bigint) => Promise<boolean>,
+  write: (lease: bigint) => Promise<number | undefined>,
 ) {
   const lease = await etcd.lease({ ttlSeconds });
   lease.release();
   // If `write` throws, the key may have been written anyway, so the lease is left to expire.
-  const isWritten = await write(lease.id);
-  if (!isWritten) await etcd.leases.revoke(lease.id);
-  return isWritten;
+  const revision = await write(lease.id);
+  if (revision === undefined) await etcd.leases.revoke(lease.id);
+  return revision;
 }
 
 const unresolvedText =
@@ -80,25 +90,26 @@ async function put(context: Context, args: Put): Promise<Plan> {
   const { etcd } = context;
   const { modRevision } = args;
   const [key, value] = [unescaped(args.key), bytesOfDraft(args)];
-  if (!/^[\da-f]{0,16}$/i.test(args.lease.trim()))
-    throw new Error("A lease ID must consist of at most 16 hexadecimal digits.");
-  const lease = id64FromHex(args.lease.trim().toLowerCase() || "0");
-  const ttlSeconds = ttlSecondsOf(args.ttl?.trim() ?? "");
-  if (ttlSeconds !== undefined && lease !== 0n)
-    throw new Error("Enter either a time to live or a lease ID, not both.");
-  const write = async (id: bigint): Promise<boolean> =>
-    (await etcd.put(key, value, { lease: id, ifUnchanged: modRevision })).written;
+  const { lease, ttlSeconds } = expiryOf(args);
+  const write = async (id: bigint): Promise<number | undefined> => {
+    const { written, revision } = await etcd.put(key, value, {
+      lease: id,
+      ifUnchanged: modRevision,
+    });
+    return written ? revision : undefined;
+  };
   const isUnresolved = args.hadConflicts === true && hasConflictMarkers(value);
-  const run = async (): Promise<void> => {
+  async function* run(): AsyncGenerator<Progress> {
     if (isUnresolved) throw new Error(unresolvedText);
-    const isWritten = await (ttlSeconds === undefined
+    const revision = await (ttlSeconds === undefined
       ? write(lease)
       : withNewLease(etcd, ttlSeconds, write));
-    if (!isWritten)
+    if (revision === undefined)
       throw new Error(
         `The key was not saved, because somebody else changed ${args.key} while you were editing.`,
       );
-  };
+    yield { revision };
+  }
   if (key.length === 0) return { run };
   const now = await etcd.get(key);
   const warnings =

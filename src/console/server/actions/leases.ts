@@ -1,6 +1,6 @@
 // Granting, renewing and revoking leases.
 import * as v from "valibot";
-import { compareBytes, id64FromHex, id64Signed } from "../../../base/index.ts";
+import { compareBytes, id64FromHex, id64Hex, id64Signed } from "../../../base/index.ts";
 import { withPairs } from "../../../configuration/history/index.ts";
 import { arg, checked } from "../arguments.ts";
 import { editOf } from "../reads/edit.ts";
@@ -19,7 +19,11 @@ const grantLease = checked(grantLeaseShape, ({ etcd }, { seconds }): Plan => {
       gateway: ["lease/grant", { TTL: ttlSeconds }],
       typescript: `(await etcd.lease({ ttlSeconds: ${ttlSeconds} })).release();`,
     },
-    run: async () => (await etcd.lease({ ttlSeconds })).release(),
+    async *run() {
+      const lease = await etcd.lease({ ttlSeconds });
+      lease.release();
+      yield { lease: id64Hex(lease.id) };
+    },
   };
 });
 

@@ -95,13 +95,14 @@ export const remove = checked(removeShape, async (context, args): Promise<Plan> 
       return edits;
     },
     recipe: deleted.length === 1 ? deleteRecipe(ranges[0]!) : undefined,
-    async run() {
-      const { succeeded } = await etcd
+    async *run() {
+      const { succeeded, revision } = await etcd
         .txn()
         .if(...ranges.map((range) => when.modRevision(range, "<", at + 1)))
         .then(...deleted.map((range) => op.delete(range)))
         .commit();
       if (!succeeded) throw changedKeysError(await changedKeysIn(context, ranges, at));
+      yield { revision };
     },
   };
 });

@@ -96,10 +96,8 @@ function conflictOfRow(
   // The dialog has no editor, in which the markers of a failed merge could be removed.
   const { merge } = conflict;
   const isClean = merge !== undefined && !("hadConflicts" in merge && merge.hadConflicts === true);
-  const hadLease = now === undefined && (edit.opened?.lease ?? "") !== "";
-  const remark = hadLease ? " It had a lease. Your version would never expire." : "";
   return {
-    message: `${edit.key}: ${conflict.message}${remark}`,
+    message: `${edit.key}: ${conflict.message}`,
     theirs: conflict.theirs,
     override: withRow(conflict.override),
     merge: isClean ? withRow(merge) : undefined,

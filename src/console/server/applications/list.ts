@@ -62,6 +62,9 @@ export const applicationSummaries = checked(
         refused: table.environments
           .filter(({ refusal }) => refusal !== undefined)
           .map(({ environment }) => environment.name),
+        empty: table.environments
+          .filter(({ emptyPrefixes }) => emptyPrefixes.length > 0)
+          .map(({ environment }) => environment.name),
         machines: await read.machines?.of(found.definition),
       };
     }

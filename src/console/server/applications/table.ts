@@ -18,6 +18,7 @@ import {
 } from "../../../configuration/applications/index.ts";
 import { escapeBytes, escapeText, shortValue, unescaped } from "../../../values/index.ts";
 import { arg, checked, nameShape } from "../arguments.ts";
+import { valueMentions } from "../change-filter.ts";
 import type { Context } from "../context.ts";
 import { storedVersionOf } from "../reads/stored-version.ts";
 import { withTimes } from "../reads/times.ts";
@@ -29,6 +30,8 @@ const settingsMax = 10_000;
 /** A table with more cells or bytes than this is too expensive to read again every few seconds. */
 const polledCellsMax = 2000;
 const polledBytesMax = 1024 * 1024;
+/** A member's console shares that member's memory. */
+const limit = { keys: 40_000, bytes: 32 * 1024 * 1024 };
 const askedKeysMax = 20;
 
 /** Undefined if the application does not exist, or the user may not read its definition. */
@@ -43,7 +46,7 @@ export async function tableOf(
   at: number,
 ): Promise<SettingsTable> {
   const { permissions } = await knownApplications(context);
-  return readTable(context.etcd, definition, { at, permissions, signal: context.signal });
+  return readTable(context.etcd, definition, { at, permissions, limit, signal: context.signal });
 }
 
 interface CellFacts {
@@ -179,6 +182,7 @@ async function shownTable(context: Context, application: Application, at: number
       revision: application.schemaRevision,
     },
     rows: rows.slice(0, settingsMax).map(rowOf),
+    keysMax: limit.keys,
     rowCount: rows.length,
     isSmall: isSmall(table),
   };
@@ -237,6 +241,20 @@ export const applicationCheck = checked(nameShape, async (context, { name }) => 
       .slice(0, settingsMax),
     uncheckedCount: keys.filter(({ outcome }) => outcome === "not-checked").length,
   };
+});
+
+const searchShape = v.object({ name: arg.text, text: arg.text });
+
+/** The `id` of each row that has the text anywhere in a value. */
+export const applicationSearch = checked(searchShape, async (context, { name, text }) => {
+  const found = await applicationOf(context, name);
+  if (found === undefined || "problem" in found) return [];
+  const { rows } = await tableOf(context, found, found.revision);
+  return rows
+    .filter(({ cells }) =>
+      cells.some((cell) => cell.state === "set" && valueMentions(cell.value, text)),
+    )
+    .map((row) => row.name);
 });
 
 const lastChangesShape = v.object({ keys: arg.list(arg.text) });

@@ -108,6 +108,7 @@ export class Logins {
     const login: Login = {
       id,
       user: credentials.name,
+      password: credentials.password,
       etcd: this.#connect(credentials),
       verify: () => this.#verify(login),
       end: () => this.#end(id),

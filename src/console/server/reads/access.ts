@@ -106,11 +106,16 @@ export async function identity(context: Context) {
   };
 }
 
-export async function accounts({ etcd }: Context) {
-  const { roles, ...rest } = await readAccounts(etcd);
+const cachedAccounts = cachedForPolls(readAccounts);
+
+export async function accounts(context: Context) {
+  // Turning authentication on does not change the revision by which the roles are cached.
+  const isEnabled = await context.etcd.auth.isEnabled();
+  const { users, roles } = await cachedAccounts(context, "all users");
   const describe = (grant: Permission) => ({ ...scopeOf(grant), access: grant.access });
   return {
-    ...rest,
+    isEnabled,
+    users,
     roles: roles.map(({ name, grants }) => ({ name, grants: grants.map(describe) })),
   };
 }
@@ -118,8 +123,8 @@ export async function accounts({ etcd }: Context) {
 const whoMayShape = v.object({ access: v.picklist(["read", "write"]), key: arg.text });
 
 /** The users who may read or write a key, each with the reasons. */
-export const whoMay = checked(whoMayShape, async ({ etcd }, { access, key }) => {
-  const { users, roles } = await readAccounts(etcd);
+export const whoMay = checked(whoMayShape, async (context, { access, key }) => {
+  const { users, roles } = await cachedAccounts(context, "all users");
   const reasonsOf = (role: string): string[] => {
     if (role === "root") return ["role root (everything)"];
     return (roles.find(({ name }) => name === role)?.grants ?? [])

@@ -31,7 +31,7 @@ export interface ChangeSet {
   readonly revision: number;
   readonly count: number;
   /** For more keys than are listed: what happened to them all, such as "300 keys deleted". */
-  readonly summary?: { readonly text: string; readonly folder: string } | undefined;
+  readonly summary?: readonly { readonly text: string; readonly folder: string }[] | undefined;
   /** The first few of them. */
   readonly edits: readonly Edit[];
   /** The `versionDigest` of the first key. */
@@ -51,8 +51,8 @@ interface RevisionEvents {
   readonly revision: number;
   count: number;
   readonly kinds: Record<Edit["kind"], number>;
-  /** What all its keys start with. */
-  prefix: Uint8Array;
+  /** What the keys of each kind start with. */
+  readonly prefixes: Partial<Record<Edit["kind"], Uint8Array>>;
   readonly events: WatchEvent[];
   /** The last key that is not a type mark. A writer puts a key's marks right after it. */
   lastKey: Uint8Array | undefined;
@@ -98,7 +98,7 @@ function keep(found: RevisionEvents[], event: WatchEvent): void {
       revision,
       count: 0,
       kinds,
-      prefix: key,
+      prefixes: {},
       events: [],
       lastKey: undefined,
       types: [],
@@ -113,21 +113,28 @@ function keep(found: RevisionEvents[], event: WatchEvent): void {
     return;
   }
   newest.lastKey = key;
-  const differsAt = newest.prefix.findIndex((byte, at) => byte !== key[at]);
-  if (differsAt >= 0) newest.prefix = newest.prefix.subarray(0, differsAt);
+  const prefix = newest.prefixes[kindOf(event)] ?? key;
+  const differsAt = prefix.findIndex((byte, at) => byte !== key[at]);
+  newest.prefixes[kindOf(event)] = differsAt < 0 ? prefix : prefix.subarray(0, differsAt);
   newest.kinds[kindOf(event)]++;
   if (++newest.count <= editsMax) newest.events.push(event);
 }
 
-function summaryOf({ kinds, prefix }: RevisionEvents): ChangeSet["summary"] {
-  const text = Object.entries(kinds)
-    .filter(([, count]) => count > 0)
-    .map(([kind, count]) => `${count.toLocaleString("en")} ${count === 1 ? "key" : "keys"} ${kind}`)
-    .join(", ");
-  return {
-    text,
-    folder: escapeBytes(prefix.subarray(0, prefix.lastIndexOf("/".charCodeAt(0)) + 1)),
-  };
+function summaryOf({ kinds, prefixes }: RevisionEvents): ChangeSet["summary"] {
+  const folders = (["deleted", "changed", "created"] as const).flatMap((kind) => {
+    const prefix = prefixes[kind];
+    if (prefix === undefined) return [];
+    const folder = escapeBytes(prefix.subarray(0, prefix.lastIndexOf("/".charCodeAt(0)) + 1));
+    const count = kinds[kind];
+    return {
+      folder,
+      text: `${count.toLocaleString("en")} ${count === 1 ? "key" : "keys"} ${kind}`,
+    };
+  });
+  return [...Map.groupBy(folders, ({ folder }) => folder)].map(([folder, parts]) => ({
+    folder,
+    text: parts.map(({ text }) => text).join(", "),
+  }));
 }
 
 function editOfEvent(event: WatchEvent, isWriteOnly: WriteOnlyRule, type?: ValueType): Edit {
@@ -272,6 +279,29 @@ async function* searchBack(
   yield { found, last, compactedAt, isRunning: false };
 }
 
+/** A list of deletions leaves out the keys that exist again, and goes on while that leaves it empty. */
+async function* searchListed(
+  context: Context,
+  filter: ReadableFilter,
+  bounds: Parameters<typeof searchBack>[2],
+): AsyncGenerator<Search> {
+  if (filter.onlyDeletions !== true) return yield* searchBack(context, filter, bounds);
+  let revision = bounds.revision;
+  let isBlank: boolean;
+  do {
+    isBlank = false;
+    for await (const search of searchBack(context, filter, { ...bounds, revision })) {
+      const verdicts = await Promise.all(
+        search.found.map((each) => isStillDeleted(context, filter, each)),
+      );
+      const found = search.found.filter((_, at) => verdicts[at]);
+      isBlank = found.length === 0 && search.last > 1;
+      revision = search.last;
+      yield { ...search, found, isRunning: search.isRunning || isBlank };
+    }
+  } while (isBlank);
+}
+
 function endsBefore(clock: Clock, endMs: number, work: Promise<unknown>): Promise<boolean> {
   return new Promise((resolve, reject) => {
     const cancel = clock.after(Math.max(0, endMs - clock.nowMs()), () => resolve(false));
@@ -293,19 +323,15 @@ export const changes = checked(changesShape, async function* (context, { cursor,
   const commands =
     filter.ranges.length === 1 ? commandsFor(context, watchRecipe(range)) : undefined;
   const bounds = { revision, oldest: reach?.revision ?? 1 };
-  for await (const { found, last, compactedAt, isRunning } of searchBack(context, filter, bounds)) {
-    const verdicts = await Promise.all(
-      found.map(
-        async (each) => filter.onlyDeletions !== true || isStillDeleted(context, filter, each),
-      ),
-    );
+  for await (const { found, last, compactedAt, isRunning } of searchListed(
+    context,
+    filter,
+    bounds,
+  )) {
     const searched = isRunning ? [{ revision: Math.min(last + 1, revision) }] : [];
     const [searchedTo] = await withTimes(context, searched);
     yield {
-      items: await changeSets(
-        context,
-        found.filter((_, at) => verdicts[at]),
-      ),
+      items: await changeSets(context, found),
       next: last > 1 && !isRunning ? last : undefined,
       searchedTo,
       revision,

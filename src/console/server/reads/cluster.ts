@@ -93,11 +93,18 @@ export async function cluster(context: Context) {
 
 /** The doctor's comparison of revisions, hashes and users. Each member reads its whole database. */
 export async function compareMembers(context: Context) {
-  const { etcd, access } = context;
+  const { etcd, login } = context;
   await checkMaySeeMetrics(context);
+  // The doctor connects to each member by itself.
+  const own = login && { login: { username: login.user, password: login.password, token: "" } };
+  const access = { ...context.access, ...own };
   const skip = checkNames.filter((name) => name !== "data");
   const { checks, findings } = await examine(etcd, { access, skip });
-  return { ...checks.find(({ name }) => name === "data")!, findings: [...findings] };
+  return {
+    ...checks.find(({ name }) => name === "data")!,
+    findings: [...findings],
+    timeMs: context.clock.wallMs(),
+  };
 }
 
 export const largest = async ({ etcd }: Context) =>

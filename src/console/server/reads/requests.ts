@@ -1,6 +1,6 @@
 // Change requests and their decisions.
 import * as v from "valibot";
-import { isPermissionDenied, type Pair } from "../../../client/index.ts";
+import { type Etcd, isPermissionDenied, type Pair } from "../../../client/index.ts";
 import {
   decisionsPrefix,
   foldMarkChanges,
@@ -11,6 +11,7 @@ import {
   requestsPrefix,
   typeNote,
   unwritable,
+  withPairs,
 } from "../../../configuration/history/index.ts";
 import {
   checkDecisions,
@@ -47,7 +48,7 @@ import { editOf } from "./edit.ts";
 export interface RequestSummary {
   readonly id: string;
   readonly target: string;
-  readonly state: "open" | "applied" | "rejected" | "invalid";
+  readonly state: "open" | "outdated" | "applied" | "rejected" | "invalid";
   /** Undefined if that is not known. */
   readonly isUndone?: boolean | undefined;
   readonly keys: string;
@@ -115,17 +116,38 @@ function listAdvice(list: "open" | "decided", permissions: Permissions): string 
   );
 }
 
+/** Returns false if the user may not read the keys. */
+async function hasChangedKey(
+  etcd: Etcd,
+  changes: readonly { key: Uint8Array; replaces: number }[],
+  signal: AbortSignal,
+): Promise<boolean> {
+  try {
+    for await (const [{ replaces }, pair] of withPairs(etcd, changes, { keysOnly: true, signal }))
+      if (replaces !== (pair?.modRevision ?? 0)) return true;
+  } catch (error) {
+    if (!isPermissionDenied(error)) throw error;
+  }
+  return false;
+}
+
 async function openSummaries(
   { etcd, signal }: Context,
   pairs: readonly Pair[],
 ): Promise<RequestSummary[]> {
   const versions = pairs.map((pair) => ({ key: pair.keyBytes, revision: pair.modRevision }));
   const authors = await writersOf(etcd, versions, { signal });
-  return pairs.map(({ keyBytes, bytes }, at) =>
-    requestSummary({
-      id: keyBytes.subarray(requestsPrefix.length),
-      request: parseRequest(bytes),
-      author: authors[at],
+  return Promise.all(
+    pairs.map(async ({ keyBytes, bytes }, at) => {
+      const request = parseRequest(bytes);
+      const summary = requestSummary({
+        id: keyBytes.subarray(requestsPrefix.length),
+        request,
+        author: authors[at],
+      });
+      const isOutdated =
+        "changes" in request && (await hasChangedKey(etcd, request.changes, signal));
+      return isOutdated ? { ...summary, state: "outdated" as const } : summary;
     }),
   );
 }
@@ -177,15 +199,6 @@ const digestOf = ({ revision, request, changes }: Review): string =>
     ]),
   ]);
 
-function checkGranted(
-  step: "seeRequests" | "seeDecisions",
-  target: Uint8Array,
-  permissions: Permissions | undefined,
-): void {
-  const missing = missingGrants(step, target, permissions);
-  if (missing !== undefined) throw new Error(`To see this, you need ${missing}.`);
-}
-
 /** Returns undefined if the request is not open. `forbidden` says why this user cannot take each step. */
 export async function readReview(
   { etcd, signal }: Context,
@@ -193,7 +206,8 @@ export async function readReview(
   permissions: Permissions | undefined,
 ) {
   const target = targetOf(id);
-  checkGranted("seeRequests", target, permissions);
+  const missing = missingGrants("seeRequests", target, permissions);
+  if (missing !== undefined) throw new Error(`To see this, you need ${missing}.`);
   const facts = await readRequest(etcd, id, { signal });
   if (facts === undefined) return undefined;
   const review = reviewOf(facts);
@@ -218,7 +232,8 @@ async function decidedRequest(
   permissions: Permissions | undefined,
 ) {
   const { etcd, signal } = context;
-  checkGranted("seeDecisions", targetOf(id), permissions);
+  const missing = missingGrants("seeDecisions", targetOf(id), permissions);
+  if (missing !== undefined) return { summary: undefined, open: undefined, missing };
   const pair = await etcd.get(decisionKeyOf(id), { signal });
   if (pair === undefined) return null;
   const checked = (await checkDecisions(etcd, [pair], { signal }))[0]!;

@@ -8,6 +8,7 @@ import {
   Downloads,
   failureLine,
   Logins,
+  Runs,
 } from "../../../console/server/index.ts";
 import { browserClock } from "../clock.ts";
 import { addExample } from "./example.ts";
@@ -42,6 +43,7 @@ export async function startConsolePlayground(root: Element): Promise<void> {
       commandTimeoutMs,
     },
     downloads,
+    runs: new Runs(),
     clock: browserClock,
   };
   const post: PageHost["post"] = async (path, { headers, body, signal }) => {

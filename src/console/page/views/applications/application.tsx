@@ -1,7 +1,7 @@
 // One application: its settings, their promotion, their history and its machines.
-import { useEffect, useState } from "preact/hooks";
+import { useLayoutEffect } from "preact/hooks";
 import type { ShownApplication as Application, ShownTable } from "../../../server/index.ts";
-import { Action } from "../../components/action-dialog.tsx";
+import { Action, forgetLastChange, lastChange } from "../../components/action-dialog.tsx";
 import { Choice, Icon, KeyLink, Pending } from "../../components/basics.tsx";
 import { CanaryList } from "../../components/canary-list.tsx";
 import { Feed, PauseButton, useFeed } from "../../components/feed.tsx";
@@ -30,7 +30,7 @@ export function ApplicationPage({ name }: { name: string }) {
   const loaded = useCall(
     "application",
     { name },
-    { everyMs: 5000, pollsWhile: (found) => found?.table?.isSmall ?? true },
+    { pollsWhile: (found) => found?.table?.isSmall ?? true },
   );
   const found = loaded.data;
   const table = found?.table;
@@ -81,15 +81,10 @@ function Tabs({ application, isLoading }: { application: Application; isLoading:
   const machines = useCall(
     "applicationMachines",
     { name },
-    { everyMs: 5000, isEnabled: tab === "Settings" || tab === "Machines" },
+    { isEnabled: tab === "Settings" || tab === "Machines" },
   );
-  const [saved, setSaved] = useState<{ revision: number; prefix: string }>();
-  useEffect(() => setSaved(undefined), [tab]);
-  const onSaved = (revision: number, keys: readonly string[]): void => {
-    const prefix =
-      prefixesOf(table).find((each) => keys.every((key) => key.startsWith(each))) ?? "";
-    setSaved({ revision, prefix });
-  };
+  // Only what is done on this tab is offered for undoing.
+  useLayoutEffect(forgetLastChange, [tab]);
   return (
     <>
       <nav class="tabs" aria-label="Pages of this application">
@@ -104,7 +99,7 @@ function Tabs({ application, isLoading }: { application: Application; isLoading:
       </nav>
       {tab === "Settings" && (
         <div class="stack" aria-busy={isLoading}>
-          {saved && <Released verb="Saved" {...saved} onUndone={() => setSaved(undefined)} />}
+          <LastChange table={table} />
           <Settings application={application} machines={machines.data ?? []} />
         </div>
       )}
@@ -115,9 +110,18 @@ function Tabs({ application, isLoading }: { application: Application; isLoading:
       {tab === "Machines" && machines.data !== undefined && (
         <MachineList summaries={machines.data} />
       )}
-      <UnsavedRows onSaved={onSaved} />
+      <UnsavedRows />
     </>
   );
+}
+
+function LastChange({ table }: { table: ShownTable }) {
+  if (lastChange.value === undefined) return null;
+  const { revision, keys = [] } = lastChange.value;
+  const holdsAll = (prefix: string) =>
+    keys.length > 0 && keys.every((key) => key.startsWith(prefix));
+  const prefix = prefixesOf(table).find(holdsAll) ?? "";
+  return <Released verb="Saved" revision={revision} prefix={prefix} onUndone={forgetLastChange} />;
 }
 
 const everything = "All environments";
@@ -128,11 +132,11 @@ function History({
   application: Application;
 }) {
   const environment = table.environments.find(({ name }) => name === setting("environment"));
-  const selection = { prefix: "" };
-  const feed = useFeed({
-    selection,
+  const filter = {
+    selection: { prefix: "" },
     within: environment?.prefixes ?? [...prefixesOf(table), definitionKey, schemaKey],
-  });
+  };
+  const feed = useFeed(filter);
   const hasHiddenKeys = (environment ? [environment] : table.environments).some(({ unread }) =>
     unread.some(({ why }) => why === "denied"),
   );
@@ -158,7 +162,7 @@ function History({
         buttons={({ revision, edits }) => (
           <Action
             action="undo"
-            args={{ selection, revision }}
+            args={{ ...filter, revision }}
             writes={edits.map(({ key }) => key)}
             title={`Undo revision ${revision}`}
             isKeyboardStop

@@ -1,12 +1,14 @@
 // The applications that the user may see, or one of them.
 import { useState } from "preact/hooks";
-import { errorText } from "../../../../base/index.ts";
 import { type Answer, stream } from "../../api.ts";
 import { signIns } from "../../session.ts";
 import { counted, Heading, KeyLink, Pending } from "../../components/basics.tsx";
 import { EnvironmentName } from "../../components/effects.tsx";
 import { WaitingBadge } from "../../components/waiting.tsx";
+import { ageFromNow, useAge } from "../../freshness.ts";
 import {
+  afterFailure,
+  type Shown,
   isVisible,
   refresh,
   refreshes,
@@ -45,11 +47,14 @@ export const DeclareOffer = () =>
     </p>
   ) : null;
 
-/** The counts arrive one application at a time. After an error, none of them stays, because it may be wrong by now. */
+/** The counts arrive one application at a time. */
 function useSummaries(names: readonly string[]) {
-  const [state, setState] = useState<{ byName: ReadonlyMap<string, Summary>; error?: string }>({
-    byName: new Map(),
-  });
+  const [state, setState] = useState<Shown<ReadonlyMap<string, Summary>>>({});
+  const add = (summary: Summary): void =>
+    setState(({ data = [], age }) => ({
+      data: new Map([...data].filter(([name]) => names.includes(name))).set(summary.name, summary),
+      age,
+    }));
   useTask(
     async (abort) => {
       for (
@@ -59,20 +64,17 @@ function useSummaries(names: readonly string[]) {
       ) {
         try {
           for await (const summary of stream("applicationSummaries", { names }, abort, { isPoll }))
-            setState(({ byName }) => ({
-              byName: new Map([...byName].filter(([name]) => names.includes(name))).set(
-                summary.name,
-                summary,
-              ),
-            }));
+            add(summary);
+          setState(({ data }) => ({ data, age: ageFromNow(summariesMs) }));
         } catch (error) {
-          if (!abort.aborted) setState({ byName: new Map(), error: errorText(error) });
+          if (!abort.aborted) setState((before) => afterFailure(before, error));
         }
         await sleep(summariesMs);
       }
     },
     [names, refreshes.value, isVisible.value, signIns.value],
   );
+  useAge(names.length > 0 ? state.age : undefined);
   return state;
 }
 
@@ -112,7 +114,7 @@ function List() {
       {page && (
         <div class="cards applications" aria-busy={loaded.isLoading}>
           {page.items.map((item) => (
-            <Card key={item.name} item={item} summary={summaries.byName.get(item.name)} />
+            <Card key={item.name} item={item} summary={summaries.data?.get(item.name)} />
           ))}
         </div>
       )}
@@ -198,6 +200,9 @@ function Card({ item, summary }: { item: Page["items"][number]; summary: Summary
                 <EnvironmentName name={environment.name} isLast={at === environments.length - 1} />
                 {summary?.refused.includes(environment.name) && (
                   <span class="badge bad">cannot be rendered</span>
+                )}
+                {summary?.empty.includes(environment.name) && (
+                  <span class="badge bad">has an empty prefix</span>
                 )}
                 <MachineCount
                   summary={summary?.machines?.find((each) => each.environment === environment.name)}

@@ -179,6 +179,7 @@ function SettingCell({
           {cell.state !== "not-readable" && mayWriteOrRequest(ownKey) && (
             <button
               class="quiet pencil"
+              data-edits={ownKey}
               aria-label={`Change ${label}`}
               title={`Change ${ownKey}`}
               onClick={open}

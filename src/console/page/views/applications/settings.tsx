@@ -6,42 +6,58 @@ import type {
   ShownTable,
 } from "../../../server/index.ts";
 import { Action } from "../../components/action-dialog.tsx";
-import { Choice, counted, KeyLink } from "../../components/basics.tsx";
+import { Choice, counted, KeyLink, Pending } from "../../components/basics.tsx";
 import { EnvironmentName } from "../../components/effects.tsx";
-import { respellInEditor } from "../../components/fields.tsx";
 import { requestsFor, waiting } from "../../components/waiting.tsx";
-import { useCall } from "../../loading.ts";
-import { mayWriteOrRequest } from "../../rights.ts";
+import { useCall, useSettled } from "../../loading.ts";
 import { bound, changeSettings, linkTo, setting } from "../../route.ts";
 import { editedRows, openRows } from "../../row-edits.ts";
 import { valueField } from "../key-panel.tsx";
 import { MachineCount } from "./machines.tsx";
+import { NewSettingButton } from "./new-setting.tsx";
 import { type Failures, isUnexpected, keysOf, type Row, SettingRow } from "./setting-row.tsx";
 
 /** Drawing thousands of rows at once would freeze the tab. */
 const rowsAtOnce = 100;
 const fittingColumnsMax = 4;
 
-function mentions({ name, cells }: Row, text: string): boolean {
-  const includes = (whole = ""): boolean => whole.toLowerCase().includes(text);
-  return includes(name) || cells.some((cell) => cell.state === "set" && includes(cell.value?.text));
+/** `db.host`, `DB_HOST` and `db/host` find each other. */
+const plainName = (name: string): string => name.toLowerCase().replaceAll(/[./:_-]/g, "/");
+
+/** The page has only the beginning of a long value and nothing of a secret, so the server searches those. */
+function useSearch({ name, table }: Application, version: unknown) {
+  const text = setting("text");
+  const settled = useSettled(text);
+  const isPartial = (cell: Row["cells"][number]) =>
+    cell.state === "set" && (cell.value?.isCut ?? true);
+  const isEnabled = settled !== "" && table.rows.some(({ cells }) => cells.some(isPartial));
+  const loaded = useCall("applicationSearch", { name, text: settled }, { isEnabled, version });
+  const isSearching = text !== settled || loaded.isLoading;
+  const found = new Set(text === settled ? loaded.data : []);
+  const hasText = (cell: Row["cells"][number]): boolean =>
+    cell.state === "set" && cell.value?.text.toLowerCase().includes(text.toLowerCase()) === true;
+  const matches = (row: Row): boolean =>
+    plainName(row.name).includes(plainName(text)) || row.cells.some(hasText) || found.has(row.id);
+  return {
+    text,
+    matches,
+    isSearching,
+    error: loaded.error && `Long and hidden values were not searched. ${loaded.error}`,
+  };
 }
 
-/** Checks the stored values after the table has been shown, and again whenever one of them changes. */
+/** It changes whenever the schema or a stored value does. */
+const versionOf = ({ schema, environments, rows }: ShownTable) => [
+  schema,
+  environments.map(({ ownSchema }) => ownSchema),
+  rows.flatMap(({ cells }) => cells.map((cell) => cell.state === "set" && cell.revision)).join(),
+];
+
 const hasOwnSchemas = ({ environments }: ShownTable): boolean =>
   environments.some(({ ownSchema }) => ownSchema !== undefined);
 
-function useFailures({ name, table }: Application) {
-  const version = useMemo(
-    () => [
-      table.schema,
-      table.environments.map(({ ownSchema }) => ownSchema),
-      table.rows
-        .flatMap(({ cells }) => cells.map((cell) => cell.state === "set" && cell.revision))
-        .join(),
-    ],
-    [table],
-  );
+/** Checks the stored values after the table has been shown. */
+function useFailures({ name, table }: Application, version: unknown) {
   const loaded = useCall(
     "applicationCheck",
     { name },
@@ -69,6 +85,17 @@ function useFilters({ rows }: ShownTable, failures: Failures) {
   }, [rows, failures, waiting.value]);
 }
 
+const SearchField = () => (
+  <input
+    class="grow"
+    type="search"
+    aria-label="Search settings"
+    placeholder="Search settings"
+    aria-keyshortcuts="/"
+    {...bound("text")}
+  />
+);
+
 export function Settings({
   application,
   machines,
@@ -77,7 +104,8 @@ export function Settings({
   machines: readonly MachineSummary[];
 }) {
   const { table } = application;
-  const check = useFailures(application);
+  const version = useMemo(() => versionOf(table), [table]);
+  const check = useFailures(application, version);
   const filters = useFilters(table, check.failures);
   const names = Object.keys(filters) as (keyof typeof filters)[];
   const show = names.find((name) => name === setting("show")) ?? "All";
@@ -86,22 +114,15 @@ export function Settings({
   );
   const labelOf = (name: typeof show): string =>
     `${name} ${filters[name].length.toLocaleString("en")}`;
-  const text = setting("text").toLowerCase();
-  const rows = text === "" ? filters[show] : filters[show].filter((row) => mentions(row, text));
+  const { text, ...search } = useSearch(application, version);
+  const rows = text === "" ? filters[show] : filters[show].filter(search.matches);
   // A row that was only opened must not show its secret again when the user comes back.
   useEffect(() => () => void (openRows.value = editedRows.value), []);
   return (
     <>
       <Notices application={application} />
       <div class="row">
-        <input
-          class="grow"
-          type="search"
-          aria-label="Search settings"
-          placeholder="Search settings"
-          aria-keyshortcuts="/"
-          {...bound("text")}
-        />
+        <SearchField />
         <Choice
           label="Show"
           options={offered.map(labelOf)}
@@ -112,7 +133,9 @@ export function Settings({
         />
         <NewSettingButton table={table} />
       </div>
+      {search.error !== undefined && <Pending error={search.error} />}
       <Table
+        isSearching={search.isSearching}
         key={show + text}
         application={application}
         rows={rows}
@@ -134,27 +157,8 @@ export function Settings({
           uncheckedCount={check.data?.uncheckedCount}
           error={check.error}
         />
-        {!table.isSmall && " Press Refresh to see newer changes."}
       </small>
     </>
-  );
-}
-
-function NewSettingButton({ table: { environments } }: { table: ShownTable }) {
-  const prefix = environments.map(({ prefixes }) => prefixes.at(-1)!).find(mayWriteOrRequest);
-  if (prefix === undefined) return null;
-  return (
-    <Action
-      action="put"
-      args={{ key: prefix, text: "", encoding: "text", lease: "", modRevision: 0 }}
-      writes={[prefix]}
-      title="Create a setting"
-      fields={[{ name: "key", label: "Key" }, valueField]}
-      respell={respellInEditor}
-      aria-keyshortcuts="n"
-    >
-      New setting
-    </Action>
   );
 }
 
@@ -174,6 +178,14 @@ function Notices({ application: { table, schemaKey } }: { application: Applicati
             <code>render</code> refuses to write the file of <b>{name}</b>: {refusal}.
           </p>
         ))}
+      {environments
+        .filter(({ emptyPrefixes }) => emptyPrefixes.length > 0 && rows.length > 0)
+        .map(({ name, emptyPrefixes }) => (
+          <p class="notice bad">
+            <code>render</code> refuses to write the file of <b>{name}</b>, because there are no
+            keys in <span class="key">{emptyPrefixes.join(", ")}</span>.
+          </p>
+        ))}
       {schema.problem !== undefined && (
         <p class="notice warn">
           Nothing is checked, because <KeyLink name={schemaKey} /> cannot be used: {schema.problem}.
@@ -190,7 +202,9 @@ function Notices({ application: { table, schemaKey } }: { application: Applicati
       )}
       {tooLarge.size > 0 && (
         <p class="notice warn">
-          Too large to read here: <span class="key">{[...tooLarge].join(", ")}</span>
+          The table reads at most {counted(table.keysMax, "key")} or 32 MiB, so it leaves out{" "}
+          <span class="key">{[...tooLarge].join(", ")}</span>. Browse them under{" "}
+          <a href="#keys">Keys</a>.
         </p>
       )}
       {rowCount > rows.length && (
@@ -245,6 +259,7 @@ interface TableProps {
   readonly rows: readonly Row[];
   readonly machines: readonly MachineSummary[];
   readonly failures: Failures;
+  readonly isSearching: boolean;
 }
 
 function whyEmpty({ rows, environments }: ShownTable): string {
@@ -254,7 +269,7 @@ function whyEmpty({ rows, environments }: ShownTable): string {
     : "These prefixes have no settings yet.";
 }
 
-function Table({ application, rows, machines, failures }: TableProps) {
+function Table({ application, rows, machines, failures, isSearching }: TableProps) {
   const { name, table } = application;
   const [shownCount, setShownCount] = useState(rowsAtOnce);
   // The machines are polled, and the rows must not be drawn again each time.
@@ -269,7 +284,10 @@ function Table({ application, rows, machines, failures }: TableProps) {
   );
   const isWide = table.environments.length > fittingColumnsMax;
   return (
-    <div class={isWide ? "card matrix wide" : "card matrix"}>
+    <div
+      class={isWide ? "card matrix wide" : "card matrix"}
+      style={{ "--environments": table.environments.length }}
+    >
       <table class="settings" aria-label={`Settings of ${name}`}>
         <thead>
           <tr>
@@ -297,7 +315,7 @@ function Table({ application, rows, machines, failures }: TableProps) {
         </thead>
         <tbody>{body}</tbody>
       </table>
-      {rows.length === 0 && <p class="empty">{whyEmpty(table)}</p>}
+      {rows.length === 0 && <p class="empty">{isSearching ? "Searching…" : whyEmpty(table)}</p>}
       {rows.length > shownCount && (
         <button class="more" data-stop onClick={() => setShownCount(shownCount + 2 * rowsAtOnce)}>
           Show more: {counted(rows.length - shownCount, "setting")} left
