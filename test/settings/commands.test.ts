@@ -56,6 +56,15 @@ test("a second import deletes nothing, and says what is left over", async (conte
     assert.match(said, /JSON or YAML.*: "e\/db", "e\/log\/a", "e\/log\/b"$/m);
   });
 
+  await context.test("an empty map gives way to the first key, but removes none", async () => {
+    await importing("flags={}", "--prefix=f/");
+    assert.doesNotMatch(await importing("flags/a=1", "--prefix=f/"), /warning/);
+    assert.match(
+      await importing("flags={}", "--prefix=f/"),
+      /does not remove.*\n.* del .*f\/flags\/a/,
+    );
+  });
+
   await context.test("a user who may not read the whole prefix can still import", async () => {
     await space.run(`etcdctl user add root:pw; etcdctl user add ann:pw; etcdctl role add app
       etcdctl role grant-permission app readwrite --prefix d/app/

@@ -2,12 +2,20 @@
 // has become shorter. Other keys that a program would get together with the new ones are reported.
 import { counted, emptyBytes, equalBytes, latin1FromBytes } from "../../base/index.ts";
 import { type Etcd, isPermissionDenied } from "../../client/index.ts";
-import { foldMarkChanges, type Plan, type Report, type WantedKey } from "../history/index.ts";
+import {
+  foldMarkChanges,
+  type Plan,
+  type Report,
+  type WantedKey,
+  readMarks,
+  withPairs,
+} from "../history/index.ts";
 import {
   combineLayers,
   conditionKindOf,
   type Entry,
   isMark,
+  isPlaceholder,
   pathOf,
   propertyOf,
   quotedKeys,
@@ -59,10 +67,12 @@ export async function compareWithStored(
   const written = keyNames(keys);
   const items = options.ifAbsent === true ? [] : surplusItems(stored, settings);
   const surplus = new Set(items.filter(({ key }) => !written.has(latin1FromBytes(key))));
+  const others = stored.filter((entry) => !surplus.has(entry));
+  const filled = await filledPlaceholders(etcd, others, settings, options);
   return {
     deletions: [...surplus].map(({ key }) => ({ key, value: undefined })),
     notes: compare(
-      stored.filter((entry) => !surplus.has(entry)),
+      others.filter((entry) => !filled.has(entry)),
       combined,
       options,
     ),
@@ -114,6 +124,23 @@ async function readStored(
   }
 }
 
+/** Returns the stored empty maps and nulls that give way to imported keys below them. */
+async function filledPlaceholders(
+  etcd: Etcd,
+  stored: readonly KeyEntry[],
+  imported: readonly FileEntry[],
+  { revision, signal }: StoredOptions,
+): Promise<Set<KeyEntry>> {
+  const tree = treeOf(imported, () => {});
+  const above = stored.filter(({ path }) => collisionOf(path, tree) === "above");
+  const marks = await readMarks(etcd, above, { revision, signal });
+  const filled = new Set<KeyEntry>();
+  for await (const [entry, pair] of withPairs(etcd, above, { revision, signal }))
+    if (pair && isPlaceholder({ value: pair.bytes, type: marks.typeOf(entry.key, pair.bytes) }))
+      filled.add(entry);
+  return filled;
+}
+
 /** Without a prefix, the file's keys are complete, and the rest of the cluster is of no interest. */
 function sharedFolder(settings: readonly FileEntry[], separator: string): Uint8Array {
   const parts = settings[0]!.path.slice(0, -1);
@@ -142,6 +169,8 @@ function compare(
   const omitted = keyNames(stillSet);
   const stale = stored.filter(({ key }) => omitted.has(latin1FromBytes(key)));
   const tree = treeOf(imported, () => {});
+  const colliding = (...kinds: Collision[]): KeyEntry[] =>
+    stored.filter(({ path }) => kinds.includes(collisionOf(path, tree))).filter(mayDelete);
   return [
     ...warnings.map(({ text }): Note => ({ kind: "override", text })),
     ...listNote(
@@ -153,7 +182,12 @@ function compare(
       "stored",
       "these stored keys are a value where the import has a map, or the reverse, so quorate render " +
         "will refuse to write JSON or YAML. If they are obsolete, delete them",
-      stored.filter(({ path }) => collides(path, tree)).filter(mayDelete),
+      colliding("above", "below-value"),
+    ),
+    ...deletionNote(
+      "the import has an empty map or null here, which does not remove these stored keys. " +
+        "If they are obsolete, delete them",
+      colliding("below-placeholder"),
     ),
     ...listNote(
       "stored",
@@ -185,15 +219,23 @@ const conditionWarning = "a stored condition can make Spring ignore the whole re
 const isCondition = ({ path }: KeyEntry): boolean =>
   conditionKindOf(propertyOf(path)) !== undefined;
 
+type Collision = "none" | "above" | "below-value" | "below-placeholder";
+
 /** Says whether the path ends at a map of the tree, or continues below one of its values. */
-function collides(path: readonly string[], tree: Tree<KeyEntry>): boolean {
-  let children: Tree<KeyEntry> | undefined = tree;
-  for (const part of path) {
-    if (children === undefined) return true;
-    if (!children.has(part)) return false;
-    children = children.get(part)!.children;
+function collisionOf(path: readonly string[], tree: Tree<FileEntry>): Collision {
+  let children = tree;
+  for (const [depth, part] of path.entries()) {
+    const node = children.get(part);
+    if (node === undefined) return "none";
+    if (node.children !== undefined) {
+      children = node.children;
+      continue;
+    }
+    if (depth === path.length - 1) return "none";
+    const { value, type } = node.setting.wanted;
+    return isPlaceholder({ value: value!, type }) ? "below-placeholder" : "below-value";
   }
-  return children !== undefined;
+  return "above";
 }
 
 function deletionNote(text: string, entries: readonly KeyEntry[]): Note[] {

@@ -8,7 +8,7 @@ import { DiffLines, EditTitle } from "./edits.tsx";
 import { EffectiveChanges, Findings, hasSecretEffects } from "./effects.tsx";
 import type { Values } from "./fields.tsx";
 import { ChoiceMenu, HelpText } from "./setting-help.tsx";
-import { TypeChoices } from "./type-choices.tsx";
+import { TypeChoices, withType } from "./type-choices.tsx";
 
 type Request = Arguments<"preview">;
 
@@ -138,7 +138,7 @@ function TypeWarnings({ plan, values, isCurrent, onChange, respell }: PlanProps)
   const unlistedCount = typeWarningCount - typeWarnings.length;
   return (
     <>
-      {typeWarnings.map(({ key, text, spelling, isMinor }) => (
+      {typeWarnings.map(({ key, text, spelling, type, isMinor }) => (
         <p
           key={key}
           class={isMinor ? "muted row" : "notice warn row type-warning needs-review"}
@@ -159,7 +159,9 @@ function TypeWarnings({ plan, values, isCurrent, onChange, respell }: PlanProps)
             <button
               type="button"
               disabled={!isCurrent}
-              onClick={() => onChange(respell(values, { key, spelling }))}
+              onClick={() =>
+                onChange({ ...respell(values, { key, spelling }), ...withType(values, key, type) })
+              }
             >
               Keep the type
             </button>

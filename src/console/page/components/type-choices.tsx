@@ -1,11 +1,16 @@
 // The menus in a preview that choose the types of edited values.
 import type { Answer } from "../api.ts";
-import type { InputProps } from "./fields.tsx";
+import type { InputProps, Values } from "./fields.tsx";
 
 type Choices = NonNullable<Answer<"preview">["typeChoices"]>;
 
-export function TypeChoices({ choices, values, onChange }: InputProps & { choices: Choices }) {
+/** Returns the change to an action's arguments that chooses a type for a key. */
+export function withType(values: Values, key: string, type: string | undefined): object {
   const chosen = new Map(values["types"] as [string, string][] | undefined);
+  return type === undefined ? {} : { types: [...chosen.set(key, type)] };
+}
+
+export function TypeChoices({ choices, values, onChange }: InputProps & { choices: Choices }) {
   return (
     <>
       {choices.map(({ key, type, options }) => (
@@ -15,9 +20,7 @@ export function TypeChoices({ choices, values, onChange }: InputProps & { choice
           </span>
           <select
             value={type}
-            onChange={({ currentTarget }) =>
-              onChange({ types: [...chosen.set(key, currentTarget.value)] })
-            }
+            onChange={({ currentTarget }) => onChange(withType(values, key, currentTarget.value))}
           >
             {options.map((option) => (
               <option value={option.type}>{option.label}</option>

@@ -8,6 +8,8 @@ import {
   typeNames,
   valueTypes,
   whyText,
+  typeOf,
+  type ValueType,
 } from "../../../settings/index.ts";
 import { escapeBytes, textOf } from "../../../values/index.ts";
 
@@ -16,6 +18,8 @@ export interface TypeWarning {
   readonly text: string;
   /** The value that would keep the type. It is written only if the user chooses it. */
   readonly spelling?: string | undefined;
+  /** The type that this spelling has. */
+  readonly type?: ValueType | undefined;
   /** The stored value is text for the same reason, so this edit makes nothing worse. */
   readonly isMinor: boolean;
 }
@@ -47,6 +51,7 @@ export function typeWarningOf(
     key,
     text: `In a rendered JSON or YAML file, ${key} will be text and not ${typeName}.`,
     spelling: why?.spelling,
+    type: why?.spelling === undefined ? undefined : typeOf({ text: why.spelling }),
     isMinor: false,
   });
   if (why === undefined) return wasText ? undefined : warning(typeNames[oldType]);
