@@ -86,7 +86,7 @@ export type { RegisterOptions, Registration, Registry } from "./recipes/registry
 export type { Permit, Semaphore } from "./recipes/semaphore.ts";
 export type { CallOptions } from "./options.ts";
 export type { LiveSettings } from "./settings/live-settings.ts";
-export type { SettingsOptions } from "./settings/options.ts";
+export type { ApplicationOptions, SettingsOptions } from "./settings/options.ts";
 export type { TlsOptions } from "./tls.ts";
 export type { Draft } from "./transact.ts";
 export type { Change, View, ViewOptions } from "./view.ts";

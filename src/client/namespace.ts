@@ -11,7 +11,11 @@ import { Election } from "./recipes/election.ts";
 import { Registry } from "./recipes/registry.ts";
 import { Semaphore } from "./recipes/semaphore.ts";
 import { LiveSettings } from "./settings/live-settings.ts";
-import type { SettingsOptions } from "./settings/options.ts";
+import {
+  type ApplicationOptions,
+  checkedArguments,
+  type SettingsOptions,
+} from "./settings/options.ts";
 
 /** The keys under one prefix. The client itself is the namespace of all keys. */
 export class Namespace extends Kv {
@@ -52,6 +56,18 @@ export class Namespace extends Kv {
   }
 
   /**
+   * Returns the settings of an application's environment as one validated object, which is kept up to
+   * date. It follows the application's definition, and reports what it has.
+   * @throws {EtcdError} If the definition or the settings are invalid or the cluster does not respond in
+   * time, unless the cache has valid ones. Also if the read is refused, or the environment has no keys.
+   * @example await using settings = await etcd.settings({ app: "shop", env: "prod", schema });
+   */
+  settings<Value>(
+    options: ApplicationOptions<Value> & { readonly schema: StandardSchema<unknown, Value> },
+  ): Promise<LiveSettings<Value>>;
+  /** Without a schema, the object equals the parsed output of `quorate render --format json`. */
+  settings(options: ApplicationOptions<Record<string, unknown>>): Promise<LiveSettings>;
+  /**
    * Returns the keys below the prefixes as one validated object, which is kept up to date. A later
    * prefix overrides an earlier one, by the rules of `quorate render --format json`.
    * @throws {EtcdError} If the settings are invalid or the cluster does not respond in time, unless
@@ -67,11 +83,13 @@ export class Namespace extends Kv {
     prefixes: string | readonly string[],
     options?: SettingsOptions<Record<string, unknown>>,
   ): Promise<LiveSettings>;
-  settings(
-    prefixes: string | readonly string[],
-    options: SettingsOptions = {},
+  async settings(
+    first: string | readonly string[] | ApplicationOptions,
+    second?: SettingsOptions,
   ): Promise<LiveSettings<unknown>> {
-    return LiveSettings.open({ session: this.session, scope: this.scope, prefixes }, options);
+    const { session, scope } = this;
+    const { selection, options } = checkedArguments(scope, first, second);
+    return await LiveSettings.open({ session, scope, selection }, options);
   }
 
   /**

@@ -7,7 +7,7 @@ import { compareBytes, encodeUtf8, equalBytes, hasPrefix, latin1FromBytes } from
 import { keyList } from "../io/text/index.ts";
 import { type EnvironmentName, folderOf } from "./application-keys.ts";
 import { layerKeysMax, type Source, type StoredKey } from "./layers.ts";
-import { isName, nameRule } from "./report.ts";
+import { isName, nameRule } from "./status.ts";
 import { whyInvalid } from "./request-check.ts";
 import {
   bytesField,
@@ -23,7 +23,14 @@ export const canariesPrefix = "_quorate/canaries/";
 /** A machine of the environment needs read on this prefix, and whoever starts a canary readwrite. */
 export const canariesPrefixOf = (name: EnvironmentName): string => canariesPrefix + folderOf(name);
 
-export const canaryKeyOf = (group: string): Uint8Array => encodeUtf8(canariesPrefix + group);
+/** A slot has one canary at a time. Each environment has one, and so has each group of machines with plain prefixes. */
+export const slotOf = (machine: {
+  readonly environment?: EnvironmentName | undefined;
+  readonly group?: string | undefined;
+}): string | undefined =>
+  machine.environment === undefined ? machine.group : `${folderOf(machine.environment)}canary`;
+
+export const canaryKeyOf = (slot: string): Uint8Array => encodeUtf8(canariesPrefix + slot);
 
 /** Returns the reason if this is not the name of a group. `option` is what the user has given it to. */
 export const whyNotGroup = (group: string, option: string): string | undefined =>
@@ -36,21 +43,41 @@ export interface CanaryPointer {
   readonly id: Uint8Array;
   /** The modification revision of the request that was reviewed. */
   readonly revision: number;
+  /** In the slot of an environment: the names of the machines that get it, or else their group. */
+  readonly machines?: readonly string[] | undefined;
+  readonly group?: string | undefined;
+  /** The name of each process that was running at the start, by its ID. */
+  readonly processes?: Readonly<Record<string, string>> | undefined;
+  /** The ID of the cluster in which it was started. */
+  readonly cluster?: string | undefined;
   /** Who started the canary and when, according to the writer of the key. */
   readonly by?: string | undefined;
   readonly time?: string | undefined;
 }
 
-export const encodePointer = ({ id, revision, by, time }: CanaryPointer): Uint8Array =>
-  encodeUtf8(JSON.stringify({ version: 1, ...bytesField("request", id), revision, by, time }));
+/** Returns true if the pointer in a machine's slot is meant for that machine. */
+export function isPicked(
+  pointer: Pick<CanaryPointer, "machines" | "group">,
+  machine: Parameters<typeof slotOf>[0] & { readonly name: string },
+): boolean {
+  if (machine.environment === undefined) return true;
+  if (pointer.machines !== undefined) return pointer.machines.includes(machine.name);
+  return pointer.group !== undefined && pointer.group === machine.group;
+}
 
-/** A wrong `by` or `time` is left out, because neither decides what a machine gets. */
+export const encodePointer = ({ id, ...fields }: CanaryPointer): Uint8Array =>
+  encodeUtf8(JSON.stringify({ version: 1, ...bytesField("request", id), ...fields }));
+
 const pointerShape = v.pipe(
   v.object({
     version: v.literal(1),
     request: v.optional(recordFields.utf8),
     requestBase64: v.optional(recordFields.base64),
     revision: recordFields.revision,
+    machines: v.optional(v.array(v.string())),
+    group: v.optional(v.string()),
+    processes: v.optional(v.record(v.string(), v.string())),
+    cluster: v.optional(v.string()),
     by: v.fallback(v.optional(recordFields.text), undefined),
     time: v.fallback(v.optional(v.pipe(v.string(), v.check(isUtcTime))), undefined),
   }),
@@ -58,11 +85,9 @@ const pointerShape = v.pipe(
     ({ request, requestBase64 }) => (request === undefined) !== (requestBase64 === undefined),
     'it needs either a text in "request" or base64 in "requestBase64"',
   ),
-  v.transform((fields): CanaryPointer => ({
-    id: (fields.request ?? fields.requestBase64)!,
-    revision: fields.revision,
-    by: fields.by,
-    time: fields.time,
+  v.transform(({ request, requestBase64, ...fields }): CanaryPointer => ({
+    id: (request ?? requestBase64)!,
+    ...fields,
   })),
 );
 
@@ -71,6 +96,8 @@ export const parsePointer = (bytes: Uint8Array): CanaryPointer | Invalid =>
 
 /** The request that a pointer names, and its keys, at one revision. */
 interface CanaryFacts {
+  /** The cluster's ID. It is needed only if the pointer has one. */
+  readonly cluster: string | undefined;
   readonly revision: number;
   readonly request: ChangeRequest | Invalid;
   /** The state of each key of the request, in order. It is not used if `whyInvalid` has a reason. */
@@ -89,6 +116,8 @@ export type CanaryStatus =
 /** Decides whether machines get the request. The machines and the console both ask this function. */
 export function canaryStatusOf(pointer: CanaryPointer, facts: CanaryFacts): CanaryStatus {
   const { request, current } = facts;
+  if (pointer.cluster !== undefined && pointer.cluster !== facts.cluster)
+    return { kind: "suspended", reason: "the cluster was restored or copied after the start" };
   if (facts.revision !== pointer.revision)
     return { kind: "suspended", reason: "the request was edited after the start" };
   const invalid = whyInvalid(pointer.id, request);

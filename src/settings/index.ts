@@ -15,13 +15,15 @@ export {
   type CanaryPointer,
   type CanaryStatus,
   canaryStatusOf,
+  isPicked,
+  slotOf,
   encodePointer,
   parsePointer,
   type Patch,
   patchedKeys,
   whyNotGroup,
 } from "./canary.ts";
-export { isHiddenByPatch, reachOfPatch, readsPatch } from "./canary-reach.ts";
+export { isHiddenByPatch, type Reach, reachOfPatch, readsPatch } from "./canary-reach.ts";
 export { combineLayers, type Removal } from "./combine.ts";
 export {
   type Definition,
@@ -61,38 +63,36 @@ export {
 } from "./names.ts";
 export { allowTestOf, hashOfAllowed, type LayerEntry, overridingEntries } from "./reach.ts";
 export { hasInexactInteger, otherReadingOf } from "./readings.ts";
-export {
-  type DecodedRecord,
-  decodeRecord,
-  encodeRecord,
-  overflowKeyOf,
-  recordKeyOf,
-  recordsPerNameMax,
-  recordsPrefixOf,
-  recordTtlSeconds,
-} from "./record.ts";
 export { orderedByReferences, referencesIn } from "./references.ts";
 export {
+  aliveKeysIn,
+  endedProcessesMax,
+  holdsCanary,
+  type Process,
+  processesOf,
+  replacedAmong,
+  statusesIn,
+  surplusAmong,
+  type UnknownProcess,
+} from "./processes.ts";
+export {
   type CanaryReport,
-  decodeReport,
   type DeliveryState,
-  encodeReport,
+  encodeStatus,
   hashOfKey,
   hasTakenCanary,
-  isFailing,
-  isProgram,
+  type Identity,
   isReportKey,
-  programFileOf,
-  type Renderer,
-  rendererOf,
-  type Report,
+  nameOfHost,
+  type Reading,
+  reportedSourcesOf,
   reportsPrefix,
   type StaleCode,
   staleCodes,
+  type Status,
   statusesPrefixOf,
-  type StoredReport,
   whyCannotReport,
-} from "./report.ts";
+} from "./status.ts";
 export { isEnvironmentSchemaKey, whyInvalid, whyOutside } from "./request-check.ts";
 export {
   commonTarget,

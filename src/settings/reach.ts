@@ -2,7 +2,7 @@
 // prefix overrides it.
 import { combineLayers } from "./combine.ts";
 import { type Entry, type NameOf, propertyOf, variableNameOf } from "./names.ts";
-import { hashOfKey, type Renderer } from "./report.ts";
+import { hashOfKey, type Reading } from "./status.ts";
 
 export interface LayerEntry extends Entry {
   readonly isChanged: boolean;
@@ -35,17 +35,15 @@ export function overridingEntries(layers: readonly LayerEntry[][], nameOf: NameO
   return [...new Set(found)];
 }
 
-/** A report must not name a key, and an entry of `--allow` nearly does, so the report has this hash instead. */
+/** A status must not name a key, and an entry of `--allow` nearly does, so the status has this hash instead. */
 export const hashOfAllowed = (entry: string): string => hashOfKey(entry).slice(0, 12);
 
 /**
  * Returns a function that tells whether `--allow` admits the key with this path, or undefined if the
- * report leaves out the list.
+ * status leaves out the list.
  */
-export function allowTestOf(
-  renderer: Renderer,
-): ((path: readonly string[]) => boolean) | undefined {
-  const { allowHashes, envPrefix = "", keepsCase = false } = renderer;
+export function allowTestOf(reading: Reading): ((path: readonly string[]) => boolean) | undefined {
+  const { allowHashes, envPrefix = "", keepsCase } = reading;
   if (allowHashes === undefined) return () => true;
   if (allowHashes === null) return undefined;
   const hashes = new Set(allowHashes);

@@ -45,11 +45,11 @@ const everyStatusHas = (addresses: readonly string[], text: string): Promise<voi
     return statuses.every((status) => status.includes(text));
   });
 
-/** A running instance has a report and a record. */
+/** A running instance has a key that shows it is alive. */
 const reportKeysBecome = (root: Etcd, count: number): Promise<void> =>
   untilTrue(
     "the report",
-    async () => (await root.count({ prefix: "_quorate/delivery/jobs/one/" })) === count,
+    async () => (await root.count({ prefix: "_quorate/delivery/jobs/one/~alive/" })) === count,
   );
 
 test("the example's own tests pass", () => {
@@ -126,7 +126,7 @@ test("the example stores one result for each job, whatever happens", async (t) =
   await instances.until((now) => [...now.keys()].toSorted().join() === "one,two", { timeoutMs });
   await checkResults(demo, results);
 
-  await reportKeysBecome(root, 2);
+  await reportKeysBecome(root, 1);
   survivor.kill("SIGTERM");
   assert.deepEqual(await once(survivor, "exit"), [0, null], printed);
   assert.equal(await demo.count({ prefix: "instances/" }), 0);

@@ -422,18 +422,20 @@ test("a machine is up to date only while it runs and has every change, including
       });
       return (
         summaries
-          .flatMap(({ environment, rows }) => rows.map(({ state }) => `${environment} ${state}`))
+          .flatMap(({ environment, exceptions, delivered }) =>
+            [...exceptions.rows, ...delivered.rows].map(({ state }) => `${environment} ${state}`),
+          )
           .join() === expected
       );
     });
   const renderer = fleet.render("web1", "common/shop/ prod/shop/");
-  await shows("prod current");
+  await shows("prod delivered");
   renderer.child.kill("SIGSTOP");
   await etcd.delete("common/shop/level");
   await shows("prod waiting");
   renderer.child.kill("SIGCONT");
-  await shows("prod current");
+  await shows("prod delivered");
   await fleet.kill(renderer, "web1");
   await fleet.compact();
-  await shows("prod gone");
+  await shows("prod silent");
 });

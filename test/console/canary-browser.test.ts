@@ -53,7 +53,7 @@ test("an edit becomes a request, a canary and then a release", async () => {
     await confirm(page, "Start");
   };
   await start();
-  await sees(page, "1 of 2 machines have the canary.");
+  await sees(page, "1 of 2 running machines have the canary.");
   await sees(page.getByRole("listitem").filter({ hasText: "web2" }), "Its check command rejects");
   await sees(page, "1 other machine is unchanged.");
   assert.deepEqual([web1.value["pool"], web3.value["pool"]], [500, 10]);
@@ -64,7 +64,7 @@ test("an edit becomes a request, a canary and then a release", async () => {
   await confirm(page, "Stop");
   await space.run("rm limit");
   await start();
-  await sees(page.locator(".dot.good"), "2 of 2 machines have the canary.");
+  await sees(page.locator(".dot.good"), "2 of 2 running machines have the canary.");
   await page.setViewportSize({ width: 360, height: 740 });
   await inspect(page);
 
@@ -73,7 +73,7 @@ test("an edit becomes a request, a canary and then a release", async () => {
   await fleet.put(definitionKey, JSON.stringify({ version: 1, environments }));
   await page.goto(`${url}#applications?name=shop&tab=Machines`);
   await sees(page.getByRole("region", { name: "Running canaries" }), "prod/first");
-  await sees(page, "1 of 3 machines up to date");
+  await sees(page, "1 of 3 running machines have the current settings");
   await inspect(page);
   await fleet.put(mailKey, mailDefinition);
   await followOwnCanary(page, url);
@@ -90,10 +90,10 @@ test("an edit becomes a request, a canary and then a release", async () => {
   await press(button(page, "Request again"));
   await confirm(page, "Request");
   await start();
-  await sees(page.locator(".dot.good"), "2 of 2 machines have the canary.");
+  await sees(page.locator(".dot.good"), "2 of 2 running machines have the canary.");
   await press(button(page, "Approve"));
   await confirm(page, "Approve");
-  await sees(page.locator(".dot.good"), "3 of 3 machines have this change.");
+  await sees(page.locator(".dot.good"), "3 of 3 running machines have this change.");
   assert.equal(web3.value["pool"], 500);
   assert.deepEqual(problems, []);
 });
@@ -116,28 +116,51 @@ test("a machine that cannot go back stays visible after an edit, a rejection or 
   await fleet.kill(dead, "dead");
   await fleet.stop();
   await fleet.request("prod/1", { "prod/a": "3" });
-  await fleet.judges("prod/1", "dead lingering", "stuck lingering", "0 unchanged");
+  await fleet.judges("prod/1", "stuck lingering", "dead lingering", "0 unchanged");
   await sees(row("stuck"), "still has it");
   await fleet.reject("prod/1");
   await page.goto(`${url}#requests?id=prod/1`);
   await sees(page, "Rejected by");
   await sees(row("stuck"), "Its check command rejects");
-  await sees(row("dead"), "gone");
+  await sees(row("dead"), "silent");
   await inspect(page);
-  await press(button(page, "Dismiss dead"));
-  await confirm(page, "Dismiss");
+  fleet.render("dead", "prod/");
   await space.run("rm down");
   await card.waitFor({ state: "detached" });
 
   await fleet.request("prod/2", { "prod/a": "4" });
   await fleet.start("prod/2");
-  await fleet.judges("prod/2", "green", "stuck delivered", "0 unchanged");
+  await fleet.judges("prod/2", "green", "stuck delivered", "1 unchanged");
   space.write("down", "");
   await page.goto(`${url}#requests?id=prod/2`);
   await press(button(page, "Withdraw"));
+  await sees(dialog(page), "This ends the canary on first.");
   await confirm(page, "Withdraw");
   await sees(page, "This request was withdrawn");
   await sees(row("stuck"), "Its check command rejects");
   assert.equal(space.read("stuck.env"), "A=4\nB=1\n");
+  assert.deepEqual(problems, []);
+});
+
+test("a releaser picks the machines of an application's canary", async () => {
+  await using fleet = await startCanaryFleet(backingKind);
+  const environments = [{ name: "prod", prefixes: ["prod/"] }];
+  await fleet.put(definitionKey, JSON.stringify({ version: 1, environments }));
+  const open = (report: string) => fleet.etcd.settings({ app: "shop", env: "prod", report });
+  await using web1 = await open("web1");
+  await using web2 = await open("web2");
+  await fleet.request("prod/1", { "prod/a": "2" });
+  await using browser = await launchBrowser();
+  const { page, problems } = await openPage(browser, `${fleet.url}#requests?id=prod/1`);
+  await page.getByRole("checkbox", { name: "web2" }).check();
+  await inspect(page);
+  await press(button(page, "Start canary on 1 machine"));
+  await confirm(page, "Start");
+  await sees(page.locator(".dot.good"), "1 of 1 running machine has the canary.");
+  assert.deepEqual([web1.value["a"], web2.value["a"]], [1, 2]);
+  await web2.close();
+  await sees(page, "A process has exited on web2.");
+  await press(button(page, "Approve"));
+  await sees(dialog(page), "The canary on shop/prod has failed.");
   assert.deepEqual(problems, []);
 });

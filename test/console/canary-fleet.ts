@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
 import type { Etcd } from "../../src/client/index.ts";
 import type { CanaryView } from "../../src/console/server/index.ts";
-import { encodeRequest, type Report } from "../../src/settings/index.ts";
+import { encodeRequest, type Status } from "../../src/settings/index.ts";
 import type { Kind } from "../e2e/server-process.ts";
 import { untilTrue } from "../until.ts";
-import { reports, startFleet } from "./fleet.ts";
+import { runningStatuses, startFleet } from "./fleet.ts";
 import { answers, ask } from "./test-console.ts";
 
 /** Null deletes a key. */
@@ -30,18 +30,16 @@ export async function putRequest(etcd: Etcd, id: string, values: Values): Promis
   return (await etcd.put(`_quorate/requests/${id}`, request)).revision;
 }
 
-export async function liveReports(etcd: Etcd): Promise<Report[]> {
-  const pairs = await etcd.list(reports).all();
-  return pairs
-    .filter(({ key }) => !key.includes("~"))
-    .map(({ text }) => JSON.parse(text) as Report);
-}
+export const liveReports = async (etcd: Etcd): Promise<Status[]> =>
+  (await runningStatuses(etcd)).map(({ status }) => status);
 
 /** Such as `["green", "web1 delivered", "1 unchanged"]`. */
 export const briefOf = ({ runs, lingering, unchanged }: CanaryView): string[] => [
-  ...runs.flatMap(({ isGreen, whySuspended, rows }) => [
-    whySuspended ?? (isGreen ? "green" : "not green"),
-    ...rows.map(({ name, state, keys }) => [name, state, ...keys].join(" ")),
+  ...runs.flatMap(({ whySuspended, verdict: { tone, exceptions, delivered } }) => [
+    whySuspended ?? (tone === "good" ? "green" : "not green"),
+    ...[...exceptions.rows, ...delivered.rows].map(({ name, state, keys }) =>
+      [name, state, ...keys].join(" "),
+    ),
   ]),
   ...lingering.rows.map(({ name }) => `${name} lingering`),
   `${unchanged} unchanged`,
@@ -69,7 +67,8 @@ export async function startCanaryFleet(kind: Kind) {
     return { id, digest: open.digest, showsSecrets: true };
   };
   const pointerOf = async (group: string) => ({
-    group,
+    slot: group,
+    choice: { group },
     replaces: (await etcd.get(`_quorate/canaries/${group}`))?.modRevision ?? 0,
   });
   return {

@@ -1,13 +1,11 @@
 // Real renderers and programs take part in canaries, and the console judges them.
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
-import { dirname } from "node:path";
 import { describe, test } from "node:test";
 import { connect } from "../../src/client/index.ts";
 import type { CanaryView, ChangeSet } from "../../src/console/server/index.ts";
-import { backingKind, bothKinds, executable, type Kind } from "../e2e/server-process.ts";
+import { backingKind, bothKinds, type Kind } from "../e2e/server-process.ts";
 import { outputOf, quorate, refusalOf } from "../operations/quorate.ts";
-import { recipe } from "../operations/render-workspace.ts";
 import { sampled } from "../scale.ts";
 import { waitMsMax } from "../wait-limit.ts";
 import { becomes, briefOf, liveReports, putRequest, startCanaryFleet } from "./canary-fleet.ts";
@@ -35,7 +33,7 @@ async function followsItsRequest(kind: Kind): Promise<void> {
   await shows(2, "1 of 2", "web canary");
   const unrelated = await put("prod/d", "4");
   await shows(unrelated, "2 of 2");
-  assert.ok((await fleet.look(unrelated)).isGreen);
+  assert.equal((await fleet.look(unrelated)).tone, "good");
 
   await put("prod/c", "hotfix");
   await judges(id, "prod/c changed after the request was made", "web reverted", "1 unchanged");
@@ -89,19 +87,22 @@ async function countsExits(): Promise<void> {
   await fleet.shows(2, "2 of 2", "before stopped");
   await fleet.request(id, { "prod/a": "2" });
   await fleet.start(id);
-  await judges(id, "green", "app delivered", "web delivered", "0 unchanged");
+  await judges(id, "green", "before stopped", "app delivered", "web delivered", "0 unchanged");
   await stopped.close();
   await fleet.kill(web, "web");
-  await judges(id, "not green", "web gone", "app stopped", "0 unchanged");
+  const ended = ["web silent", "app stopped", "before stopped"];
+  await judges(id, "not green", ...ended, "0 unchanged");
   await using returned = await open("app");
   assert.deepEqual(returned.value, { a: 2, b: 1 });
-  await fleet.dismiss((await fleet.look(2)).exceptions.rows[0]!.dismissal);
-  await judges(id, "not green", "web gone", "app restarted", "0 unchanged");
+  await fleet.compact();
+  const restarted = ended.with(1, "app restarted");
+  await judges(id, "not green", ...restarted, "app delivered", "0 unchanged");
+  const approval = { action: "approveRequest", args: await fleet.reviewOf(id) };
+  const { warnings } = await ask<{ warnings: string[] }>(fleet.url, "preview", approval);
+  assert.match(warnings.join(), /The canary on first has failed.*exited on/);
   await fleet.stop();
   await fleet.start(id);
-  await judges(id, "green", "app delivered", "0 unchanged");
-  await fleet.compact();
-  await judges(id, "not green", "app delivered", "0 unchanged");
+  await judges(id, "green", "web silent", "before stopped", "app delivered", "0 unchanged");
   await fleet.reject(id);
   await becomes(() => returned.value, { a: 1, b: 1 });
 }
@@ -138,7 +139,7 @@ async function namesWhatDoesNotArrive(): Promise<void> {
     JSON.stringify({ version: 1, environments: [{ name: "prod", prefixes: ["prod/"] }] }),
   );
   await put(schemaKey, JSON.stringify({ properties: { c: { type: "integer", maximum: 2 } } }));
-  await assert.rejects(fleet.start(id), /the schema of shop says/);
+  await assert.rejects(fleet.start(id), /he schema of shop says/);
   await etcd.delete(schemaKey);
 
   // Neither a key outside the target nor a pointer of a later version reaches a machine.
@@ -152,6 +153,7 @@ async function namesWhatDoesNotArrive(): Promise<void> {
       group: "first",
       revision: version === 1 ? revision : 0,
       state: "invalid",
+      holds: 0,
     });
     assert.deepEqual(overriding.value, { a: "own", b: 1 });
   }
@@ -163,8 +165,9 @@ async function protectsPrograms(): Promise<void> {
   const validate = (value: unknown) =>
     JSON.stringify(value).includes("bad") ? { issues: [{ message: "bad" }] } : { value };
   const schema = { "~standard": { version: 1, vendor: "test", validate } } as const;
-  await fleet.request(id, { "prod/a": "bad" });
-  await fleet.start(id);
+  const revision = await fleet.request(id, { "prod/a": "bad" });
+  await assert.rejects(fleet.start(id), /no running group "first"/);
+  await fleet.put("_quorate/canaries/first", JSON.stringify({ version: 1, request: id, revision }));
   const cache = space.path("cache");
   const settings = await etcd.settings("prod/", { ...program, schema, cache });
   await using _ = settings;
@@ -212,9 +215,9 @@ async function needsGrants(kind: Kind): Promise<void> {
   await putRequest(root, id, { "prod/shop/a": "2", "prod/billing/b": "2" });
   const releaser = await office.signIn("releaser");
   const view = () => releaser.visitor.ask<CanaryView>("canary", { id });
-  await becomes(async () => (await view()).offers.rows[0]?.denied, 1);
-  const { forbidden, machineGrants } = (await view()).offers.rows[0]!;
-  assert.match(forbidden!, /you need readwrite on the key _quorate\/canaries\/first\./);
+  await becomes(async () => (await view()).offers[0]?.isDenied, true);
+  const { missingGrants, machineGrants } = (await view()).offers[0]!;
+  assert.equal(missingGrants, `readwrite on the key ${pointer}`);
   assert.match(
     machineGrants,
     /^read on the key _quorate\/canaries\/first and read on the prefix prod\/ and read on the prefix _quorate\/requests\/prod\/ \(.*secrets\)$/,
@@ -222,7 +225,7 @@ async function needsGrants(kind: Kind): Promise<void> {
   const { open } = await releaser.visitor.ask<{ open: { digest: string } }>("changeRequest", {
     id,
   });
-  const args = { id, digest: open.digest, group: "first", replaces: 0 };
+  const args = { id, digest: open.digest, slot: "first", choice: { group: "first" }, replaces: 0 };
   const startAs = async (user: typeof releaser) =>
     (await user.review("startCanary", args)).confirm();
   await assert.rejects(startAs(releaser), /you need readwrite on the key/);
@@ -240,44 +243,11 @@ async function needsGrants(kind: Kind): Promise<void> {
   await judges("green", "app delivered", "0 unchanged");
   assert.deepEqual(settings.value, { a: 2 });
   const seen = await (await office.signIn("deputy")).visitor.ask<CanaryView>("canary", { id });
-  assert.deepEqual(briefOf(seen), ["app lingering", "0 unchanged"]);
-  assert.equal(seen.toSee, `read on the key ${pointer}`);
+  assert.deepEqual(briefOf(seen), ["0 unchanged"]);
+  assert.deepEqual(seen.unseen, { names: ["app"], missingGrants: `read on the key ${pointer}` });
   await root.auth.disallow("app", pointer);
   await judges("not green", "app denied", "0 unchanged");
   assert.deepEqual(settings.value, { a: 1 });
-}
-
-async function runsFromPipeline(kind: Kind): Promise<void> {
-  await using fleet = await startCanaryFleet(kind);
-  const { etcd, space } = fleet;
-  space.write("canary.sh", recipe("etcdctl txn", "docs/reference/requests.md"));
-  // Go's etcdctl starts much faster than ours, and the script calls it every second.
-  const script = (words: string) =>
-    `PATH=${dirname(executable(backingKind))}:$PATH exec sh canary.sh first ${words}`;
-  const revision = await fleet.request(id, { "prod/a": "2" });
-  assert.match(await space.run(script(`${id} ${revision} 0`), 1), /no machine/);
-  await fleet.stop();
-  const web = fleet.render("web", member);
-  await using app = await etcd.settings(["prod/", "host/"], { ...program, optional: ["host/"] });
-  await fleet.shows(2, "2 of 2");
-  assert.match(await space.run(script(`${id} ${revision - 1} 0`), 1), /has changed/);
-  await space.run(script(`${id} ${revision} 1`));
-  assert.deepEqual([space.read("web.env"), app.value], ["A=2\nB=1\n", { a: 2, b: 1 }]);
-  const next = `prod/2 ${await fleet.request("prod/2", { "prod/b": "3" })}`;
-  assert.match(await space.run(script(next), 1), /first has the canary of prod\/1/);
-  await fleet.approve(id);
-  await fleet.put("host/b", "own");
-  assert.match(await space.run(script(next), 1), /app reports overridden/);
-  await etcd.delete("host/b");
-  await fleet.judges("prod/2", "green", "app delivered", "web delivered", "0 unchanged");
-
-  await fleet.stop();
-  await space.becomes("web.env", "A=2\nB=1\n");
-  const waiting = space.start(script(`${next} 3600`));
-  await space.becomes("web.env", "A=2\nB=3\n");
-  await fleet.kill(web, "web");
-  assert.deepEqual([await waiting.status, waiting.output()], [1, "canary: web has disappeared\n"]);
-  assert.match(await space.run(script(next), 1), /web has disappeared/);
 }
 
 // These tests mostly wait for a poll or a retry.
@@ -291,7 +261,5 @@ describe("a canary", { concurrency: 4 }, () => {
       followsItsRequest(kind));
     test(`${kind}: machines and releasers need grants, which the console names`, () =>
       needsGrants(kind));
-    test(`${kind}: the pipeline's script passes only while every machine has it`, () =>
-      runsFromPipeline(kind));
   }
 });

@@ -205,7 +205,7 @@ async function recover({ root, write, signIn }: Office): Promise<void> {
 /**
  * The arguments of these actions name all that they change. A colleague has deleted that object, or created it
  * first. Null marks an action that must succeed all the same. A new action does not compile until it is tested.
- * delivery-records.test.ts tests `dismiss`, and types.test.ts `setType`.
+ * types.test.ts tests `setType`.
  */
 const namedActions: Record<
   Exclude<
@@ -214,7 +214,6 @@ const namedActions: Record<
     | "setType"
     | "revokeLease"
     | "recover"
-    | "dismiss"
     | `${string}Application`
     | "moveSecrets"
     | "changeMembership"

@@ -24,12 +24,12 @@ async function namesSkippedKeys(): Promise<void> {
   await old.status;
   const allowed = await save("prod/a", "prod/db/pool/size");
   await shows(allowed, "1 of 1", "old stopped");
-  assert.ok((await look(allowed)).isGreen);
+  assert.equal((await look(allowed)).tone, "good");
 
   const partly = await save("prod/db/pool/size", "prod/fraud");
   await shows(partly, "1 of 1", "web skipped", "old stopped");
-  const { isGreen, exceptions } = await look(partly);
-  assert.deepEqual([isGreen, exceptions.rows[0]!.skippedKeys], [false, ["prod/fraud"]]);
+  const { tone, exceptions } = await look(partly);
+  assert.deepEqual([tone, exceptions.rows[0]!.keys], ["accent", ["prod/fraud"]]);
   assert.doesNotMatch((await reportOf(etcd, "web"))!.text, /APP_A|DB_/);
 
   web.child.kill("SIGTERM");
@@ -38,9 +38,7 @@ async function namesSkippedKeys(): Promise<void> {
   fleet.render("web", `prod/ --allow A,${names.join()}`);
   const revision = await put("prod/a", "many");
   await space.becomes("web.env", "A=many\n");
-  await shows(revision, "1 of 1", "old stopped");
-  const many = await look(revision);
-  assert.deepEqual([many.isGreen, many.hidesSkipped], [false, true]);
+  await shows(revision, "1 of 1", "web unchecked", "old stopped");
 }
 
 async function countsWithoutRecords(): Promise<void> {
@@ -49,7 +47,7 @@ async function countsWithoutRecords(): Promise<void> {
   const killed = fleet.render("one");
   await shows(2, "1 of 1");
   await fleet.kill(killed, "one");
-  fleet.render("one", "prod/ --no-record");
+  const one = fleet.render("one", "prod/ --no-record");
   fleet.render("two", "prod/ --no-record --reload '! test -e down'");
   await shows(2, "2 of 2");
   space.write("down", "");
@@ -61,10 +59,12 @@ async function countsWithoutRecords(): Promise<void> {
   rmSync(space.path("down"));
   await shows(revision, "2 of 2");
   assert.equal(await space.run(count), "2\n");
+  await fleet.kill(one, "one");
+  await shows(revision, "1 of 1");
   assert.match(await space.run("quorate render prod/ -o a.env --no-record", 128), /needs --report/);
 }
 
 describe("delivery", { concurrency: true }, () => {
   test("a skipped key is named and is never green, unlike a stopped renderer", namesSkippedKeys);
-  test("with --no-record, a script counts each machine once", countsWithoutRecords);
+  test("with --no-record, a status ends with its process", countsWithoutRecords);
 });

@@ -6,7 +6,7 @@ import { connect } from "../../src/client/index.ts";
 import { bothKinds, type Kind } from "../e2e/server-process.ts";
 import { untilTrue } from "../until.ts";
 import { waitMsMax } from "../wait-limit.ts";
-import { reportOf, reports, startFleet } from "./fleet.ts";
+import { endLeases, reports, startFleet } from "./fleet.ts";
 
 const schema = z.object({ a: z.number().max(100) });
 const onInvalid = (): void => {};
@@ -33,8 +33,8 @@ async function countsWithRenderers(kind: Kind): Promise<void> {
   const options = { report: "pod", record: false, optional: ["local/"] };
   const pod = await etcd.settings(["prod/", "local/"], options);
   await fleet.shows(await fleet.put("prod/a", "2"), "3 of 3");
-  assert.equal(await etcd.count({ prefix: `${reports.prefix}shop/` }), 3);
-  assert.equal(await etcd.count({ prefix: `${reports.prefix}pod/` }), 1);
+  assert.equal(await etcd.count({ prefix: `${reports.prefix}shop/` }), 4);
+  assert.equal(await etcd.count({ prefix: `${reports.prefix}pod/` }), 2);
 
   const refused = await fleet.put("prod/a", "a secret");
   await fleet.shows(refused, "2 of 3", "shop invalid-settings");
@@ -42,14 +42,14 @@ async function countsWithRenderers(kind: Kind): Promise<void> {
     assert.doesNotMatch(text, /secret|prod\/a/);
   await failsToStart(fleet, ["prod/"], "starter", /refuses/);
   assert.equal(await etcd.count({ prefix: `${reports.prefix}starter/` }), 1);
-  await fleet.shows(refused, "2 of 4", "starter gone", "shop invalid-settings");
+  await fleet.shows(refused, "2 of 3", "shop invalid-settings", "starter silent");
 
   await using _starter = await etcd.settings("prod/", { report: "starter" });
   await fleet.put("local/a", "4");
   const fixed = await fleet.put("prod/a", "3");
   await fleet.shows(fixed, "4 of 4", "pod overridden");
   await pod.close();
-  await fleet.shows(fixed, "3 of 3", "pod stopped");
+  await fleet.shows(fixed, "3 of 3");
   assert.equal(await etcd.count({ prefix: `${reports.prefix}pod/` }), 0);
 }
 
@@ -64,31 +64,26 @@ async function replacesPredecessor(kind: Kind): Promise<void> {
   for (const record of [true, true, false]) {
     const { client } = await startProcess(record);
     await fleet.shows(revision, "1 of 1");
-    await untilTrue("the record", async () => (await etcd.count(reports)) === (record ? 2 : 1));
-    // Closing only the client is like a death: the report stays until its lease expires.
+    await untilTrue("the old status is gone", async () => (await etcd.count(reports)) === 2);
+    // Closing only the client is like a death: the process counts until its lease expires.
     client.close();
-    await etcd.leases.revoke((await reportOf(etcd, "shop"))!.lease);
-    await fleet.shows(revision, "0 of 1", "shop gone");
+    await endLeases(etcd, "shop");
+    await fleet.shows(revision, "0 of 0", ...(record ? ["shop silent"] : []));
   }
-  const { client, settings } = await startProcess(true);
-  await fleet.shows(revision, "1 of 1");
-  await settings.close();
-  client.close();
   assert.deepEqual([await etcd.count(reports), await etcd.leases.ids()], [0, []]);
 
-  // A mistyped prefix shows until it is corrected, and leaves no record.
+  // A start with a mistyped prefix is named, and does not keep the count from being green.
   await failsToStart(fleet, ["prod/", "lcoal/"], "typo", /lcoal/);
-  await fleet.shows(revision, "0 of 1", "typo gone", "shop stopped");
-  assert.deepEqual([await etcd.count(reports), await etcd.leases.ids()], [0, []]);
   await using _corrected = await etcd.settings("prod/", { report: "typo" });
-  await fleet.shows(revision, "1 of 1", "shop stopped");
+  await fleet.shows(revision, "1 of 1", "typo silent");
+  assert.equal((await fleet.look(revision)).tone, "good");
 }
 
 describe("services", { concurrency: true }, () => {
   for (const kind of bothKinds) {
     test(`${kind}: they count with renderers, and a refusal shows`, () =>
       countsWithRenderers(kind));
-    test(`${kind}: one that ends without closing is gone until its restart`, () =>
+    test(`${kind}: one that ends without closing is silent until its restart`, () =>
       replacesPredecessor(kind));
   }
 });

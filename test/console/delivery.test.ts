@@ -9,7 +9,16 @@ import { sampledKinds } from "../bulk.ts";
 import { type Kind, ServerProcess } from "../e2e/server-process.ts";
 import { Workspace } from "../operations/render-workspace.ts";
 import { until, untilTrue } from "../until.ts";
-import { type Answer, brief, flags, forged, reportOf, reports, startFleet } from "./fleet.ts";
+import {
+  type Answer,
+  brief,
+  endLeases,
+  flags,
+  forged,
+  reportOf,
+  reports,
+  startFleet,
+} from "./fleet.ts";
 import { addTeam, makeCertificates, passwordOf, startSharedConsole, Visitor } from "./team.ts";
 import { answers, ask, button, card, confirm, link, press, sees } from "./test-console.ts";
 
@@ -27,9 +36,7 @@ async function reportsItsState(kind: Kind): Promise<void> {
   await shows(await put("prod/a", "3"), "1 of 1", "web overridden");
   const partly = await etcd.txn().then(op.put("prod/a", "3"), op.put("prod/c", "1")).commit();
   await shows(partly.revision, "1 of 1", "web overridden");
-  assert.deepEqual((await fleet.look(partly.revision)).exceptions.rows[0]!.overriddenBy, [
-    "host/a",
-  ]);
+  assert.deepEqual((await fleet.look(partly.revision)).exceptions.rows[0]!.keys, ["host/a"]);
   const both = [op.delete("prod/c"), op.put("prod/a", "3"), op.put("host/a", "new")];
   await shows(
     (
@@ -65,7 +72,7 @@ async function reportsItsState(kind: Kind): Promise<void> {
   await shows(withoutEffect, "0 of 1", "web reload-failed");
   rmSync(space.path("down"));
   await shows(failed, "1 of 1");
-  await shows(withoutEffect, "1 of 1", "web no-effect");
+  await shows(withoutEffect, "1 of 1");
   for await (const event of etcd.history(reports))
     assert.doesNotMatch(event.type === "put" ? event.text : "", /hush|prod\/[ab]|exited/);
 
@@ -123,25 +130,22 @@ async function tellsEndsApart(kind: Kind): Promise<void> {
   assert.equal(await two!.status, 0);
   await one!.status;
   const revision = await put("prod/a", "2");
-  await shows(revision, "0 of 2", "one gone", "three gone", "two stopped").finally(() =>
+  await shows(revision, "0 of 0", "one silent", "three silent", "two stopped").finally(() =>
     three!.child.kill("SIGCONT"),
   );
-  await shows(revision, "1 of 2", "one gone", "two stopped");
+  await shows(revision, "1 of 1", "one silent", "two stopped");
   await fleet.kill(three!, "three");
-  await shows(revision, "0 of 2", "one gone", "three gone", "two stopped");
   fleet.render("one");
   fleet.render("two");
-  await shows(revision, "2 of 3", "three gone");
+  await shows(revision, "2 of 2", "three silent");
 
-  // A renderer repairs its report.
+  // A renderer repairs its status.
   await etcd.leases.revoke((await reportOf(etcd, "one"))!.lease);
   await etcd.put((await reportOf(etcd, "two"))!.key, "garbage");
-  await shows(revision, "2 of 3", "three gone");
-  const compacted = await put("other", "1");
-  await etcd.compact(compacted);
-  await shows(revision, "2 of 3", "three gone");
-  const { historyStart, digest } = await fleet.look(revision);
-  assert.deepEqual([historyStart, digest], [compacted, undefined]);
+  await shows(revision, "2 of 2", "three silent");
+  await fleet.compact();
+  await shows(revision, "2 of 2", "three silent");
+  assert.equal((await fleet.look(revision)).digest, undefined);
   assert.match((await fleet.look(3)).whyUnknown!, /has been compacted/);
 }
 
@@ -154,7 +158,7 @@ async function countsOnlyWhatArrived(kind: Kind): Promise<void> {
   const rejected = await put("prod/a", "BAD");
   await shows(rejected, "0 of 1", "web check-failed");
   const undo = await put("prod/a", "1");
-  await shows(undo, "1 of 1", "web no-effect");
+  await shows(undo, "1 of 1");
   await shows(rejected, "0 of 0");
   assert.deepEqual((await look(rejected)).replaced, { count: 1, revision: undo });
   await shows(2, "1 of 1");
@@ -171,9 +175,9 @@ async function countsOnlyWhatArrived(kind: Kind): Promise<void> {
   await web.status;
   for (const _ of [1, 2]) {
     assert.equal(await startWeb().status, 1);
-    await shows(last.revision, "0 of 1", "web gone");
+    await shows(last.revision, "0 of 0", "web silent", "web stopped");
   }
-  assert.equal((await look(last.revision)).exceptions.rows[0]!.staleCode, "check-failed");
+  assert.match((await look(last.revision)).exceptions.rows[0]!.reason, /check command rejects/);
   const fixed = await put("prod/a", "3");
   startWeb();
   await shows(fixed, "1 of 1");
@@ -212,17 +216,6 @@ async function survivesRestore(kind: Kind): Promise<void> {
   assert.match(web.output(), /cannot report the stop/);
 }
 
-async function dismissesAsWriter(
-  signIn: (user: string) => Promise<Visitor>,
-  { exceptions }: Answer,
-): Promise<void> {
-  const request = { action: "dismiss", args: exceptions.rows[0]!.dismissal };
-  const failureOf = async (user: string) =>
-    (await (await signIn(user)).first("run", request)).failure;
-  assert.match((await failureOf("all"))!.message, /do not let you write/);
-  assert.equal(await failureOf("us"), undefined);
-}
-
 async function respectsRoles(kind: Kind): Promise<void> {
   await using server = await ServerProcess.start({ kind, flags });
   await using space = new Workspace(server.endpoint);
@@ -253,32 +246,31 @@ async function respectsRoles(kind: Kind): Promise<void> {
 
   const lease = await root.lease({ ttlSeconds: 600 });
   const { revision: delivered } = await root.put("hush/a", "own");
-  const overriding = forged("eu/own", {
-    prefixes: ["prod/", "hush/"],
-    format: "env",
-    separator: "/",
-    revision: delivered,
-    contentRevision: revision,
-  });
-  await root.put(`${reports.prefix}eu/own/1`, overriding, { lease });
+  const fields = { prefixes: ["prod/", "hush/"], keyCounts: [2, 1], revision: delivered };
+  await root
+    .txn()
+    .then(...forged("eu/own", await root.cluster.id(), lease, fields))
+    .commit();
 
   using shared = await startSharedConsole(server.endpoint, certificates);
   const request = { selection: { prefix: "" }, revision };
   const signIn = (user: string) => new Visitor(shared.url, certificates).signIn(user);
   const seenBy = async (user: string) => (await signIn(user)).ask<Answer>("delivery", request);
   const all = await seenBy("all");
-  assert.deepEqual([brief(all), all.hidesReports, all.hidesOverrides], [["3 of 3"], false, true]);
+  assert.deepEqual(
+    [brief(all), all.mayBeMore, all.tone],
+    [["3 of 3", "eu/own unchecked"], false, "accent"],
+  );
   assert.deepEqual(brief(await seenBy("root")), ["3 of 3", "eu/own overridden"]);
   const some = await seenBy("some");
-  assert.deepEqual([brief(some), some.hidesReports], [["2 of 2"], true]);
+  assert.deepEqual([brief(some)[0], some.mayBeMore], ["2 of 2", true]);
   assert.doesNotMatch(JSON.stringify(some), /us\/web/);
   assert.match((await seenBy("none")).whyUnknown!, /roles do not let you read the reports/);
 
   us!.child.kill("SIGKILL");
   await us!.status;
-  await root.leases.revoke((await reportOf(root, "us/web"))!.lease);
-  await dismissesAsWriter(signIn, await seenBy("all"));
-  assert.deepEqual(brief(await seenBy("all")), ["2 of 2"]);
+  await endLeases(root, "us/web");
+  assert.equal((await seenBy("all")).endedText, "Silent: us/web.");
 
   await root.auth.disallow("eu", { prefix: "prod/" });
   const later = { ...request, revision: (await root.put("prod/a", "3")).revision };
@@ -301,36 +293,33 @@ async function noticesLaterOverride(kind: Kind): Promise<void> {
   let override: Promise<number> | undefined;
   for await (const answer of answers<Answer>(fleet.url, "delivery", request)) {
     await (override ??= fleet.put("host/a", "good"));
-    if (answer.counts.having === 0) continue;
+    if (answer.having === 0) continue;
     assert.deepEqual(brief(answer), ["1 of 1", "web overridden"]);
     break;
   }
   await fleet.shows((await fleet.etcd.delete("host/a")).revision, "0 of 1", "web check-failed");
-  await fleet.shows(request.revision, "1 of 1", "web overridden");
+  await fleet.shows(request.revision, "0 of 1", "web check-failed");
 }
 
 async function countsThousands(kind: Kind): Promise<void> {
   await using fleet = await startFleet(kind);
   const { etcd } = fleet;
   const lease = await etcd.lease({ ttlSeconds: 600 });
-  for (let batch = 0; batch < 50; batch++) {
-    const puts = Array.from({ length: 100 }, (_, at) => {
-      const name = `web${100 * batch + at}`;
-      const text = forged(name, at === 0 ? {} : { revision: 2, contentRevision: 2 });
-      return op.put(`${reports.prefix}${name}/1`, text, { lease });
-    });
+  const cluster = await etcd.cluster.id();
+  for (let batch = 0; batch < 100; batch++) {
+    const puts = Array.from({ length: 50 }, (_, at) =>
+      forged(`web${50 * batch + at}`, cluster, lease, { revision: at === 0 ? 1 : 2 }),
+    ).flat();
     await etcd
       .txn()
       .then(...puts)
       .commit();
   }
-  const { counts, exceptions, delivered } = await fleet.look(2);
+  const { having, running, exceptions, delivered } = await fleet.look(2);
   assert.deepEqual(
-    [counts.having, counts.machines, exceptions.rows.length, delivered.rows.length],
-    [4950, 5000, 50, 200],
+    [having, running, exceptions.rows.length, delivered.rows.length],
+    [4900, 5000, 100, 200],
   );
-  await lease.revoke();
-  assert.equal((await fleet.look(2)).exceptions.count, 5000);
 }
 
 async function showsPromotion(kind: Kind): Promise<void> {
@@ -339,11 +328,11 @@ async function showsPromotion(kind: Kind): Promise<void> {
   await etcd.txn().then(op.put("staging/a", "2"), op.put("staging/b", "1")).commit();
   await using browser = await launchBrowser();
   const { page, problems } = await openPage(browser, `${url}#delivery?revision=2`);
-  await sees(page, "Delivery is unknown. No machine reports on these keys.");
+  await sees(page, "No running machine reports.");
   const web1 = fleet.render("web1");
   const web2 = fleet.render("web2");
   fleet.render("web3", "prod/ --reload '! test -e down'");
-  await sees(page, "3 of 3 machines have this change.");
+  await sees(page, "3 of 3 running machines have this change.");
 
   space.write("down", "");
   await page.goto(`${url}#environments?source=staging/&target=prod/`);
@@ -351,24 +340,27 @@ async function showsPromotion(kind: Kind): Promise<void> {
   await press(button(page, "Promote 1 key"));
   await confirm(page, "Promote");
   const row = (name: string) => page.getByRole("listitem").filter({ hasText: name });
-  await sees(page, "2 of 3 machines have this change.");
+  await sees(page, "2 of 3 running machines have this change.");
   await sees(row("web3"), "Its reload command fails");
   await assertAccessible(page);
   rmSync(space.path("down"));
-  await sees(page, "3 of 3 machines have this change.");
+  await sees(page, "3 of 3 running machines have this change.");
   await fleet.kill(web2, "web2");
-  await sees(row("web2"), /has died.*It had reported this change/);
+  await sees(row("web2"), /has died.*It had this change/);
 
   const lease = await etcd.lease({ ttlSeconds: 600 });
   const markup = "<img src=x onerror=alert(1)>";
-  const text = forged("forged", { host: markup, file: "\u202e\n", stale: markup });
-  await etcd.put(`${reports.prefix}forged/1`, text, { lease });
-  await etcd.put(`${reports.prefix}${markup}/1`, forged(markup), { lease });
+  const cluster = await etcd.cluster.id();
+  const odd = forged("forged", cluster, lease, { host: markup, file: "\u202e\n", stale: markup });
+  await etcd
+    .txn()
+    .then(...odd, ...forged(markup, cluster, lease))
+    .commit();
   await page.goto(`${url}#changes`);
   await press(link(card(page, `Revision ${(await etcd.get("prod/a"))!.modRevision}`), "Delivery"));
-  await sees(page, "2 of 4 machines have this change.");
+  await sees(page, "2 of 4 running machines have this change (unknown on 1).");
   await sees(row("forged"), markup);
-  await sees(page, `Not counted: 1 invalid report, such as ${reports.prefix}${markup}/1`);
+  await sees(page, "Its status cannot be read");
   assert.equal(await page.locator("main img").count(), 0);
   assert.doesNotMatch(await page.locator("main").innerText(), /\u202e/);
   await page.setViewportSize({ width: 360, height: 740 });
@@ -377,12 +369,10 @@ async function showsPromotion(kind: Kind): Promise<void> {
   const later = await fleet.put("prod/a", "3");
   await sees(page, "This change has been undone or replaced.");
   await press(link(page, `See which machines have revision ${later}`));
-  await sees(page, "2 of 4 machines have this change.");
-  await press(button(page, "Dismiss web2"));
-  await confirm(page, "Dismiss");
-  await sees(page, "2 of 3 machines have this change.");
+  await sees(page, "2 of 4 running machines have this change (unknown on 1).");
+  await lease.revoke();
   web1.child.kill("SIGTERM");
-  await sees(page, "1 of 2 machines have this change. 1 stopped renderer");
+  await sees(page, "1 of 1 running machine has this change. Silent: web2. Stopped: web1.");
   assert.deepEqual(problems, []);
 }
 
@@ -407,17 +397,16 @@ async function followsTheRuleOfRender(): Promise<void> {
   await shows(await save("common/hosts[1]"), "2 of 2", "env overridden", "yaml overridden");
   const merged = await save("common/pages[500]");
   await shows(merged, "2 of 2");
-  assert.ok((await look(merged)).isGreen);
+  assert.equal((await look(merged)).tone, "good");
   const revision = await save("common/mail/host");
   await shows(revision, "2 of 2", "env overridden", "yaml overridden");
   await fleet.compact();
-  assert.deepEqual((await look(revision)).exceptions.rows[1]!.overriddenBy, ["prod/mail.host"]);
+  assert.deepEqual((await look(revision)).exceptions.rows[1]!.keys, ["prod/mail.host"]);
 
-  // One program keeps the override, and the compaction has erased the proof of that.
+  // One program keeps the override, although its key is gone.
   space.write("down", "");
   await shows((await etcd.delete("prod/mail.host")).revision, "1 of 2", "yaml reload-failed");
-  const { hidesOverrides, isGreen } = await look(revision);
-  assert.deepEqual([hidesOverrides, isGreen], [true, false]);
+  await shows(revision, "1 of 2", "yaml reload-failed");
 
   await put("raw/own", "1");
   const base = await put("raw/base", "2");

@@ -92,7 +92,7 @@ async function startRenderers(space: Workspace, root: Etcd): Promise<void> {
   for (const name of ["web1", "web2"]) space.start(`${render} -o ${name}.env --report ${name}`);
   space.start(`${render} -o web3.env --report web3 --reload 'grep -q POOL=10 web3.env'`);
   await untilTrue(
-    "three reports and their records",
+    "three running processes",
     async () => (await root.count({ prefix: reports })) === 6,
   );
 }
@@ -144,7 +144,7 @@ async function releases(
   await confirm(page, "Promote");
   await greets("hi");
   assert.equal((await root.get("prod/db/host"))!.text, "db.prod.internal");
-  await sees(page, "2 of 3 machines have this change.");
+  await sees(page, "2 of 3 running machines have this change.");
   await sees(page, "Its reload command fails");
   await page.evaluate("scrollTo(0, 0)");
   await inspect(page, "team-delivery");

@@ -133,8 +133,7 @@ export class Visitor {
       for await (const line of createInterface(response))
         if (line !== "") yield JSON.parse(line) as Line;
     } finally {
-      if (["watch", "services", "delivery", "canary", "lingering"].includes(name))
-        response.destroy();
+      if (["watch", "services", "delivery", "canary"].includes(name)) response.destroy();
       else response.resume();
     }
   }

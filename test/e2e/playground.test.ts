@@ -117,7 +117,7 @@ test("the console starts with an application, refuses a wrong value, and deliver
   await page.setViewportSize({ width: 1200, height: 760 });
   await page.goto(url);
   await page.getByRole("link", { name: "Try the console" }).press("Enter");
-  await shows("article", /3 of 3 machines up to date.*1 request waiting/);
+  await shows("article", /3 of 3 running machines have.*1 request waiting/);
   await page.getByRole("link", { name: "shop", exact: true }).press("Enter");
   await press("Change db/pool in staging");
   const input = page.getByLabel("Value of staging/shop/db/pool");
@@ -129,7 +129,7 @@ test("the console starts with an application, refuses a wrong value, and deliver
   await input.press("Enter");
   await shows("dialog", "1 value fits the schema");
   await page.locator("dialog .primary:enabled").press("Enter");
-  await shows(".delivery", "1 of 1 machine has this change");
+  await shows(".delivery", "1 of 1 running machine has this change");
   await page.goto("about:blank");
 });
 

@@ -132,7 +132,8 @@ async function toleratesRewrites(): Promise<void> {
   const job = space.start(
     "exec quorate render prod/ -o current/a.env --watch --report web --reload 'echo >> reloads; sh program'",
   );
-  const report = async () => (await etcd.list({ prefix: "_quorate/delivery/" }).all())[0];
+  const report = async () =>
+    (await etcd.list({ prefix: "_quorate/delivery/web/~status/" }).all())[0];
   const reported = async (): Promise<number> => JSON.parse((await report())?.text ?? "{}").revision;
   await job.prints(/reload command succeeded/);
   for (const script of ["cp v1/a.env copy; mv copy v1/a.env", "cp -r v1 v2; ln -sfn v2 current"]) {
@@ -229,7 +230,7 @@ async function choosesStateDirectory(): Promise<void> {
   assert.equal(readdirSync(space.path("home/.local/state/quorate")).length, 1);
   for (const home of ["missing", "unwritable", "out"]) {
     await watchWith(home);
-    await space.run(`rm ${fallback}/*.reloaded`);
+    await space.run(`rm ${fallback}/*.json`);
   }
   chmodSync(space.path(fallback), 0o777);
   assert.match(await watchWith("missing"), /cannot record reloads: .* not a private directory/);

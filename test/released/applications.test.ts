@@ -5,9 +5,8 @@ import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { connect } from "../../src/client/index.ts";
 import { checkChanges, readApplications } from "../../src/configuration/applications/index.ts";
-import { readersOf, readReports, ReportSet } from "../../src/configuration/delivery/index.ts";
-import { rangeOf } from "../../src/configuration/history/index.ts";
-import { decisionsPrefix, parseDecision, reportsPrefix } from "../../src/settings/index.ts";
+import { Fleet } from "../../src/configuration/delivery/index.ts";
+import { decisionsPrefix, parseDecision } from "../../src/settings/index.ts";
 import { freePorts, ServerProcess } from "../e2e/server-process.ts";
 import { projectRoot } from "../project-root.ts";
 import { untilTrue } from "../until.ts";
@@ -36,19 +35,16 @@ for (const release of releasesSince("0.9.0")) {
     assert.partialDeepStrictEqual(parseDecision(decision!.bytes), { overridesSchema: true });
   });
 
-  test(`a canary of ${release.commit} is still delivered, and its service's report and record are read`, async () => {
+  test(`a canary of ${release.commit} is still delivered, and its service counts as unknown`, async () => {
     await using server = await startOn(release.path("applications.tar.gz"));
     await using etcd = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
     const approved = (await etcd.get(pool))!.modRevision;
-    const { revision: until } = await etcd.list(pool).first();
-    const reports = new ReportSet(approved);
-    await readReports(etcd, [rangeOf({ prefix: reportsPrefix })], reports, { since: 1, until });
-    const canary = { group: "prod/first", state: "delivered" };
-    const report = { name: "web1", file: "settings(prod/)", keyCounts: [2], canary };
-    assert.partialDeepStrictEqual(readersOf([pool], reports).current, [
-      { report, record: { report } },
+    const question = { kind: "change", revision: approved, changes: [{ key: pool }] } as const;
+    const { rows } = await (await Fleet.read(etcd)).judge(question);
+    assert.partialDeepStrictEqual(rows, [
+      { name: "web1", state: release.commit === "89e309b6" ? "unreadable" : "delivered" },
     ]);
-    await using settings = await etcd.settings("prod/", { report: "web2", canary: canary.group });
+    await using settings = await etcd.settings("prod/", { report: "web2", canary: "prod/first" });
     assert.deepEqual(settings.value, { ...stored, pool: 20 });
   });
 
@@ -69,8 +65,9 @@ for (const release of releasesSince("0.9.0")) {
     copyFileSync(release.path("rendered.txt"), renderer.output);
     const { ino } = statSync(renderer.output);
     mkdirSync(dirname(renderer.recordPath("reloaded")), { mode: 0o700 });
-    for (const kind of ["reloaded", "checked"] as const)
-      copyFileSync(release.path(`rendered.${kind}`), renderer.recordPath(kind));
+    for (const kind of ["reloaded", "checked", "json"] as const)
+      if (existsSync(release.path(`rendered.${kind}`)))
+        copyFileSync(release.path(`rendered.${kind}`), renderer.recordPath(kind));
     await using _watcher = renderer.watch(checkFlag, reloadFlag);
     await untilTrue("the reload", () => existsSync(join(directory, "reloaded")));
     assert.ok(!existsSync(join(directory, "checked")));

@@ -24,7 +24,7 @@ export class Renderer {
     this.#args = ["render", "prod/", `--output=${this.output}`, `--endpoints=${endpoint}`];
   }
 
-  recordPath(kind: "reloaded" | "checked"): string {
+  recordPath(kind: "reloaded" | "checked" | "json"): string {
     const name = createHash("sha256").update(this.output).digest("hex");
     return join(this.#directory, "quorate", `${name}.${kind}`);
   }

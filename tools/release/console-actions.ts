@@ -21,7 +21,8 @@ export async function actOnRequest(
   action: string,
   args: {
     readonly id: string;
-    readonly group?: string;
+    readonly slot?: string;
+    readonly choice?: { readonly group: string };
     readonly replaces?: number;
     readonly reason?: string;
   },

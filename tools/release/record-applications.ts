@@ -41,12 +41,17 @@ export async function recordApplications({
   await actOnRequest(url, "approveRequest", { id: await request("99") });
   const cache = join(folder, "settings.cache");
   await using _settings = await etcd.settings("prod/", { report: "web1", canary: group, cache });
-  await actOnRequest(url, "startCanary", { id: await request("20"), group, replaces: 0 });
+  await actOnRequest(url, "startCanary", {
+    id: await request("20"),
+    slot: group,
+    choice: { group },
+    replaces: 0,
+  });
   await untilTrue("the service reports the canary", async () => {
     const reports = await etcd.list({ prefix: "_quorate/delivery/" }).all();
-    return reports.length === 2 && reports.every(({ text }) => text.includes('"delivered"'));
+    return reports.length === 2 && reports.some(({ text }) => text.includes('"delivered"'));
   });
-  // The member stops first, because the service would delete its record.
+  // The member stops first, because the service would report its stop.
   await server.end("SIGTERM");
   packFolder(server.dataDirectory, join(folder, "applications.tar.gz"));
 }

@@ -28,6 +28,5 @@ export async function recordRenderer({
   await etcd.put("prod/pool", "20");
   await renderer.once(checkFlag);
   copyFileSync(renderer.output, join(folder, "rendered.txt"));
-  for (const kind of ["reloaded", "checked"] as const)
-    copyFileSync(renderer.recordPath(kind), join(folder, `rendered.${kind}`));
+  copyFileSync(renderer.recordPath("json"), join(folder, "rendered.json"));
 }

@@ -5,26 +5,22 @@ import { mkdir, open, readFile, rename, rm, stat } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { errorText, escapeForTerminal } from "../../base/index.ts";
 import { textOf } from "../../io/text/index.ts";
-import {
-  type Layer,
-  layerOf,
-  type Source,
-  type StoredKey,
-  valueTypes,
-} from "../../settings/index.ts";
+import { type Layer, type StoredKey, valueTypes } from "../../settings/index.ts";
 import { isObject } from "../options.ts";
+import { layersOf, type Layout, layoutOf, type Selection } from "./layout.ts";
 
 const version = 1;
 
 export interface CachedKeys {
   readonly revision: number;
+  readonly layout: Layout;
   readonly layers: readonly Layer[];
 }
 
 interface CacheOptions {
   readonly path: string;
   readonly namespace: Uint8Array;
-  readonly sources: readonly Source[];
+  readonly selection: Selection;
   readonly endpoints: readonly string[];
   /** Resolves when a failed write should be repeated, and at once after the settings were closed. */
   readonly pause: () => Promise<void>;
@@ -71,9 +67,8 @@ export class SettingsCache {
   readonly name: string;
   readonly #path: string;
   readonly #options: CacheOptions;
-  readonly #sources: readonly Source[];
   /** The fields that say whose keys the file has. */
-  readonly #owner: { readonly namespaceBase64: string; readonly prefixes: readonly string[] };
+  readonly #owner: object;
   /** Keys that wait for a write. Only the newest matter. */
   #unwritten: CachedKeys | undefined;
   #writes = Promise.resolve();
@@ -81,14 +76,14 @@ export class SettingsCache {
   #isRetryDue = false;
 
   constructor(options: CacheOptions) {
-    const { path, namespace, sources } = options;
+    const { path, namespace, selection } = options;
     this.#options = options;
     // The program may change its working directory later.
     this.#path = resolve(path);
     this.name = escapeForTerminal(this.#path);
-    this.#sources = sources;
     const namespaceBase64 = Buffer.from(namespace).toString("base64");
-    this.#owner = { namespaceBase64, prefixes: sources.map(({ key }) => key) };
+    const { sources, environment } = selection;
+    this.#owner = { namespaceBase64, prefixes: sources.map(({ key }) => key), environment };
   }
 
   /** Resolves when the newest keys are written, or have caused a warning. It repeats a failed write. */
@@ -102,18 +97,17 @@ export class SettingsCache {
     const stats = await stat(this.#path);
     if (!stats.isFile()) throw new Error("it is not a regular file");
     const fields = parse(await readFile(this.#path));
-    const { namespaceBase64, prefixes, revision, layers } = fields;
+    const { namespaceBase64, prefixes, environment, definition, revision, layers } = fields;
     if (fields["version"] !== version) throw new Error(`its format is not version ${version}`);
-    if (JSON.stringify({ namespaceBase64, prefixes }) !== JSON.stringify(this.#owner))
-      throw new Error("it belongs to other prefixes or to another namespace");
+    if (JSON.stringify({ namespaceBase64, prefixes, environment }) !== JSON.stringify(this.#owner))
+      throw new Error("it belongs to other prefixes, another environment or another namespace");
     if (!Number.isSafeInteger(revision) || !Array.isArray(layers)) throw damaged();
-    const decoded = this.#sources.map((source, index) => {
+    const bytes = typeof definition === "string" ? Buffer.from(definition) : undefined;
+    const layout = layoutOf(this.#options.selection, bytes);
+    const decoded = layout.sources.map((source, index) => {
       const keys: unknown = layers[index];
       if (!Array.isArray(keys)) throw damaged();
-      return layerOf(
-        source,
-        keys.map((key) => decodeKey(source.key, key)),
-      );
+      return keys.map((key) => decodeKey(source.key, key));
     });
     const { endpoints } = fields;
     // All endpoints of a cluster may change, so this is no reason to refuse the file.
@@ -125,7 +119,7 @@ export class SettingsCache {
         `the cache ${this.name} may be from another cluster: it was written for ${escapeForTerminal(endpoints.join(", "))}`,
       );
     const ageMs = Math.max(0, Date.now() - stats.mtimeMs);
-    return { revision: Number(revision), layers: decoded, ageMs };
+    return { revision: Number(revision), layout, layers: layersOf(layout, decoded), ageMs };
   }
 
   /** Writes in the background, so that a slow disk does not delay the settings. */
@@ -142,7 +136,9 @@ export class SettingsCache {
     try {
       const { endpoints } = this.#options;
       const layers = keys.layers.map((layer) => layer.map(encodeKey));
-      const fields = { version, ...this.#owner, endpoints, revision: keys.revision, layers };
+      const { revision, layout } = keys;
+      const definition = layout.application && textOf(layout.application.bytes);
+      const fields = { version, ...this.#owner, endpoints, definition, revision, layers };
       await this.#replace(JSON.stringify(fields));
       this.#failure = undefined;
     } catch (error) {

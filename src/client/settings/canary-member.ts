@@ -1,48 +1,34 @@
-// A machine's part in the canaries of its group. `render` and `settings` both read through it, and deliver
-// the stored keys whenever it has not delivered a canary.
+// A machine's part in canaries. It delivers the stored keys whenever it has not delivered a canary.
 import { equalBytes, OperationError } from "../../base/index.ts";
 import { escapeBytes } from "../../io/text/index.ts";
 import {
   canaryKeyOf,
-  type CanaryReport,
+  type EnvironmentName,
+  isPicked,
   type Layer,
   patchedKeys,
   reachOfPatch,
   readsPatch,
-  type Renderer,
   requestKeyOf,
-  type Source,
+  slotOf,
   targetOf,
 } from "../../settings/index.ts";
 import type { Target } from "../keys.ts";
-import type { Kv } from "../kv.ts";
-import { isCompacted } from "./client.ts";
+import type { CanaryFinding } from "./canary-progress.ts";
+import type { ReportClient } from "./client.ts";
 import type { RenderHost } from "./keep-current.ts";
+import { layersOf } from "./layout.ts";
 import type { DeliveryProgress } from "./progress.ts";
-import { type FoundCanary, readCanary } from "./read-canary.ts";
-import { layersOf, readFailureOf, readKeys, type StoredRead, watchTarget } from "./read-layers.ts";
-import { pollMs, type RenderFailure, type RenderResult } from "./schedule.ts";
-
-/** How often a read is tried if compactions keep overtaking it. */
-const attemptsMax = 5;
-
-export interface CanaryRead extends StoredRead {
-  readonly canary?: FoundCanary | undefined;
-}
-
-/** How a destination takes a canary. Both functions may throw an OperationError for invalid settings. */
-export interface CanaryReceiver {
-  /** Returns the content that these layers would give, and delivers nothing. */
-  readonly contentOf: (layers: readonly Layer[]) => Uint8Array;
-  /** Delivers the patched layers, or fails and keeps what it had. */
-  readonly accept: (layers: readonly Layer[]) => Promise<RenderResult>;
-}
+import { type CanaryReadOptions, type FoundCanary, readCanary } from "./read-canary.ts";
+import { readFailureOf, watchTarget } from "./read-layers.ts";
+import type { Accepted, Receiver, SettingsRead } from "./receiver.ts";
+import { pollMs, type RenderFailure } from "./schedule.ts";
 
 interface MemberOptions {
-  readonly etcd: Kv;
-  readonly group: string;
-  readonly sources: readonly Source[];
-  readonly renderer: Renderer;
+  readonly etcd: ReportClient;
+  readonly name: string;
+  readonly environment: EnvironmentName | undefined;
+  readonly group: string | undefined;
   /** Gets the start and the end of each canary. */
   readonly log: (message: string) => void;
   /** Gets the reason why the machine does not take a canary that it should. */
@@ -50,70 +36,74 @@ interface MemberOptions {
 }
 
 export class CanaryMember {
-  readonly group: string;
+  readonly group: string | undefined;
   readonly #options: MemberOptions;
+  readonly #slot: string;
   /** The ID of the request whose changes are watched. */
   #watchedId: Uint8Array | undefined;
   #watches = new AbortController();
   #lastMessage: string | undefined;
 
-  constructor(options: MemberOptions) {
+  private constructor(options: MemberOptions, slot: string) {
     this.group = options.group;
     this.#options = options;
+    this.#slot = slot;
   }
 
-  /** Reads the sources, the pointer and the request at one revision. */
-  async read(signal: AbortSignal): Promise<CanaryRead> {
-    const { etcd, group, sources } = this.#options;
-    for (let attempt = 1; ; attempt++) {
-      const read = await readKeys(etcd, sources, signal);
-      try {
-        const canary = await readCanary(etcd, group, { revision: read.revision, signal });
-        this.#watchRequest(canary.kind === "denied" ? undefined : canary.pointer?.id);
-        return { ...read, canary };
-      } catch (error) {
-        if (!isCompacted(error) || attempt === attemptsMax) throw error;
-      }
-    }
+  /** Returns undefined for a machine with neither an environment nor a group. */
+  static of(options: MemberOptions): CanaryMember | undefined {
+    const slot = slotOf(options);
+    return slot === undefined ? undefined : new CanaryMember(options, slot);
+  }
+
+  async read(options: CanaryReadOptions): Promise<FoundCanary> {
+    const canary = await readCanary(this.#options.etcd, this.#slot, {
+      ...options,
+      isWanted: (pointer) => isPicked(pointer, this.#options),
+    });
+    this.#watchRequest(canary.kind === "denied" ? undefined : canary.pointer?.id);
+    return canary;
   }
 
   /** Returns undefined if there is no canary or it was refused. The caller must then deliver the stored keys. */
   async deliver(
-    read: CanaryRead,
-    receiver: CanaryReceiver,
+    read: SettingsRead,
+    receiver: Receiver,
     progress: DeliveryProgress,
-  ): Promise<RenderResult | undefined> {
-    const { group, sources, renderer, log, warn } = this.#options;
-    const { revision, version, canary = { kind: "none" } } = read;
-    const reportOf = (state: string): CanaryReport => ({
-      group,
+  ): Promise<Accepted | undefined> {
+    const { log, warn } = this.#options;
+    const { revision, version, layout, canary = { kind: "none" } } = read;
+    const { reading } = receiver;
+    const findingOf = (state: string): CanaryFinding => ({
       revision: canary.pointer?.revision ?? 0,
       state,
     });
-    if (canary.kind !== "active" || !readsPatch(renderer, canary.patch)) {
-      progress.canaryIsNotTaken(reportOf(canary.kind === "active" ? "unaffected" : canary.kind));
+    if (canary.kind !== "active" || !readsPatch(reading, canary.patch)) {
+      progress.canaryIsNotTaken(findingOf(canary.kind === "active" ? "unaffected" : canary.kind));
       this.#explainAbsence(canary);
       return undefined;
     }
     const subject = `the canary of the request ${escapeBytes(canary.pointer.id)}`;
-    const keys = sources.map((source, at) => patchedKeys(source, read.keys[at]!, canary.patch));
+    const keys = layout.sources.map((source, at) =>
+      patchedKeys(source, read.keys[at]!, canary.patch),
+    );
     let layers: Layer[] = [];
-    let result: RenderResult;
+    let result: Accepted;
     try {
-      layers = layersOf(sources, keys);
-      result = await receiver.accept(layers);
+      layers = layersOf(layout, keys);
+      result = await receiver.accept(layers, "canary");
     } catch (error) {
       result = refusalOf(error);
     }
     if ("reason" in result) {
-      progress.canaryIsNotTaken(reportOf(result.outcome));
+      progress.canaryIsNotTaken(findingOf(result.outcome));
       this.#say(warn, `${subject} is refused: ${result.reason}`);
       return undefined;
     }
-    const taken = reportOf(reachOfPatch(renderer, layers, canary.patch));
-    // The report's other fields describe the stored keys, so that the approval counts as a change.
+    const taken = findingOf(reachOfPatch(reading, layers, canary.patch).state);
+    // The status's other fields describe the stored keys, so that the approval counts as a change.
     const content = this.#storedContent(read, receiver);
-    progress.fileIsCurrent({ revision, version, content }, taken);
+    progress.fileIsCurrent({ revision, version, reading, content }, taken);
     this.#say(log, `${subject} is in use`);
     return result;
   }
@@ -127,7 +117,7 @@ export class CanaryMember {
     pause: RenderHost["pause"],
     signal: AbortSignal,
   ): Promise<void> {
-    const { etcd, group } = this.#options;
+    const { etcd } = this.#options;
     signal.addEventListener("abort", () => this.#watches.abort(), { once: true });
     while (!signal.aborted) {
       this.#watches = new AbortController();
@@ -141,7 +131,7 @@ export class CanaryMember {
           if (!round.aborted) await pause(pollMs, round);
         }
       };
-      await Promise.all([canaryKeyOf(group), ...targets].map(keepWatching));
+      await Promise.all([canaryKeyOf(this.#slot), ...targets].map(keepWatching));
     }
   }
 
@@ -153,9 +143,9 @@ export class CanaryMember {
   }
 
   /** A canary can be the fix for stored keys that give no content. */
-  #storedContent(read: CanaryRead, receiver: CanaryReceiver): Uint8Array {
+  #storedContent(read: SettingsRead, receiver: Receiver): Uint8Array {
     try {
-      return receiver.contentOf(layersOf(this.#options.sources, read.keys));
+      return receiver.contentOf(layersOf(read.layout, read.keys));
     } catch (error) {
       return Buffer.from(refusalOf(error).reason);
     }

@@ -1,21 +1,22 @@
-// Works out what a report says about the canary of its group. It does no I/O.
-import { type CanaryReport, hasTakenCanary, staleCodes } from "../../settings/index.ts";
+// Works out what a status says about a canary. It does no I/O.
+import { type CanaryReport, hasTakenCanary } from "../../settings/index.ts";
+
+/** What a read has found, or what came of trying it. */
+export type CanaryFinding = Pick<CanaryReport, "revision" | "state">;
 
 export class CanaryProgress {
-  /** What the report says. */
+  /** What the status says. */
   state: CanaryReport;
-  /** What the last read has found, or what came of trying it. */
-  #found: CanaryReport;
+  #found: CanaryFinding = { revision: 0, state: "none" };
   /** The revision of the request that is in the file, or 0. */
   #inFile = 0;
   /** The same for the last reload that has succeeded. */
   #reloaded = 0;
   /** The last request that the program may have. It is 0 once a file without one has been reloaded. */
-  #mayHave = 0;
+  #holds = 0;
 
-  constructor(group: string) {
-    this.state = { group, revision: 0, state: "none" };
-    this.#found = this.state;
+  constructor(group: string | undefined) {
+    this.state = { group, ...this.#found, holds: 0 };
   }
 
   /** True while a canary that came or went still needs its reload. */
@@ -24,28 +25,27 @@ export class CanaryProgress {
   }
 
   /** The machine will deliver the stored keys, for this reason. */
-  notTaken(found: CanaryReport): void {
+  notTaken(found: CanaryFinding): void {
     this.#found = found;
   }
 
   /** `taken` is undefined if the file has the stored keys. */
-  fileIsCurrent(taken: CanaryReport | undefined): void {
+  fileIsCurrent(taken: CanaryFinding | undefined): void {
     this.#inFile = taken?.revision ?? 0;
     if (taken === undefined) return;
     this.#found = taken;
-    this.#mayHave = taken.revision;
+    this.#holds = taken.revision;
   }
 
   /** `isReloaded` says that the program is known to have the file. */
   update({ isReloaded }: { readonly isReloaded: boolean }): void {
     if (isReloaded) {
       this.#reloaded = this.#inFile;
-      this.#mayHave = this.#inFile;
+      this.#holds = this.#inFile;
     }
-    const found = this.#found;
-    const isRefused = staleCodes.some((code) => code === found.state);
-    const isInEffect = hasTakenCanary(found) ? isReloaded : this.#mayHave === 0;
-    const pending = { ...found, revision: this.#mayHave, state: "pending" };
-    this.state = isRefused || isInEffect ? found : pending;
+    const { revision, state } = this.#found;
+    const isPending = hasTakenCanary(this.#found) && !isReloaded;
+    const { group } = this.state;
+    this.state = { group, revision, state: isPending ? "pending" : state, holds: this.#holds };
   }
 }

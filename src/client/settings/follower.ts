@@ -1,10 +1,10 @@
 // Keeps a destination up to date with its sources, and reports how far it has come.
-import type { Source } from "../../settings/index.ts";
+import type { Reading, Source } from "../../settings/index.ts";
 import type { Kv } from "../kv.ts";
-import type { CanaryMember } from "./canary-member.ts";
 import { keepCurrent, type RenderHost } from "./keep-current.ts";
 import { DeliveryProgress } from "./progress.ts";
 import { targetOfSource, watchTarget } from "./read-layers.ts";
+import type { SettingsReader } from "./reader.ts";
 import { Reporter, type ReportOptions } from "./reporter.ts";
 import type { RenderResult, ScheduleOptions } from "./schedule.ts";
 
@@ -14,23 +14,24 @@ const watchRetryMsDefault = 1000;
 export interface Destination {
   /** What messages call it. */
   readonly name: string;
+  /** What the status says until the first read. */
+  readonly reading: Reading;
   /** Reads the sources, delivers their content, and tells `progress` what the destination now has. */
   readonly render: (progress: DeliveryProgress) => Promise<RenderResult>;
   /** Called if a render has asked for it. Returns the reason if it fails. */
-  readonly reload: (progress: DeliveryProgress) => Promise<string | undefined>;
+  readonly reload?: (progress: DeliveryProgress) => Promise<string | undefined>;
   /** Gets the messages about its own state. By default, they go to the host's log with those of the report. */
   readonly log?: (message: string) => void;
 }
 
-interface FollowerOptions extends Omit<ScheduleOptions, "isInCanaryGroup"> {
+interface FollowerOptions extends ScheduleOptions {
   readonly etcd: Pick<Kv, "watch">;
-  readonly sources: readonly Source[];
+  /** The destination must read through it. */
+  readonly reader: SettingsReader;
   /** The pause before a watch that has ended is replaced. */
   readonly watchRetryMs?: number;
   /** Undefined if no report is written. */
   readonly report: ReportOptions | undefined;
-  /** Only for a machine in a canary group. The destination must read through it. */
-  readonly canary?: CanaryMember | undefined;
   readonly host: Pick<RenderHost, "nowMs" | "pause" | "log">;
 }
 
@@ -39,14 +40,16 @@ export class Follower {
   readonly #options: FollowerOptions;
   readonly #progress: DeliveryProgress;
   readonly #reporter: Reporter | undefined;
-  #tasks: Promise<void>[] = [];
+  readonly #tasks = new Set<Promise<void>>();
+  /** Ends the watch of each source. */
+  readonly #watches = new Map<string, AbortController>();
   #onChange = (): void => {};
 
   constructor(destination: Destination, options: FollowerOptions) {
     const { report, host } = options;
     this.#destination = destination;
     this.#options = options;
-    this.#progress = new DeliveryProgress(options.canary?.group);
+    this.#progress = new DeliveryProgress(destination.reading, options.reader.canary);
     const onLost = (): void => {
       this.#progress.doubtRevisions();
       this.requestRender();
@@ -65,32 +68,25 @@ export class Follower {
    * @throws OperationError if the first render fails for another reason than an outage.
    */
   run(signal: AbortSignal): Promise<void> {
-    const { sources, settleMs, isInProgram, host } = this.#options;
+    const { reader, settleMs, isInProgram, host } = this.#options;
     const destination = this.#destination;
     const progress = this.#progress;
-    this.#tasks = sources.map((source) => this.#watch(source, signal));
-    if (this.#reporter !== undefined) this.#tasks.push(this.#reporter.run(signal));
+    this.#updateWatches(signal);
+    if (this.#reporter !== undefined) this.#tasks.add(this.#reporter.run(signal));
     const onChange = (): void => this.requestRender();
-    const { canary } = this.#options;
-    if (canary !== undefined) this.#tasks.push(canary.watch(onChange, host.pause, signal));
+    if (reader.canary) this.#tasks.add(reader.canary.watch(onChange, host.pause, signal));
     const loopHost: RenderHost = {
       ...host,
       log: destination.log ?? host.log,
       subscribe: (onChange) => (this.#onChange = onChange),
-      render: () => destination.render(progress),
-      reload: () => destination.reload(progress),
+      render: () => destination.render(progress).finally(() => this.#updateWatches(signal)),
+      reload: async () => await destination.reload?.(progress),
       onStatus: (status) => {
         progress.stepIsDone(status);
         this.#reporter?.notify();
       },
     };
-    return keepCurrent(loopHost, {
-      name: destination.name,
-      settleMs,
-      isInProgram,
-      isInCanaryGroup: canary !== undefined,
-      signal,
-    });
+    return keepCurrent(loopHost, { name: destination.name, settleMs, isInProgram, signal });
   }
 
   /** Waits for the watches to end, and writes the last report. */
@@ -99,10 +95,31 @@ export class Follower {
     await this.#reporter?.close(ending);
   }
 
+  #updateWatches(signal: AbortSignal): void {
+    if (signal.aborted) return;
+    const wanted = new Map(
+      this.#options.reader.watched.map((each) => [each.kind + each.key, each]),
+    );
+    for (const [id, stop] of this.#watches) {
+      if (wanted.has(id)) continue;
+      stop.abort();
+      this.#watches.delete(id);
+    }
+    for (const [id, source] of wanted) {
+      if (this.#watches.has(id)) continue;
+      const stop = new AbortController();
+      this.#watches.set(id, stop);
+      const task = this.#watch(source, AbortSignal.any([signal, stop.signal]));
+      this.#tasks.add(task);
+      void task.then(() => this.#tasks.delete(task));
+    }
+  }
+
   async #watch(source: Source, signal: AbortSignal): Promise<void> {
     const { etcd, host, watchRetryMs = watchRetryMsDefault } = this.#options;
     const onChange = (revision?: number): void => {
-      if (revision !== undefined) this.#progress.keysChanged(revision);
+      if (revision === undefined) this.#reporter?.doubtCluster();
+      else this.#progress.keysChanged(revision);
       this.requestRender();
     };
     while (!signal.aborted) {

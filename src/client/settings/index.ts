@@ -1,10 +1,13 @@
-// client/settings: reads prefixes at one revision, keeps them current, and reports their delivery. `settings` and
-// `render` share that work: each gives a `Follower` its own `Destination`. Both get their keys from `readKeys`, or
-// through a `CanaryMember`. The commands and the console use the shared part through this file, which is not public.
-export { CanaryMember, type CanaryRead, type CanaryReceiver } from "./canary-member.ts";
+// client/settings: reads settings at one revision, keeps them current, and reports their delivery. `settings` and
+// `render` share that work: each gives a `Follower` its own `Destination`, which gets its keys from a
+// `SettingsReader`. The commands and the console use the shared part through this file, which is not public.
+export { CanaryMember } from "./canary-member.ts";
 export { explainDenied } from "./denied.ts";
 export { type Destination, Follower } from "./follower.ts";
+export { layersOf, type Layout, type Selection } from "./layout.ts";
 export type { DeliveryProgress } from "./progress.ts";
-export { layersOf, readFailureOf, readKeys, readLayers } from "./read-layers.ts";
-export { revokeIfUnused } from "./record-writer.ts";
+export { type FoundCanary, readCanary } from "./read-canary.ts";
+export { readFailureOf, readLayers } from "./read-layers.ts";
+export { SettingsReader } from "./reader.ts";
+export type { Accepted, SettingsRead } from "./receiver.ts";
 export type { RenderResult } from "./schedule.ts";

@@ -13,11 +13,14 @@ import { type SettingsSource, Subscription } from "./subscription.ts";
  * object during an outage, and while the cluster holds an invalid value.
  */
 export class LiveSettings<Value = Record<string, unknown>> implements AsyncDisposable {
+  /** The name of the application's environment. Undefined for plain prefixes. */
+  readonly environment: string | undefined;
   readonly #session: Session;
   readonly #subscription: Subscription<Value>;
   readonly #warnOfStaleRead: () => void;
 
-  private constructor(session: Session, subscription: Subscription<Value>) {
+  private constructor({ session, selection }: SettingsSource, subscription: Subscription<Value>) {
+    this.environment = selection.environment?.env;
     this.#session = session;
     this.#subscription = subscription;
     this.#warnOfStaleRead = staleReadWarning(
@@ -32,7 +35,7 @@ export class LiveSettings<Value = Record<string, unknown>> implements AsyncDispo
   ): Promise<LiveSettings<Value>> {
     const subscription = new Subscription(source, options);
     await subscription.start(options);
-    return new LiveSettings(source.session, subscription);
+    return new LiveSettings(source, subscription);
   }
 
   /**
@@ -59,7 +62,12 @@ export class LiveSettings<Value = Record<string, unknown>> implements AsyncDispo
 
   /** True from a start with the cache until the cluster has given a valid object. */
   get isFromCache(): boolean {
-    return this.#loaded.isFromCache;
+    return this.#loaded.origin === "cache";
+  }
+
+  /** True while `value` has the values of a request that is not approved yet. */
+  get hasCanary(): boolean {
+    return this.#loaded.origin === "canary";
   }
 
   /** Why the settings are not current. Undefined while they are. */
@@ -106,7 +114,7 @@ export class LiveSettings<Value = Record<string, unknown>> implements AsyncDispo
 
   /**
    * Stops the updates, and reports the stop. Await it before you close the client, or the console
-   * shows this process as gone. It takes at most about four seconds, and does not reject.
+   * shows this process as silent. It takes at most about four seconds, and does not reject.
    */
   close(): Promise<void> {
     return this.#subscription.close({ isOrderly: true });

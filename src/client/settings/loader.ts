@@ -1,19 +1,26 @@
 // Holds a program's settings. Where `render` writes a file, this validates an object, and keeps the last valid one.
 import { errorText, escapeForTerminal, formatDuration, OperationError } from "../../base/index.ts";
 import { Code } from "../../core/errors/index.ts";
-import type { KeysVersion, Source } from "../../settings/index.ts";
-import type { Kv } from "../kv.ts";
+import {
+  type KeysVersion,
+  type Layer,
+  type Reading,
+  reportedSourcesOf,
+} from "../../settings/index.ts";
+import type { Scope } from "../keys.ts";
 import { Retries } from "../retries.ts";
 import type { Session } from "../session.ts";
 import { abortable, CallError, isStaleToken, notify } from "../wire/index.ts";
-import { type CachedKeys, type SettingsCache, warnOfCache } from "./cache.ts";
-import type { CanaryMember, CanaryRead, CanaryReceiver } from "./canary-member.ts";
+import { type SettingsCache, warnOfCache } from "./cache.ts";
 import { SettingsDocument } from "./document.ts";
 import type { Destination } from "./follower.ts";
-import type { SettingsOptions } from "./options.ts";
+import { layersOf, type Layout, type Selection } from "./layout.ts";
+import { realSourcesOf, type SettingsOptions } from "./options.ts";
 import type { DeliveryProgress } from "./progress.ts";
-import { layersOf, readFailureOf, readKeys } from "./read-layers.ts";
-import { pollMs, type RenderFailure, type RenderResult } from "./schedule.ts";
+import { readFailureOf } from "./read-layers.ts";
+import type { SettingsReader } from "./reader.ts";
+import type { Accepted, Receiver, SettingsRead } from "./receiver.ts";
+import { pollMs, type RenderFailure, type RenderResult, type RenderSuccess } from "./schedule.ts";
 import type { SourceWatches } from "./source-watches.ts";
 import { spellingWarnings } from "./spellings.ts";
 import { validate } from "./validate.ts";
@@ -22,14 +29,16 @@ import { validate } from "./validate.ts";
 const readMsMax = 5000;
 const spellingWarningsMax = 100;
 
-interface LoaderDeps<Value> extends Pick<SettingsOptions<Value>, "schema" | "onInvalid"> {
+interface LoaderDeps<Value> extends Pick<
+  SettingsOptions<Value>,
+  "schema" | "onInvalid" | "separator"
+> {
   readonly session: Session;
-  readonly etcd: Kv;
-  readonly sources: readonly Source[];
-  readonly separator: string;
+  readonly scope: Scope;
+  readonly selection: Selection;
+  readonly reader: SettingsReader;
   readonly watches: SourceWatches;
   readonly cache: SettingsCache | undefined;
-  readonly canary: CanaryMember | undefined;
   /** Aborts when the settings are closed. */
   readonly signal: AbortSignal;
   /** Called after each read, whatever its result. */
@@ -40,8 +49,7 @@ export interface Loaded<Value> {
   readonly value: Value;
   readonly json: string;
   readonly revision: number;
-  readonly isFromCache: boolean;
-  readonly isCanary?: boolean;
+  readonly origin: "stored" | "cache" | "canary";
 }
 
 export interface Failure extends RenderFailure {
@@ -51,7 +59,14 @@ export interface Failure extends RenderFailure {
 }
 
 const isRefusedChange = ({ outcome }: Failure): boolean =>
-  outcome === "invalid-settings" || outcome === "no-keys";
+  outcome !== "unreachable" && outcome !== "read-refused";
+
+function nameOf({ environment, sources }: Selection): string {
+  const quoted = (text: string): string => `"${escapeForTerminal(text)}"`;
+  if (environment)
+    return `the settings of ${quoted(environment.app)} in ${quoted(environment.env)}`;
+  return `the settings of ${sources.map(({ key }) => quoted(key)).join(", ")}`;
+}
 
 export class SettingsLoader<Value> implements Destination {
   /** The last valid object. */
@@ -61,20 +76,21 @@ export class SettingsLoader<Value> implements Destination {
   /** True once the cluster has responded to a read. */
   hasRead = false;
   readonly name: string;
+  readonly reading: Reading;
   readonly #deps: LoaderDeps<Value>;
   readonly #retries: Retries;
   readonly #spellingWarnings = new Set<string>();
   #readingSinceMs = Infinity;
   /** Identifies the last refused change that the program was told about. */
   #announced: string | undefined;
-  /** The stored settings that were last validated for the cache during a canary. */
-  #storedJson: string | undefined;
+  /** Identifies the stored settings that were last offered to the cache. */
+  #cached: { readonly json: string; readonly definition: string } | undefined;
 
   constructor(deps: LoaderDeps<Value>) {
     this.#deps = deps;
     this.#retries = new Retries(deps.session.wire);
-    const prefixes = deps.sources.map(({ key }) => `"${escapeForTerminal(key)}"`);
-    this.name = `the settings of ${prefixes.join(", ")}`;
+    this.name = nameOf(deps.selection);
+    this.reading = this.#readingOf(deps.selection);
   }
 
   get isCurrent(): boolean {
@@ -89,24 +105,19 @@ export class SettingsLoader<Value> implements Destination {
   }
 
   async render(progress: DeliveryProgress): Promise<RenderResult> {
-    const { session, watches, signal, onUpdate } = this.#deps;
+    const { session, reader, watches, signal, onUpdate } = this.#deps;
     const endRead = watches.beginRead();
     this.#readingSinceMs = session.host.nowMs();
-    const failure = await this.#load(progress);
+    const result = await this.#load(progress);
     this.#readingSinceMs = Infinity;
-    if (!signal.aborted) {
-      this.failure = failure;
-      endRead();
-      // A start that fails closes at once, and its last report must have the reason.
-      progress.stepIsDone({ stale: failure?.outcome, reload: "done" });
-      if (this.#retries.hasStarted) this.#announce();
-      onUpdate();
-    }
-    return failure ?? { outcome: "unchanged", needsReload: false };
-  }
-
-  reload(): Promise<undefined> {
-    return Promise.resolve(undefined);
+    if (signal.aborted) return result;
+    this.failure = "error" in result ? result : undefined;
+    endRead(reader.watched);
+    // A start that fails closes at once, and its last status must have the reason.
+    progress.stepIsDone({ stale: this.failure?.outcome, reload: "done" });
+    if (this.#retries.hasStarted) this.#announce();
+    onUpdate();
+    return result;
   }
 
   /** `reason` and the warnings say what the loop would log. */
@@ -120,14 +131,14 @@ export class SettingsLoader<Value> implements Destination {
 
   /** Loads the cache, unless the cluster gives an object meanwhile. `why` says why it is needed. */
   async useCache(why: string): Promise<void> {
-    const { cache, separator } = this.#deps;
+    const { cache } = this.#deps;
     if (cache === undefined) return;
     try {
-      const { revision, layers, ageMs } = await cache.read();
-      const document = new SettingsDocument(layers, separator);
+      const { revision, layout, layers, ageMs } = await cache.read();
+      const document = this.#documentOf(layout, layers);
       const value = await this.#valueOf(document);
       if (this.loaded !== undefined || this.failure?.outcome === "read-refused") return;
-      this.loaded = { value, json: document.json, revision, isFromCache: true };
+      this.loaded = { value, json: document.json, revision, origin: "cache" };
       const age = formatDuration(Math.round(ageMs / 1000) * 1000);
       warnOfCache(`${this.name} come from the cache ${cache.name}, which is ${age} old: ${why}`);
     } catch (error) {
@@ -135,82 +146,78 @@ export class SettingsLoader<Value> implements Destination {
     }
   }
 
-  async #load(progress: DeliveryProgress): Promise<Failure | undefined> {
-    const { etcd, sources, canary, signal } = this.#deps;
+  #readingOf({ sources, application }: Layout): Reading {
+    const separator = application?.definition.separator ?? this.#deps.separator ?? "/";
+    const reported = reportedSourcesOf(realSourcesOf(this.#deps.scope, sources));
+    return { ...reported, format: "json", separator, keepsCase: false };
+  }
+
+  #documentOf(layout: Layout, layers: readonly Layer[]): SettingsDocument {
+    return new SettingsDocument(layers, this.#readingOf(layout).separator);
+  }
+
+  async #load(progress: DeliveryProgress): Promise<RenderSuccess | Failure> {
+    const { reader, signal } = this.#deps;
     let version: KeysVersion | undefined;
     try {
-      const read = await (canary?.read(signal) ?? readKeys(etcd, sources, signal));
-      if (await this.#takeCanary(read, progress)) return undefined;
-      const layers = layersOf(sources, read.keys);
+      const read = await reader.read(signal);
       version = read.version;
       this.hasRead = true;
       this.#retries.succeeded();
-      const { json } = await this.#accept({ revision: read.revision, layers });
-      progress.fileIsCurrent({ revision: read.revision, version, content: Buffer.from(json) });
-      return undefined;
+      const receiver: Receiver = {
+        reading: this.#readingOf(read.layout),
+        contentOf: (layers) => Buffer.from(this.#documentOf(read.layout, layers).json),
+        accept: (layers, origin) => this.#accept(read, layers, origin),
+      };
+      // The only failures that `deliver` returns are those of `#accept`.
+      return (await reader.deliver(read, receiver, progress)) as RenderSuccess | Failure;
     } catch (error) {
-      if (version === undefined || !(error instanceof CallError))
-        return this.#failureOf(error, version);
-      const retryMs = error.isRetryable ? pollMs : undefined;
-      return { outcome: "invalid-settings", reason: error.message, error, version, retryMs };
-    }
-  }
-
-  /** Returns true if the object is now that of a canary. */
-  async #takeCanary(read: CanaryRead, progress: DeliveryProgress): Promise<boolean> {
-    const { canary, separator, signal } = this.#deps;
-    const receiver: CanaryReceiver = {
-      contentOf: (layers) => Buffer.from(new SettingsDocument(layers, separator).json),
-      accept: async (layers) => {
-        try {
-          await this.#accept({ revision: read.revision, layers }, { isCanary: true });
-          return { outcome: "unchanged", needsReload: false };
-        } catch (error) {
-          if (signal.aborted || !(error instanceof CallError)) throw error;
-          return { outcome: "invalid-settings", reason: error.message };
-        }
-      },
-    };
-    if ((await canary?.deliver(read, receiver, progress)) === undefined) return false;
-    this.hasRead = true;
-    this.#retries.succeeded();
-    await this.#cacheStoredKeys(read);
-    return true;
-  }
-
-  /** The cache never holds a canary's values, because nobody could take them back during an outage. */
-  async #cacheStoredKeys({ revision, keys }: CanaryRead): Promise<void> {
-    const { sources, separator, cache } = this.#deps;
-    if (cache === undefined) return;
-    try {
-      const layers = layersOf(sources, keys);
-      const document = new SettingsDocument(layers, separator);
-      if (document.json === this.#storedJson) return;
-      this.#storedJson = document.json;
-      await this.#valueOf(document);
-      cache.save({ revision, layers });
-    } catch (error) {
-      // If the stored keys are invalid, the cache keeps the last valid ones.
-      if (!(error instanceof CallError || error instanceof OperationError)) throw error;
+      return this.#failureOf(error, version);
     }
   }
 
   async #accept(
-    { revision, layers }: CachedKeys,
-    { isCanary } = { isCanary: false },
-  ): Promise<Loaded<Value>> {
-    const { separator, cache } = this.#deps;
-    const document = new SettingsDocument(layers, separator);
+    read: SettingsRead,
+    layers: readonly Layer[],
+    origin: "stored" | "canary",
+  ): Promise<Accepted | Failure> {
+    const { revision, layout, version } = read;
+    const document = this.#documentOf(layout, layers);
     const { json } = document;
-    const last = this.loaded;
-    const isSame = last?.json === json;
-    const value = isSame ? last.value : await this.#valueOf(document);
-    if (!isCanary) {
-      this.#storedJson = undefined;
-      if (!isSame || last.isFromCache || last.isCanary === true) cache?.save({ revision, layers });
+    try {
+      const value = this.loaded?.json === json ? this.loaded.value : await this.#valueOf(document);
+      this.loaded = { value, json, revision, origin };
+    } catch (error) {
+      if (this.#deps.signal.aborted || !(error instanceof CallError)) throw error;
+      const retryMs = error.isRetryable ? pollMs : undefined;
+      return { outcome: "invalid-settings", reason: error.message, error, version, retryMs };
     }
-    this.loaded = { value, json, revision, isFromCache: false, isCanary };
-    return this.loaded;
+    if (origin === "canary") await this.#cacheStoredKeys(read);
+    else if (this.#isNewToCache(layout, json)) this.#deps.cache?.save({ revision, layout, layers });
+    return { outcome: "delivered", content: Buffer.from(json) };
+  }
+
+  #isNewToCache({ application }: Layout, json: string): boolean {
+    const last = this.#cached;
+    this.#cached = { json, definition: JSON.stringify(application?.definition ?? null) };
+    return last?.json !== json || last.definition !== this.#cached.definition;
+  }
+
+  /** The cache never holds a canary's values, because nobody could take them back during an outage. */
+  async #cacheStoredKeys({ revision, layout, keys }: SettingsRead): Promise<void> {
+    const { cache } = this.#deps;
+    if (cache === undefined) return;
+    try {
+      const layers = layersOf(layout, keys);
+      const document = this.#documentOf(layout, layers);
+      if (!this.#isNewToCache(layout, document.json)) return;
+      await this.#valueOf(document);
+      cache.save({ revision, layout, layers });
+    } catch (error) {
+      // If the stored keys are invalid, the cache keeps the last valid ones.
+      this.#cached = undefined;
+      if (!(error instanceof CallError || error instanceof OperationError)) throw error;
+    }
   }
 
   async #valueOf(document: SettingsDocument): Promise<Value> {
@@ -237,7 +244,7 @@ export class SettingsLoader<Value> implements Destination {
     // The error keeps etcd's message, so that `isPermissionDenied` knows it. Its cause names the prefix.
     if (cause instanceof CallError)
       return { ...failure, error: cause.with({ cause: new Error(message) }) };
-    const code = failure.outcome === "no-keys" ? Code.NotFound : Code.InvalidArgument;
+    const code = failure.outcome === "invalid-settings" ? Code.InvalidArgument : Code.NotFound;
     return { ...failure, error: new CallError(code, message), version };
   }
 

@@ -3,18 +3,19 @@ import { hostname } from "node:os";
 import { escapeForTerminal } from "../../base/index.ts";
 import { textOf } from "../../io/text/index.ts";
 import {
+  type Identity,
   lacksSeparator,
-  programFileOf,
-  type Renderer,
-  rendererOf,
+  nameOfHost,
   type Source,
   whyCannotReport,
+  whyInvalidName,
   whyNotGroup,
 } from "../../settings/index.ts";
 import type { Scope } from "../keys.ts";
 import type { StandardSchema } from "../keyspace/standard-schema.ts";
 import { checkArgument, checkOptions, is, rule, waitRules } from "../options.ts";
 import type { CallError } from "../wire/index.ts";
+import type { Selection } from "./layout.ts";
 
 /** The options of `settings`. */
 export interface SettingsOptions<Value = unknown> {
@@ -27,16 +28,16 @@ export interface SettingsOptions<Value = unknown> {
   readonly optional?: readonly string[] | undefined;
   /** What separates the parts of a name after its prefix. Default: "/". */
   readonly separator?: string | undefined;
-  /** Reports the delivery of each change under this name, such as `prod/shop/web1`. */
-  readonly report?: string | undefined;
   /**
-   * If false, the report has no record that outlasts the process, so a death is known only from
-   * the history. Default: true.
+   * Reports the delivery of each change under this name, such as `web1`. Default: the host name for an
+   * application, and otherwise false.
    */
+  readonly report?: string | false | undefined;
+  /** If false, the status ends with the process, instead of some days later. Default: true. */
   readonly record?: boolean | undefined;
   /**
    * The group whose canaries this program gets before the others, such as `prod/shop/first`. It needs
-   * `report`, and a client without a namespace.
+   * a report, and a client without a namespace.
    */
   readonly canary?: string | undefined;
   /**
@@ -59,6 +60,19 @@ export interface SettingsOptions<Value = unknown> {
   readonly timeoutMs?: number | undefined;
 }
 
+/** The argument of `settings` for an application. */
+export interface ApplicationOptions<Value = unknown> extends Omit<
+  SettingsOptions<Value>,
+  "separator"
+> {
+  /** The application, whose definition has the prefixes and the separator. */
+  readonly app: string;
+  /** One of its environments. */
+  readonly env: string;
+  /** More prefixes, such as one for this host. They override those of the environment. */
+  readonly prefixes?: readonly string[] | undefined;
+}
+
 const isStrings = (value: unknown): boolean =>
   Array.isArray(value) && value.every(is.string.accepts);
 const text = rule(
@@ -71,7 +85,7 @@ const rules = {
   schema: rule("a Standard Schema", (value) => "~standard" in Object(value)),
   optional: rule("an array of prefixes", isStrings),
   separator: text,
-  report: is.string,
+  report: rule("a name or false", (value) => value === false || is.string.accepts(value)),
   record: is.boolean,
   canary: is.string,
   cache: text,
@@ -79,12 +93,38 @@ const rules = {
   ...waitRules,
 };
 
-/** Checks the arguments of `settings`. */
-export function sourcesOf(
+const { separator: _, ...sharedRules } = rules;
+const applicationRules = {
+  ...sharedRules,
+  app: is.string,
+  env: is.string,
+  prefixes: rule("an array of prefixes", isStrings),
+};
+
+/** @throws TypeError for wrong arguments of `settings`. */
+export function checkedArguments(
+  scope: Scope,
+  first: string | readonly string[] | ApplicationOptions,
+  options: SettingsOptions | undefined,
+): { selection: Selection; options: SettingsOptions } {
+  const isApplication =
+    typeof first === "object" && first !== null && ("app" in first || "env" in first);
+  if (!isApplication) {
+    const given = options === undefined ? {} : options;
+    return { selection: selectionOfPrefixes(scope, first, given), options: given };
+  }
+  if (options !== undefined)
+    throw new TypeError(
+      "pass the options of an application in the same object: { app, env, schema }",
+    );
+  return { selection: selectionOfApplication(scope, first), options: first };
+}
+
+function selectionOfPrefixes(
   scope: Scope,
   given: string | readonly string[],
   options: SettingsOptions,
-): Source[] {
+): Selection {
   const prefixes = typeof given === "string" ? [given] : given;
   checkArgument("the prefixes", prefixes, rule("a string or an array of strings", isStrings));
   // A schema is an object, so it would pass for options, and nothing would be validated.
@@ -92,8 +132,28 @@ export function sourcesOf(
     throw new TypeError("pass the schema to settings as an option: { schema }");
   checkOptions("settings", options, rules);
   if (prefixes.length === 0) throw new TypeError("settings needs at least one prefix");
-  for (const prefix of prefixes) checkPrefix(String(Buffer.from(scope.prefix)) + prefix);
+  checkCanary(scope, { canary: options.canary, report: options.report ?? false });
+  return { sources: sourcesOf(scope, prefixes, options) };
+}
+
+function selectionOfApplication(scope: Scope, options: ApplicationOptions): Selection {
+  checkOptions("settings", options, applicationRules);
+  const { app, env, prefixes = [] } = options;
+  for (const [option, name] of Object.entries({ app, env })) {
+    const why = name === undefined ? "it is missing" : whyInvalidName(name);
+    if (why !== undefined)
+      throw new TypeError(`settings needs a name in the option ${option}: ${why}`);
+  }
+  if (scope.prefix.length > 0)
+    throw new TypeError(
+      "the option app cannot be used with a namespace, because a definition has whole prefixes",
+    );
   checkCanary(scope, options);
+  return { environment: { app, env }, sources: sourcesOf(scope, prefixes, options) };
+}
+
+function sourcesOf(scope: Scope, prefixes: readonly string[], options: SettingsOptions): Source[] {
+  for (const prefix of prefixes) checkPrefix(String(Buffer.from(scope.prefix)) + prefix);
   const { optional = [] } = options;
   const stray = optional.find((prefix) => !prefixes.includes(prefix));
   if (stray !== undefined)
@@ -105,7 +165,7 @@ export function sourcesOf(
 
 function checkCanary(scope: Scope, { canary, report }: SettingsOptions): void {
   if (canary === undefined) return;
-  if (report === undefined) throw new TypeError("the option canary needs the option report");
+  if (report === false) throw new TypeError("the option canary needs the option report");
   if (scope.prefix.length > 0)
     throw new TypeError(
       "the option canary cannot be used with a namespace, because requests are stored outside it",
@@ -123,23 +183,28 @@ function checkPrefix(prefix: string): void {
   );
 }
 
-/** Returns what the reports say about this program. They have the real prefixes, with the namespace. */
-export function reportedProgramOf(
+/** A status has the real prefixes, with the namespace. */
+export const realSourcesOf = (scope: Scope, sources: readonly Source[]): Source[] =>
+  sources.map((source) => ({ ...source, key: String(Buffer.from(scope.prefix)) + source.key }));
+
+/** Returns who this program is in its status, or undefined if it writes none. */
+export function identityOf(
   scope: Scope,
-  sources: readonly Source[],
-  { name, separator }: { readonly name: string; readonly separator: string },
-): Renderer {
-  const namespace = textOf(scope.prefix);
-  if (namespace === undefined)
+  { environment, sources }: Selection,
+  { report }: SettingsOptions,
+): Identity | undefined {
+  const host = hostname();
+  const name = report ?? (environment && nameOfHost(host));
+  if (name === undefined || name === false) return undefined;
+  if (textOf(scope.prefix) === undefined)
     throw new TypeError(
       "the option report needs the real prefixes, but the namespace is not UTF-8 text",
     );
-  const real = sources.map((source) => ({ ...source, key: namespace + source.key }));
-  // The console takes a process with the same name, host and file for a restart. The program's path would
-  // change with each release, and a constant would let one service hide the death of another.
-  const file = programFileOf(real);
-  const renderer = rendererOf({ name, host: hostname(), file }, real);
-  const why = whyCannotReport(renderer, real, "the option report");
+  const real = realSourcesOf(scope, sources);
+  const why = whyCannotReport(name, real, "the option report");
   if (why !== undefined) throw new TypeError(why);
-  return { ...renderer, format: "json", separator, keepsCase: false };
+  // A process with the same name, host and file counts as a restart. The program's path would change
+  // with each release, and a constant would let one service hide the death of another.
+  const parts = [...Object.values(environment ?? {}), ...real.map(({ key }) => key)];
+  return { kind: "program", name, host, file: `settings(${parts.join(", ")})` };
 }

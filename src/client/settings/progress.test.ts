@@ -5,8 +5,16 @@ import { DeliveryProgress } from "./progress.ts";
 
 type Keys = readonly [keyCount: number, modRevisionMax: number, content: string];
 
+const reading = {
+  prefixes: ["a/"],
+  keyHashes: [],
+  format: "json",
+  separator: "/",
+  keepsCase: false,
+};
+
 function renderer() {
-  const progress = new DeliveryProgress();
+  const progress = new DeliveryProgress(reading);
   const step = (reload: RenderStatus["reload"], stale?: RenderStatus["stale"]): number[] => {
     progress.stepIsDone({ stale, reload });
     return [progress.state!.revision, progress.state!.contentRevision];
@@ -14,7 +22,7 @@ function renderer() {
   const render = (revision: number, keys: Keys, reload: RenderStatus["reload"] = "done") => {
     const [keyCount, modRevisionMax, text] = keys;
     const version = { keyCounts: [keyCount], modRevisionMax };
-    progress.fileIsCurrent({ revision, version, content: Buffer.from(text) });
+    progress.fileIsCurrent({ revision, version, reading, content: Buffer.from(text) });
     return step(reload);
   };
   return { progress, step, render };

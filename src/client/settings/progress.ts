@@ -1,23 +1,26 @@
 // Works out what a renderer has delivered, from its reads and their results. It does no I/O.
 import { equalBytes } from "../../base/index.ts";
-import type { CanaryReport, DeliveryState, KeysVersion } from "../../settings/index.ts";
-import { CanaryProgress } from "./canary-progress.ts";
+import type { DeliveryState, KeysVersion, Reading } from "../../settings/index.ts";
+import { type CanaryFinding, CanaryProgress } from "./canary-progress.ts";
 import type { RenderStatus } from "./keep-current.ts";
 
 /** One read of all sources, and the file's content that it gave. */
 interface Rendering {
   readonly revision: number;
   readonly version: KeysVersion;
+  readonly reading: Reading;
   readonly content: Uint8Array;
 }
 
-type Revisions = Pick<DeliveryState, "revision" | "contentRevision" | "keyCounts">;
+interface Delivered extends Pick<DeliveryState, "revision" | "contentRevision" | "keyCounts"> {
+  readonly reading?: Reading;
+}
 
-const nothing: Revisions = { revision: 0, contentRevision: 0 };
+const nothing: Delivered = { revision: 0, contentRevision: 0, keyCounts: [] };
 
 export class DeliveryProgress {
   /** The last rendering that reached the file. Its revision is that of the first read that saw those keys. */
-  #file: (Rendering & Revisions) | undefined;
+  #file: (Rendering & Pick<Delivered, "contentRevision">) | undefined;
   #delivered = nothing;
   #status: RenderStatus | undefined;
   /** The newest revision that a watch has reported. */
@@ -26,9 +29,13 @@ export class DeliveryProgress {
   #isFileConfirmed = false;
   readonly #canary: CanaryProgress | undefined;
 
-  /** `group` is the machine's canary group. */
-  constructor(group?: string) {
-    this.#canary = group === undefined ? undefined : new CanaryProgress(group);
+  /** What the machine last tried to read. The status has it while nothing is delivered. */
+  #reading: Reading;
+
+  /** `canary` is undefined if the machine can take none. */
+  constructor(reading: Reading, canary?: { readonly group: string | undefined }) {
+    this.#reading = reading;
+    this.#canary = canary && new CanaryProgress(canary.group);
   }
 
   /** Undefined until the first step is done, and from `doubtRevisions` until the next one. */
@@ -36,7 +43,12 @@ export class DeliveryProgress {
     if (this.#status === undefined) return undefined;
     const { stale = null, reload } = this.#status;
     const canary = this.#canary && { canary: this.#canary.state };
-    return { ...this.#delivered, stale, reloadFailed: reload === "failed", ...canary };
+    const { reading = this.#reading, ...delivered } = this.#delivered;
+    return { ...reading, ...delivered, stale, reloadFailed: reload === "failed", ...canary };
+  }
+
+  isReading(reading: Reading): void {
+    this.#reading = reading;
   }
 
   /**
@@ -47,7 +59,7 @@ export class DeliveryProgress {
     this.#eventRevision = Math.max(this.#eventRevision, revision);
   }
 
-  canaryIsNotTaken(found: CanaryReport): void {
+  canaryIsNotTaken(found: CanaryFinding): void {
     this.#canary?.notTaken(found);
   }
 
@@ -55,7 +67,7 @@ export class DeliveryProgress {
    * The file has this content now, whether or not it had to be written. With `canary`, it has this content
    * except for what that canary changes.
    */
-  fileIsCurrent(rendering: Rendering, canary?: CanaryReport): void {
+  fileIsCurrent(rendering: Rendering, canary?: CanaryFinding): void {
     this.#canary?.fileIsCurrent(canary);
     const { revision, version, content } = rendering;
     const last = this.#file;
@@ -90,8 +102,8 @@ export class DeliveryProgress {
     this.#canary?.update({ isReloaded: status.reload === "done" && this.#isFileConfirmed });
     if (status.reload === "failed" && isRepeated) this.#delivered = nothing;
     if (status.reload !== "done" || this.#file === undefined || !this.#isFileConfirmed) return;
-    const { revision, contentRevision, version } = this.#file;
-    this.#delivered = { revision, contentRevision, keyCounts: version.keyCounts };
+    const { revision, contentRevision, version, reading } = this.#file;
+    this.#delivered = { revision, contentRevision, keyCounts: version.keyCounts, reading };
   }
 
   /** Claims no revision until `fileIsCurrent`, because the program may have somebody else's content. */

@@ -1,4 +1,5 @@
-// Reads the canary of a group, at the revision at which a machine has read its keys.
+// Reads the canary of a slot, at the revision at which a machine has read its keys.
+import { id64Hex } from "../../base/index.ts";
 import { escapeBytes } from "../../io/text/index.ts";
 import {
   canaryKeyOf,
@@ -11,8 +12,11 @@ import {
   targetOf,
   whyInvalid,
 } from "../../settings/index.ts";
-import type { Kv } from "../kv.ts";
-import { isPermissionDenied, op } from "./client.ts";
+import type { Pair } from "../pair.ts";
+import { isPermissionDenied, op, type ReportClient } from "./client.ts";
+
+/** etcd's default limit of operations. */
+const readsPerTxn = 128;
 
 export type FoundCanary =
   | { readonly kind: "none"; readonly pointer?: undefined }
@@ -20,20 +24,22 @@ export type FoundCanary =
   | { readonly kind: "denied"; readonly reason: string; readonly pointer: CanaryPointer }
   | (CanaryStatus & { readonly pointer: CanaryPointer });
 
-interface ReadOptions {
-  readonly revision: number;
-  readonly signal: AbortSignal;
+export interface CanaryReadOptions {
+  readonly revision?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
+  /** A pointer for which this is false counts as none. */
+  readonly isWanted?: (pointer: CanaryPointer) => boolean;
 }
 
 /** Returns undefined if the pointer is a leftover, because its request was decided or withdrawn. */
 async function readStatus(
-  etcd: Kv,
+  etcd: ReportClient,
   pointer: CanaryPointer,
-  { revision, signal }: ReadOptions,
+  { revision, signal }: CanaryReadOptions,
 ): Promise<CanaryStatus | undefined> {
   // A request shows values from all of its target, so only a reader of that target takes part. etcd checks
   // the permissions of both branches, but reads nothing in the second.
-  const { results } = await etcd
+  const { results, revision: now } = await etcd
     .txn()
     .then(op.list(requestKeyOf(pointer.id), { revision }))
     .else(op.list({ prefix: targetOf(pointer.id) }))
@@ -41,31 +47,40 @@ async function readStatus(
   const stored = results[0]?.[0];
   if (stored === undefined) return undefined;
   const request = parseRequest(stored.bytes);
-  const facts = { revision: stored.modRevision, request, current: [] };
+  const cluster = pointer.cluster && id64Hex(await etcd.cluster.id({ signal }));
+  const facts = { cluster, revision: stored.modRevision, request, current: [] };
   if ("problem" in request || whyInvalid(pointer.id, request) !== undefined)
     return canaryStatusOf(pointer, facts);
-  const reads = request.changes.map(({ key }) => op.list(key, { revision, keysOnly: true }));
-  const keys = await etcd
-    .txn()
-    .then(...reads)
-    .commit({ signal });
-  return canaryStatusOf(pointer, { ...facts, current: keys.results.map(([pair]) => pair) });
+  const current: (Pair | undefined)[] = [];
+  for (let at = 0; at < request.changes.length; at += readsPerTxn) {
+    // A read of only the keys would lack their leases.
+    const reads = request.changes
+      .slice(at, at + readsPerTxn)
+      .map(({ key }) => op.list(key, { revision: revision ?? now }));
+    const keys = await etcd
+      .txn()
+      .then(...reads)
+      .commit({ signal });
+    current.push(...keys.results.map(([pair]) => pair));
+  }
+  return canaryStatusOf(pointer, { ...facts, current });
 }
 
 /** @throws the client's error, unless that is a missing permission. */
 export async function readCanary(
-  etcd: Kv,
-  group: string,
-  options: ReadOptions,
+  etcd: ReportClient,
+  slot: string,
+  options: CanaryReadOptions,
 ): Promise<FoundCanary> {
-  const key = canaryKeyOf(group);
+  const key = canaryKeyOf(slot);
   let pointer: CanaryPointer | undefined;
   try {
-    const stored = await etcd.get(key, options);
+    const stored = await etcd.get(key, { revision: options.revision, signal: options.signal });
     if (stored === undefined) return { kind: "none" };
     const parsed = parsePointer(stored.bytes);
     if ("problem" in parsed)
       return { kind: "invalid", reason: `${escapeBytes(key)} is not valid: ${parsed.problem}` };
+    if (options.isWanted?.(parsed) === false) return { kind: "none" };
     pointer = parsed;
     const status = await readStatus(etcd, pointer, options);
     return status === undefined ? { kind: "none" } : { ...status, pointer };

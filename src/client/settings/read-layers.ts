@@ -9,7 +9,6 @@ import {
   type Layer,
   layerBytesMax,
   layerKeysMax,
-  layerOf,
   NoKeysError,
   type Source,
   type StoredKey,
@@ -17,6 +16,7 @@ import {
 } from "../../settings/index.ts";
 import { EtcdError, isPermissionDenied, op } from "./client.ts";
 import { explainDenied } from "./denied.ts";
+import { DefinitionError, layersOf } from "./layout.ts";
 import type { RenderFailure } from "./schedule.ts";
 
 const overloadRetryMs = 1000;
@@ -31,17 +31,13 @@ export interface StoredRead {
   readonly version: KeysVersion;
 }
 
-/** @throws OperationError if a source has too many keys, or has none and is not optional. */
-export const layersOf = (sources: readonly Source[], keys: StoredRead["keys"]): Layer[] =>
-  sources.map((source, index) => layerOf(source, keys[index]!));
-
 export async function readLayers(
   etcd: Kv,
   sources: readonly Source[],
   signal?: AbortSignal,
-): Promise<{ revision: number; layers: Layer[]; version: KeysVersion }> {
-  const { revision, keys, version } = await readKeys(etcd, sources, signal);
-  return { revision, layers: layersOf(sources, keys), version };
+): Promise<{ revision: number; layers: Layer[] }> {
+  const { revision, keys } = await readKeys(etcd, sources, signal);
+  return { revision, layers: layersOf({ sources }, keys) };
 }
 
 /** A response has some bytes for each key besides its name and value. */
@@ -132,6 +128,7 @@ async function checkReadable(
 /** Classifies an error of `readLayers`, or of the rules for settings. Any other error is thrown again. */
 export function readFailureOf(error: unknown, endpoints: readonly string[]): RenderFailure {
   if (error instanceof NoKeysError) return { outcome: "no-keys", reason: error.message };
+  if (error instanceof DefinitionError) return { outcome: "no-definition", reason: error.message };
   if (error instanceof OperationError) {
     const outcome = error.cause instanceof EtcdError ? "read-refused" : "invalid-settings";
     return { outcome, reason: error.message };

@@ -1,27 +1,32 @@
-// Keeps a renderer's report in the cluster. It runs next to the render loop, which never waits for it.
+// Keeps a process's status in the cluster. It runs next to the render loop, which never waits for it.
 import { randomBytes } from "node:crypto";
-import { errorText, escapeForTerminal } from "../../base/index.ts";
+import { errorText, escapeForTerminal, id64Hex } from "../../base/index.ts";
 import type { Lease } from "../lease/lease.ts";
 import {
+  aliveKeysIn,
   type DeliveryState,
-  encodeReport,
-  type Renderer,
+  encodeStatus,
+  type EnvironmentName,
+  type Identity,
   reportsPrefix,
+  statusesIn,
+  statusesPrefixOf,
 } from "../../settings/index.ts";
 import { isLeaseNotFound, isPermissionDenied, op, type ReportClient } from "./client.ts";
-import { NoRecord, RecordWriter } from "./record-writer.ts";
+import { removeOldStatuses } from "./old-statuses.ts";
 
-/** A renderer that dies shows as gone after this time. */
-const leaseTtlSeconds = 15;
-/** How often the stored report is verified, and a failed write is retried. */
+/** A process that dies shows as silent after this time. */
+const aliveTtlSeconds = 15;
+const statusTtlSeconds = 3 * 24 * 60 * 60;
+/** How often the stored status is verified, and a failed write is retried. */
 const verifyMs = 5000;
-/** How long a write in progress, and then the last report, may each delay the exit. */
+/** How long a write in progress, and then the last status, may each delay the exit. */
 const stopTimeoutMs = 2000;
 
 interface ReporterHost {
   /** Returns undefined while there is nothing to report. */
   readonly state: () => DeliveryState | undefined;
-  /** Called when the stored report is not the last one that was written, as after a restore. */
+  /** Called when the stored status is not the last one that was written, as after a restore. */
   readonly onLost: () => void;
   /** Returns early when the signal aborts. */
   readonly pause: (ms: number, signal: AbortSignal) => Promise<void>;
@@ -30,40 +35,51 @@ interface ReporterHost {
 
 export interface ReportOptions {
   readonly etcd: ReportClient;
-  readonly renderer: Renderer;
-  /** True if each report is copied to a record, which outlasts the process. */
-  readonly keepsRecord: boolean;
-  /** While this returns false, an existing record is updated, but none is created. */
-  readonly mayCreateRecord?: () => boolean;
+  readonly identity: Identity;
+  readonly environment: EnvironmentName | undefined;
+  /** If false, the status ends with its process. */
+  readonly outlastsProcess: boolean;
 }
 
 export class Reporter {
-  readonly #etcd: ReportClient;
-  readonly #renderer: Renderer;
+  readonly #options: ReportOptions;
   readonly #host: ReporterHost;
-  /** Each process has its own key, so that two with the same name cannot hide each other's failures. */
-  readonly #key: string;
-  readonly #record: RecordWriter | NoRecord;
-  #lease: Lease | undefined;
-  #written: { readonly state: DeliveryState; readonly revision: number } | undefined;
+  readonly #folder: string;
+  readonly #statusKey: string;
+  readonly #aliveKey: string;
+  #aliveLease: Lease | undefined;
+  #statusLease: Lease | undefined;
+  /** The last write that succeeded. It has no `state` once it must be repeated. */
+  #written: { state?: DeliveryState; revision: number; cluster: string; lease: Lease } | undefined;
+  /** Undefined until it has been read, and whenever the cluster may have been replaced. */
+  #cluster: string | undefined;
   /** The state of the last write, whether or not it succeeded. */
   #lastState: DeliveryState | undefined;
+  #hasRemovedOld = false;
   #wakeUp = new AbortController();
   #failure: string | undefined;
 
-  constructor({ etcd, renderer, keepsRecord, mayCreateRecord }: ReportOptions, host: ReporterHost) {
-    this.#etcd = etcd;
-    this.#renderer = renderer;
+  constructor(options: ReportOptions, host: ReporterHost) {
+    const { environment, identity } = options;
+    this.#options = options;
     this.#host = host;
-    this.#record = keepsRecord
-      ? new RecordWriter(etcd, renderer, mayCreateRecord)
-      : new NoRecord(etcd);
-    this.#key = `${reportsPrefix}${renderer.name}/${randomBytes(6).toString("hex")}`;
+    this.#folder = environment
+      ? statusesPrefixOf(environment)
+      : `${reportsPrefix}${identity.name}/`;
+    // Each process has its own keys, so that two with the same name cannot hide each other's failures.
+    const id = randomBytes(6).toString("hex");
+    this.#statusKey = statusesIn(this.#folder) + id;
+    this.#aliveKey = aliveKeysIn(this.#folder) + id;
   }
 
   /** Call it when the state may have changed. */
   notify(): void {
     if (this.#unwrittenState() !== undefined) this.#wakeUp.abort();
+  }
+
+  /** Call it when a watch had to start again, as it must after a restore. */
+  doubtCluster(): void {
+    this.#cluster = undefined;
   }
 
   /** Runs until the signal aborts. */
@@ -78,41 +94,38 @@ export class Reporter {
     while (!signal.aborted) {
       this.#wakeUp = new AbortController();
       try {
-        await this.#verify(signal);
+        if (this.#host.state() !== undefined) await this.#verify(signal);
         const state = this.#unwrittenState();
         if (state !== undefined) await this.#write(state, writes.signal);
-        if (this.#written !== undefined) this.#logFailure(undefined);
+        if (this.#written?.state !== undefined) this.#logFailure(undefined);
+        await this.#removeOld(signal);
       } catch (error) {
         if (signal.aborted) return;
-        if (isLeaseNotFound(error)) this.#lease?.release();
         this.#logFailure(this.#reasonOf(error));
       }
       await this.#host.pause(verifyMs, this.#wakeUp.signal);
     }
   }
 
-  /**
-   * Removes the report after `run` has returned. Only an orderly stop removes the record, so any
-   * other exit shows as gone. A renderer that fails at its start reports that first, or the stop of
-   * its predecessor would keep the machine out of the count.
-   */
+  /** Writes the last status after `run` has returned. Any exit but an orderly one shows as silent. */
   async close({ isOrderly }: { isOrderly: boolean }): Promise<void> {
     const signal = AbortSignal.timeout(stopTimeoutMs);
     const state = this.#host.state() ?? this.#lastState;
     try {
-      if (state !== undefined && !isOrderly) await this.#write(state, signal);
-      else if (state !== undefined && this.#lease !== undefined)
-        await this.#write(state, signal, { stopped: true });
-      await this.#lease?.revoke({ signal });
+      if (state !== undefined && this.#options.outlastsProcess) {
+        await this.#write(state, signal, { stopped: isOrderly });
+        await this.#removeOld(signal);
+      }
+      await this.#aliveLease?.revoke({ signal });
     } catch (error) {
-      // A renderer that never managed to report has logged that already, unless this was its first attempt.
+      // A process that never managed to report has logged that already, unless this was its first attempt.
       if (this.#written !== undefined)
         this.#host.log(`cannot report the stop: ${this.#reasonOf(error)}`);
       else if (isPermissionDenied(error)) this.#logFailure(this.#reasonOf(error));
+      if (this.#written === undefined) await this.#statusLease?.revoke({ signal }).catch(() => {});
     } finally {
-      this.#lease?.release();
-      // If this fails, only a lease without keys remains.
-      await this.#record.close(signal).catch(() => {});
+      this.#aliveLease?.release();
+      this.#statusLease?.release();
     }
   }
 
@@ -121,38 +134,79 @@ export class Reporter {
     return JSON.stringify(state) === JSON.stringify(this.#written?.state) ? undefined : state;
   }
 
+  async #clusterId(signal: AbortSignal): Promise<string> {
+    return (this.#cluster ??= id64Hex(await this.#options.etcd.cluster.id({ signal })));
+  }
+
   /**
-   * Checks that the stored report is still the one that was written. The lease may have expired,
-   * somebody may have changed the key, or a restore may have reverted it.
+   * Checks that the stored keys are still those that were written. A lease may have expired, somebody may
+   * have changed a key, or a restore may have reverted it. Before the first write it checks the permission.
    */
   async #verify(signal: AbortSignal): Promise<void> {
-    if (this.#written === undefined) return;
-    const stored = await this.#etcd.get(this.#key, { signal });
+    const { results } = await this.#options.etcd
+      .txn()
+      .then(op.list(this.#statusKey, { keysOnly: true }), op.list(this.#aliveKey))
+      .commit({ signal });
+    const written = this.#written;
+    if (written?.state === undefined) return;
+    const status = results[0]?.[0];
+    const alive = results[1]?.[0];
     const isIntact =
-      stored?.modRevision === this.#written.revision && this.#lease?.isAlive === true;
-    if (isIntact && !(await this.#record.isMissing(signal))) return;
-    if (stored?.modRevision !== this.#written.revision) this.#host.onLost();
-    if (stored === undefined) this.#lease?.release();
-    this.#written = undefined;
+      status?.modRevision === written.revision &&
+      (await this.#clusterId(signal)) === written.cluster;
+    if (alive?.lease !== written.lease.id) written.lease.release();
+    if (isIntact && written.lease.isAlive) return;
+    delete written.state;
+    if (isIntact) return;
+    this.doubtCluster();
+    this.#host.onLost();
   }
 
   async #write(
     state: DeliveryState,
     signal: AbortSignal,
-    { stopped } = { stopped: false },
+    ending = { stopped: false },
   ): Promise<void> {
+    const { etcd, identity, outlastsProcess } = this.#options;
     this.#lastState = state;
-    if (this.#lease?.isAlive !== true)
-      this.#lease = await this.#etcd.lease({ ttlSeconds: leaseTtlSeconds, signal });
-    const report = { ...this.#renderer, ...state, stopped };
-    const put = op.put(this.#key, encodeReport(report), { lease: this.#lease });
-    this.#written = { state, revision: await this.#record.commitWith(put, report, signal) };
+    const cluster = await this.#clusterId(signal);
+    const grant = async (held: Lease | undefined, ttlSeconds: number): Promise<Lease> =>
+      held?.isAlive === true ? held : await etcd.lease({ ttlSeconds, signal });
+    const lease = await grant(this.#aliveLease, aliveTtlSeconds);
+    this.#aliveLease = lease;
+    if (outlastsProcess) this.#statusLease = await grant(this.#statusLease, statusTtlSeconds);
+    const text = encodeStatus({ ...identity, ...state, cluster, ...ending });
+    const puts = [op.put(this.#statusKey, text, { lease: this.#statusLease ?? lease })];
+    if (this.#written?.state === undefined || this.#written.lease !== lease)
+      puts.push(op.put(this.#aliveKey, "", { lease }));
+    try {
+      const { revision } = await etcd
+        .txn()
+        .then(...puts)
+        .commit({ signal });
+      this.#written = { state, revision, cluster, lease };
+    } catch (error) {
+      if (!isLeaseNotFound(error)) throw error;
+      for (const held of [lease, this.#statusLease])
+        if (held && (await etcd.leases.get(held.id, { signal })) === undefined) held.release();
+      if (lease.isAlive && this.#statusLease?.isAlive !== false) throw error;
+      await this.#write(state, signal, ending);
+    }
+  }
+
+  /** A failure only leaves the work to the next process. */
+  async #removeOld(signal: AbortSignal): Promise<void> {
+    if (this.#hasRemovedOld || this.#written === undefined) return;
+    this.#hasRemovedOld = true;
+    const { etcd, identity } = this.#options;
+    const owner = { folder: this.#folder, name: identity.name, lease: this.#written.lease.id };
+    await removeOldStatuses(etcd, owner, signal).catch(() => {});
   }
 
   #reasonOf(error: unknown): string {
     const text = escapeForTerminal(errorText(error));
     if (!isPermissionDenied(error)) return text;
-    return `${text}: your roles must allow you to read and write ${reportsPrefix}${this.#renderer.name}/`;
+    return `${text}: your roles must allow you to read and write ${this.#folder}`;
   }
 
   #logFailure(failure: string | undefined): void {

@@ -1,16 +1,24 @@
 // The decisions of `render --watch`: when to render, when to reload, and when to give up. It does no I/O.
 import type { StaleCode } from "../../settings/index.ts";
 
-export interface RenderFailure {
-  readonly outcome: StaleCode;
-  readonly reason: string;
-  /** Set if the same keys may succeed after this time. */
+interface Retry {
+  /** Set if the keys must be read again after this time, even if none changes. */
   readonly retryMs?: number | undefined;
 }
 
-export type RenderResult =
-  | { readonly outcome: "written" | "unchanged"; readonly needsReload: boolean }
-  | RenderFailure;
+export interface RenderFailure extends Retry {
+  readonly outcome: StaleCode;
+  readonly reason: string;
+}
+
+/** A file is `written` or `unchanged`. A program has its object at once, which is `delivered`. */
+export type RenderSuccess = Retry &
+  (
+    | { readonly outcome: "written" | "unchanged"; readonly needsReload: boolean }
+    | { readonly outcome: "delivered" }
+  );
+
+export type RenderResult = RenderSuccess | RenderFailure;
 
 type Step =
   | { readonly action: "render" | "reload" }
@@ -31,14 +39,11 @@ export interface ScheduleOptions {
    * interruption, so that they need to poll only after a read has failed.
    */
   readonly isInProgram?: boolean | undefined;
-  /** A program in a canary group polls too, because only a read tells it that it has lost a permission. */
-  readonly isInCanaryGroup?: boolean | undefined;
 }
 
 export class Schedule {
   readonly #settleMs: number;
   readonly #isInProgram: boolean;
-  readonly #alwaysPolls: boolean;
   /** When the changes arrived that no render has begun to read. */
   #changes: { readonly firstMs: number; readonly lastMs: number } | undefined;
   #pollAtMs = -Infinity;
@@ -46,10 +51,9 @@ export class Schedule {
   #reloadRetryMs = reloadRetryMsMin;
   #hasRendered = false;
 
-  constructor({ settleMs, isInProgram = false, isInCanaryGroup = false }: ScheduleOptions) {
+  constructor({ settleMs, isInProgram = false }: ScheduleOptions) {
     this.#settleMs = settleMs;
     this.#isInProgram = isInProgram;
-    this.#alwaysPolls = !isInProgram || isInCanaryGroup;
   }
 
   /** True from a render that needs a reload until that reload has succeeded. */
@@ -75,14 +79,15 @@ export class Schedule {
   /** Returns the reason if the command must exit. */
   rendered(nowMs: number, result: RenderResult): string | undefined {
     const hasReadFailed = result.outcome === "unreachable" || result.outcome === "read-refused";
-    this.#pollAtMs = this.#alwaysPolls || hasReadFailed ? nowMs + pollMs : Infinity;
+    const pauseMs = !this.#isInProgram || hasReadFailed ? pollMs : Infinity;
+    this.#pollAtMs = nowMs + Math.min(pauseMs, result.retryMs ?? Infinity);
     if ("reason" in result) {
-      this.#pollAtMs = Math.min(this.#pollAtMs, nowMs + (result.retryMs ?? Infinity));
       if (this.#isInProgram) return undefined;
       // At the start, anything but an outage is probably a mistake in the command line.
       return result.outcome !== "unreachable" && !this.#hasRendered ? result.reason : undefined;
     }
     this.#hasRendered = true;
+    if (result.outcome === "delivered") return undefined;
     // A poll must not cut short the pause before the retry of a failed reload.
     if (result.needsReload && (result.outcome === "written" || !this.isReloadDue)) {
       this.#reloadAtMs = nowMs;

@@ -1,36 +1,31 @@
 // The watches of a program's settings, which tell whether its last read is still current.
+import type { Source } from "../../settings/index.ts";
 import type { Scope, Target } from "../keys.ts";
 import type { Session } from "../session.ts";
 import { Watch, type WatchOptions } from "../watch/watch.ts";
+import { targetOfSource } from "./read-layers.ts";
 
 interface WatchesDeps {
   readonly session: Session;
   readonly scope: Scope;
-  /** The number of different prefixes. */
-  readonly count: number;
   /** Called if the cluster refuses a watch. */
   readonly onRefused: () => void;
 }
 
 export class SourceWatches {
   readonly #deps: WatchesDeps;
-  /** The last watch that was created for each prefix. */
+  /** The last watch that was created for each source. */
   readonly #created = new Map<string, Watch>();
-  /** The watches that existed before the last read began, so that they miss no later change. */
-  #covering: readonly Watch[] = [];
+  /** For each source of the last read, the watch that existed before it began, and so misses no later change. */
+  #covering: readonly (Watch | undefined)[] = [undefined];
 
   constructor(deps: WatchesDeps) {
     this.#deps = deps;
   }
 
-  /** True if each prefix had a watch before the last read. */
-  get coverLastRead(): boolean {
-    return this.#covering.length === this.#deps.count;
-  }
-
-  /** True if those watches are still open on a healthy member. */
+  /** True if each source had a watch before the last read, which is still open on a healthy member. */
   get areCurrent(): boolean {
-    return this.coverLastRead && this.#covering.every(({ isCurrent }) => isCurrent);
+    return this.#covering.every((watch) => watch?.isCurrent === true);
   }
 
   /** Starts a watch that ends when its stream breaks. As for a view, only a new read is sure to notice a restore. */
@@ -42,8 +37,12 @@ export class SourceWatches {
   }
 
   /** Call this before a read, and the returned function once its result is in effect. */
-  beginRead(): () => void {
-    const covering = [...this.#created.values()];
-    return () => (this.#covering = covering);
+  beginRead(): (sources: readonly Source[]) => void {
+    const created = new Map(this.#created);
+    return (sources) => {
+      const ids = sources.map((source) => JSON.stringify(targetOfSource(source)));
+      this.#covering = ids.map((id) => created.get(id));
+      for (const id of created.keys()) if (!ids.includes(id)) this.#created.delete(id);
+    };
   }
 }

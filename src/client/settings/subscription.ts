@@ -1,7 +1,7 @@
 // Starts and stops the work behind a program's settings: the watches, the reads, the report and the cache.
 import { errorText } from "../../base/index.ts";
 import { Code } from "../../core/errors/index.ts";
-import type { Renderer, Source } from "../../settings/index.ts";
+import { Cluster } from "../admin/cluster.ts";
 import { Leases } from "../admin/leases.ts";
 import { Scope } from "../keys.ts";
 import { Kv } from "../kv.ts";
@@ -10,10 +10,12 @@ import type { Session } from "../session.ts";
 import { abortable, CallError, type Cancel, sleep } from "../wire/index.ts";
 import { SettingsCache } from "./cache.ts";
 import { CanaryMember } from "./canary-member.ts";
+import type { ReportClient } from "./client.ts";
 import { Follower } from "./follower.ts";
+import type { Selection } from "./layout.ts";
 import { SettingsLoader } from "./loader.ts";
-import { reportedProgramOf, type SettingsOptions, sourcesOf } from "./options.ts";
-import type { ReportOptions } from "./reporter.ts";
+import { identityOf, type SettingsOptions } from "./options.ts";
+import { SettingsReader } from "./reader.ts";
 import { pollMs } from "./schedule.ts";
 import { SourceWatches } from "./source-watches.ts";
 
@@ -28,27 +30,14 @@ const cacheWriteMsMax = 2000;
 export interface SettingsSource {
   readonly session: Session;
   readonly scope: Scope;
-  readonly prefixes: string | readonly string[];
+  readonly selection: Selection;
 }
 
-/** Reports are stored outside any namespace, where the console looks for them. */
-function reportClientOf(session: Session): ReportOptions["etcd"] {
+/** Statuses are stored outside any namespace, where the console looks for them. */
+function reportClientOf(session: Session): ReportClient {
   const scope = new Scope(new Uint8Array(0));
-  return Object.assign(new Kv(session, scope), { leases: new Leases(session, scope) });
-}
-
-function canaryMemberOf(
-  group: string | undefined,
-  {
-    etcd,
-    sources,
-    renderer,
-  }: { etcd: Kv; sources: readonly Source[]; renderer: Renderer | undefined },
-): CanaryMember | undefined {
-  if (group === undefined || renderer === undefined) return undefined;
-  const warn = (text: string): void =>
-    process.emitWarning(`${renderer.file}: ${text}`, { code: "QUORATE_CANARY" });
-  return new CanaryMember({ etcd, group, sources, renderer, log: () => {}, warn });
+  const services = { leases: new Leases(session, scope), cluster: new Cluster(session) };
+  return Object.assign(new Kv(session, scope), services);
 }
 
 export class Subscription<Value> {
@@ -59,70 +48,54 @@ export class Subscription<Value> {
   crash: CallError | undefined;
   readonly #session: Session;
   readonly #lifetime: ReturnType<Session["abortScope"]>;
-  readonly #watches: SourceWatches;
   readonly #cache: SettingsCache | undefined;
   readonly #follower: Follower;
   readonly #listeners = new Set<() => void>();
   #closed: Promise<void> | undefined;
 
   /** @throws TypeError for wrong arguments. */
-  constructor({ session, scope, prefixes }: SettingsSource, options: SettingsOptions<Value>) {
-    const sources = sourcesOf(scope, prefixes, options);
-    const {
-      schema,
-      onInvalid,
-      report: name,
-      record = true,
-      cache: path,
-      separator = "/",
-    } = options;
-    const renderer =
-      name === undefined ? undefined : reportedProgramOf(scope, sources, { name, separator });
+  constructor({ session, scope, selection }: SettingsSource, options: SettingsOptions<Value>) {
+    const { schema, onInvalid, separator, record = true, cache: path, canary: group } = options;
+    const { environment } = selection;
+    const identity = identityOf(scope, selection, options);
     this.#session = session;
     this.#lifetime = session.abortScope([]);
     this.ended = this.#lifetime.signal;
     const pause = (): Promise<void> => session.sleep(pollMs, this.ended);
-    const place = { namespace: scope.prefix, endpoints: session.wire.endpoints, sources };
+    const place = { namespace: scope.prefix, endpoints: session.wire.endpoints, selection };
     this.#cache = path
       ? new SettingsCache({ path, ...place, pause, signal: this.ended })
       : undefined;
-    this.#watches = new SourceWatches({
-      session,
-      scope,
-      count: new Set(sources.map(({ key }) => key)).size,
-      // The read is then refused too, and its failure reaches the program and the report.
-      onRefused: () => this.#follower.requestRender(),
-    });
-    const etcd = new Kv(session, scope);
-    const canary = canaryMemberOf(options.canary, { etcd, sources, renderer });
+    // The read is then refused too, and its failure reaches the program and the status.
+    const onRefused = (): void => this.#follower.requestRender();
+    const watches = new SourceWatches({ session, scope, onRefused });
+    const etcd = reportClientOf(session);
+    const warn = (text: string): void =>
+      process.emitWarning(`${this.loader.name}: ${text}`, { code: "QUORATE_CANARY" });
+    const canary =
+      identity &&
+      CanaryMember.of({ etcd, name: identity.name, environment, group, log() {}, warn });
+    const reader = new SettingsReader(new Kv(session, scope), selection, canary);
     this.loader = new SettingsLoader({
       session,
-      etcd,
-      canary,
-      sources,
+      scope,
+      selection,
+      reader,
       separator,
       schema,
       onInvalid,
-      watches: this.#watches,
+      watches,
       cache: this.#cache,
       signal: this.ended,
       onUpdate: () => this.#notify(),
     });
     this.#follower = new Follower(this.loader, {
-      etcd: this.#watches,
-      sources,
+      etcd: watches,
+      reader,
       settleMs,
       watchRetryMs: (watchRetryMsMax * (1 + session.host.random())) / 2,
       isInProgram: true,
-      canary,
-      report: renderer && {
-        etcd: reportClientOf(session),
-        renderer,
-        keepsRecord: record,
-        // The prefixes are part of a record's identity, so nothing would replace that of a mistyped one.
-        mayCreateRecord: () =>
-          this.loader.loaded !== undefined || this.loader.failure?.outcome === "invalid-settings",
-      },
+      report: identity && { etcd, identity, environment, outlastsProcess: record },
       host: {
         nowMs: () => session.host.nowMs(),
         pause: (ms, signal) => session.sleep(ms, signal),
@@ -203,7 +176,8 @@ export class Subscription<Value> {
   async #fallBack(error: CallError): Promise<void> {
     const { loader } = this;
     const isInvalid =
-      error === loader.failure?.error && loader.failure.outcome === "invalid-settings";
+      error === loader.failure?.error &&
+      ["invalid-settings", "no-definition"].includes(loader.failure.outcome);
     const isLate = error.code === Code.DeadlineExceeded;
     if (!isInvalid && !isLate) throw error;
     const isUnreachable = isLate && !loader.hasRead;

@@ -1,13 +1,19 @@
-// configuration/canaries: starts and stops canaries, and judges them from the machines' reports. It works with
-// any etcd. The rules for what a machine gets are in `settings`, because the machines apply them too.
-export { CanaryPatches } from "./canary-patches.ts";
-export { type Holder, holdersOf } from "./holders.ts";
+// configuration/canaries: starts, follows and stops the canaries of a request. It works with any etcd. The rules
+// for what a machine gets are in `settings`, because the machines apply them too, and `delivery` judges them.
+export { type Choice, choose, type Offer, planStart, planStop, type Selection } from "./plan.ts";
 export {
-  type CanaryMachine,
-  type CanaryRenderer,
-  countUnchanged,
-  groupsOf,
-  machinesOf,
-} from "./judge.ts";
-export { planStart, planStop } from "./plan.ts";
-export { type Canary, canaryOf, readPointer, readPointers, type StoredPointer } from "./read.ts";
+  type Canary,
+  canaryOf,
+  labelOfSlot,
+  pointersMax,
+  readPointer,
+  readPointers,
+  type StoredPointer,
+} from "./read.ts";
+export {
+  type CanaryRun,
+  canaryWarnings,
+  readCanaries,
+  type RequestCanaries,
+  watchCanaries,
+} from "./runs.ts";

@@ -10,17 +10,22 @@ import {
   parsePointer,
   targetOf,
 } from "../../settings/index.ts";
-import { escapeBytes } from "../../values/index.ts";
-import { listRanges, mayHideKeys, type Permissions, type RangeSet } from "../history/index.ts";
+import { escapeText } from "../../values/index.ts";
+import { listRanges, mayHideKeys, type Permissions, readableParts } from "../history/index.ts";
 import { readRequest } from "../requests/index.ts";
 
+/** How many pointers are looked at. */
+export const pointersMax = 1000;
+
 interface ReadOptions {
+  readonly permissions?: Permissions | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
 export interface StoredPointer {
-  /** Safe to show. */
-  readonly group: string;
+  readonly slot: string;
+  /** The environment or the group. It is safe to show. */
+  readonly label: string;
   /** The pointer's modification revision. */
   readonly startedAt: number;
   readonly pointer: CanaryPointer | Invalid;
@@ -31,27 +36,39 @@ export interface Canary extends StoredPointer {
   readonly status: CanaryStatus;
 }
 
-const storedPointerOf = ({ keyBytes, bytes, modRevision }: Pair): StoredPointer => ({
-  group: escapeBytes(keyBytes.subarray(canariesPrefix.length)),
+export const labelOfSlot = (slot: string): string =>
+  escapeText(slot.replace(/^\+(.*)\/canary$/s, "$1"));
+
+const storedPointerOf = ({ key, bytes, modRevision }: Pair): StoredPointer => ({
+  slot: key.slice(canariesPrefix.length),
+  label: labelOfSlot(key.slice(canariesPrefix.length)),
   startedAt: modRevision,
   pointer: parsePointer(Uint8Array.from(bytes)),
 });
 
 export async function readPointer(
   etcd: Etcd,
-  group: string,
-  options: ReadOptions,
+  slot: string,
+  { signal }: ReadOptions,
 ): Promise<StoredPointer | undefined> {
-  const pair = await etcd.get(canaryKeyOf(group), options);
+  const pair = await etcd.get(canaryKeyOf(slot), { signal });
   return pair && storedPointerOf(pair);
 }
 
-export async function* readPointers(
+/** Returns those that the user may read, and one more than `pointersMax` if there are too many. */
+export async function readPointers(
   etcd: Etcd,
-  ranges: RangeSet,
-  options: ReadOptions,
-): AsyncGenerator<StoredPointer> {
-  for await (const pair of listRanges(etcd, ranges, options)) yield storedPointerOf(pair);
+  { permissions, signal }: ReadOptions,
+): Promise<StoredPointer[]> {
+  const pointers: StoredPointer[] = [];
+  const ranges = readableParts({ prefix: canariesPrefix }, permissions);
+  try {
+    for await (const pair of listRanges(etcd, ranges, { signal }))
+      if (pointers.push(storedPointerOf(pair)) > pointersMax) break;
+  } catch (error) {
+    if (!isPermissionDenied(error)) throw error;
+  }
+  return pointers;
 }
 
 /**
@@ -61,14 +78,16 @@ export async function* readPointers(
 export async function canaryOf(
   etcd: Etcd,
   stored: StoredPointer,
-  { permissions, signal }: ReadOptions & { readonly permissions: Permissions | undefined },
+  { permissions, signal, cluster }: ReadOptions & { readonly cluster: string },
 ): Promise<Canary | "leftover" | "unknown"> {
   const { pointer } = stored;
   if ("problem" in pointer || mayHideKeys({ prefix: targetOf(pointer.id) }, permissions))
     return "unknown";
   try {
     const facts = await readRequest(etcd, pointer.id, { signal });
-    return facts ? { ...stored, pointer, status: canaryStatusOf(pointer, facts) } : "leftover";
+    return facts
+      ? { ...stored, pointer, status: canaryStatusOf(pointer, { ...facts, cluster }) }
+      : "leftover";
   } catch (error) {
     if (!isPermissionDenied(error)) throw error;
     return "unknown";

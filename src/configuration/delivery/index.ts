@@ -1,14 +1,8 @@
-// configuration/delivery: which machines have a change. `render --watch --report` writes a report under a leased
-// key, and a record that outlasts the process. The console decides from both and from their history. It works
-// with any etcd. A report is stored text that anybody with the permission may have written, so it is
-// checked before it is used.
-export {
-  type Delivery,
-  deliveryOf,
-  type MachineDelivery,
-  type RendererDelivery,
-} from "./decide.ts";
-export { Overrides } from "./overrides.ts";
-export { fileIdOf, machineIdOf, type Reader, type Readers, readersOf } from "./readers.ts";
-export { SkippedKeys } from "./skipped-keys.ts";
-export { readReports, type RecordEntry, ReportSet } from "./report-set.ts";
+// configuration/delivery: which machines have an environment's settings, a change or a canary. Each process keeps
+// one status, `Fleet` reads them with the keys that they are about, and the pure `judge` decides. It works with any
+// etcd. A status is stored text that anybody with the permission may have written, so it is checked before it is used.
+export { Fleet, type FleetOptions } from "./fleet.ts";
+export { type Baseline, baselineOf, type Question } from "./judge.ts";
+export { slotOfProcess } from "./members.ts";
+export { type MachineRow, type Verdict, verdictLines } from "./verdict.ts";
+export { polled, waitForMachines, type WaitOptions, type WaitResult } from "./wait.ts";

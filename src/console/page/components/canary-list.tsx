@@ -51,10 +51,10 @@ export function CanaryList({ isListed }: { isListed?: (canary: CanarySummary) =>
     <section class="stack" aria-label="Running canaries">
       <h2>Running canaries</h2>
       {items.map((canary) => (
-        <article key={canary.group} class="card stack delivery" aria-label={canary.group}>
+        <article key={canary.slot} class="card stack delivery" aria-label={canary.label}>
           <div class="row">
             <CanaryBadge canary={canary} />
-            <b class="key">{canary.group}</b>
+            <b class="key">{canary.label}</b>
             <span class="grow">
               <CanaryStart canary={canary} />
             </span>
@@ -66,7 +66,7 @@ export function CanaryList({ isListed }: { isListed?: (canary: CanarySummary) =>
         </article>
       ))}
       {data?.isTruncated === true && (
-        <p class="muted">There are too many groups to list them all.</p>
+        <p class="muted">There are too many canaries to list them all.</p>
       )}
     </section>
   );

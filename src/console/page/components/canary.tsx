@@ -1,4 +1,4 @@
-// The canaries on the page of an open request: the groups on which it can be started, and how it is doing.
+// The canaries on the page of an open request: the machines on which it can be started, and how it is doing.
 import { useState } from "preact/hooks";
 import type { CanaryView } from "../../server/index.ts";
 import { type Answer, stream } from "../api.ts";
@@ -6,11 +6,11 @@ import { refresh, refreshes, useFollowing } from "../loading.ts";
 import { Action } from "./action-dialog.tsx";
 import { counted, KeyLink } from "./basics.tsx";
 import { CanaryBadge, CanaryStart } from "./canary-list.tsx";
-import { CanaryRows, canaryStates } from "./canary-rows.tsx";
 import { LingeringCard } from "./lingering.tsx";
+import { Count, MachineRows } from "./machine-rows.tsx";
 
 type Run = CanaryView["runs"][number];
-type Offer = CanaryView["offers"]["rows"][number];
+type Offer = CanaryView["offers"][number];
 
 /** The review that the page shows. */
 interface Reviewed {
@@ -39,132 +39,127 @@ function useCanaries(id: string): Answer<"canary"> | undefined {
   return answer;
 }
 
-/** Why a canary that every machine has is not green. */
-function limitOf({ rows }: Run): string {
-  if (rows.some(({ state }) => state === "restarted"))
-    return "a process has exited since the start";
-  if (rows.some(({ state }) => state !== "delivered")) return "not all of its keys arrive";
-  return "not everything could be checked";
-}
-
-function headlineOf(run: Run): string {
-  const { whySuspended, machines, having, isGreen } = run;
-  if (whySuspended !== undefined) return `The canary is suspended, because ${whySuspended}.`;
-  if (machines === 0) return "No machine of this group reports on these keys.";
-  const verb = machines === 1 ? "has" : "have";
-  const count = `${having.toLocaleString("en")} of ${counted(machines, "machine")} ${verb} the canary`;
-  return isGreen || having < machines ? `${count}.` : `${count}, but ${limitOf(run)}.`;
-}
-
-function toneOf({ isGreen, rows }: Run): string {
-  if (isGreen) return "good";
-  return rows.some(({ state }) => canaryStates[state][0] === "bad") ? "bad" : "warn";
-}
-
 const MachineGrants = ({ grants }: { grants: string }) => (
   <p class="muted">To take part, a machine needs {grants}.</p>
 );
 
 function Caveats({ run }: { run: Run }) {
-  const hasState = (state: string): boolean => run.rows.some((row) => row.state === state);
+  const { exceptions, endedText, running } = run.verdict;
   return (
     <>
-      {hasState("denied") && <MachineGrants grants={run.machineGrants} />}
-      {["gone", "stopped", "restarted"].some(hasState) && (
+      {exceptions.rows.some(({ state }) => state === "denied") && (
+        <MachineGrants grants={run.machineGrants} />
+      )}
+      {endedText && (
         <p class="muted">
           An exit since the start counts against the canary, which may have caused it. To judge the
           canary afresh, stop it and start it again.
         </p>
       )}
-      {hasState("gone") && (
-        <p class="muted">
-          A process that is gone also counts against the next start, unless it returns or is
-          dismissed. To dismiss it, you need readwrite on its reports in _quorate/delivery/.
-        </p>
-      )}
-      {run.mayMissExits && (
-        <p class="muted">
-          The history since the start is compacted or too long, so a machine that has stopped or
-          restarted may be missing.
-        </p>
-      )}
-      {run.machines > 0 && run.unreadKeys.length > 0 && (
+      {running > 0 && run.unreadKeys.length > 0 && (
         <p class="row links muted">
-          No machine of this group reads:
+          No machine of this canary reads:
           {run.unreadKeys.map((key) => (
             <KeyLink name={key} />
           ))}
         </p>
       )}
-      {run.forbidden && <p class="muted">{run.forbidden}</p>}
+      {run.missingGrants && <p class="muted">To stop this canary, you need {run.missingGrants}.</p>}
     </>
   );
 }
 
 const RunCard = ({ run }: { run: Run }) => (
-  <section class="card stack delivery" aria-label={`Canary on ${run.group}`}>
+  <section class="card stack delivery" aria-label={`Canary on ${run.label}`}>
     <div class="row">
       <CanaryBadge canary={run} />
-      <b class="key">{run.group}</b>
+      <b class="key">{run.label}</b>
       <span class="grow">
         <CanaryStart canary={run} />
       </span>
-      {!run.forbidden && (
+      {!run.missingGrants && (
         <Action
           action="stopCanary"
-          args={{ group: run.group, replaces: run.startedAt }}
-          title={`Stop the canary on ${run.group}`}
-          aria-label={`Stop the canary on ${run.group}`}
+          args={{ slot: run.slot, replaces: run.startedAt }}
+          title={`Stop the canary on ${run.label}`}
+          aria-label={`Stop the canary on ${run.label}`}
         >
           Stop
         </Action>
       )}
     </div>
     <p aria-live="polite">
-      <b class={`dot ${toneOf(run)}`}>{headlineOf(run)}</b>
+      {run.whySuspended === undefined ? (
+        <Count verdict={run.verdict} />
+      ) : (
+        <b class="dot warn">The canary is suspended, because {run.whySuspended}.</b>
+      )}
     </p>
-    <CanaryRows rows={run.rows} count={run.count} />
+    <MachineRows {...run.verdict.exceptions} />
+    <MachineRows {...run.verdict.delivered} />
     <Caveats run={run} />
   </section>
 );
 
 function OfferRow({ offer, reviewed }: { offer: Offer; reviewed: Reviewed }) {
-  const { group, machines, denied, replaces, forbidden } = offer;
+  const { slot, label, machines, groups, replaces, missingGrants } = offer;
+  const [checked, setChecked] = useState<readonly string[]>([]);
+  const picked = checked.filter((name) => machines.includes(name));
+  const toggle = (name: string): void =>
+    setChecked(picked.includes(name) ? picked.filter((each) => each !== name) : [...picked, name]);
+  const start = (subject: string, choice: { group: string } | { machines: readonly string[] }) => (
+    <Action
+      action="startCanary"
+      args={{ ...reviewed, slot, replaces, choice }}
+      title={`Start a canary on ${subject}`}
+      needsPreview
+      onCancel={refresh}
+    >
+      Start canary on {subject}
+    </Action>
+  );
   return (
     <>
       <div class="row">
-        <b class="key">{group}</b>
-        <span class="grow">{counted(machines, "machine")}</span>
+        <b class="key grow">{label}</b>
         {offer.isOccupied && <span class="badge warn">has another canary</span>}
-        {denied > 0 && <span class="badge warn">{denied} without permission</span>}
-        {!forbidden && (
-          <Action
-            action="startCanary"
-            args={{ ...reviewed, group, replaces }}
-            title={`Start a canary on ${group}`}
-            aria-label={`Start canary on ${group}`}
-            needsPreview
-            onCancel={refresh}
-          >
-            Start canary
-          </Action>
-        )}
+        {offer.isDenied && <span class="badge warn">a machine lacks permission</span>}
       </div>
-      {denied > 0 && <MachineGrants grants={offer.machineGrants} />}
-      {forbidden && <p class="muted">{forbidden}</p>}
+      {offer.isDenied && <MachineGrants grants={offer.machineGrants} />}
+      {missingGrants ? (
+        <p class="muted">To start a canary here, you need {missingGrants}.</p>
+      ) : (
+        <>
+          {machines.length > 0 && (
+            <div class="row picks" role="group" aria-label={`Machines of ${label}`}>
+              {machines.map((name) => (
+                <label key={name} class="row">
+                  <input
+                    type="checkbox"
+                    checked={picked.includes(name)}
+                    onChange={() => toggle(name)}
+                  />
+                  <span class="key">{name}</span>
+                </label>
+              ))}
+            </div>
+          )}
+          <div class="row picks">
+            {picked.length > 0 && start(counted(picked.length, "machine"), { machines: picked })}
+            {groups.map((group) => start(group, { group }))}
+          </div>
+        </>
+      )}
     </>
   );
 }
 
-const Offers = ({ offers, reviewed }: { offers: CanaryView["offers"]; reviewed: Reviewed }) => (
-  <section class="card stack delivery" aria-label="Canary groups">
-    <p>You can give this request to a few machines first.</p>
-    {offers.rows.map((offer) => (
-      <OfferRow key={offer.group} offer={offer} reviewed={reviewed} />
+const Offers = ({ offers, reviewed }: { offers: readonly Offer[]; reviewed: Reviewed }) => (
+  <section class="card stack delivery" aria-label="Start a canary">
+    <p>You can give this request to a few machines first. Pick them, or a group.</p>
+    {offers.map((offer) => (
+      <OfferRow key={offer.slot} offer={offer} reviewed={reviewed} />
     ))}
-    {offers.count > offers.rows.length && (
-      <p class="muted">And {counted(offers.count - offers.rows.length, "more group")}.</p>
-    )}
   </section>
 );
 
@@ -178,24 +173,29 @@ export function Canaries({ mayStart, ...reviewed }: Reviewed & { readonly maySta
   const answer = useCanaries(reviewed.id);
   if (answer === undefined || "isClosed" in answer) return null;
   if ("whyUnknown" in answer) return <p class="muted">{answer.whyUnknown}</p>;
-  const { runs, offers, unchanged, lingering, hidesMachines } = answer;
-  const hasGroups = runs.length + offers.count > 0;
+  const { runs, offers, unchanged, lingering, unseen, mayBeMore } = answer;
+  const hasOffers = runs.length + offers.length > 0;
   return (
     <>
       {runs.map((run) => (
-        <RunCard key={run.group} run={run} />
+        <RunCard key={run.slot} run={run} />
       ))}
-      <LingeringCard machines={lingering}>
-        {answer.toSee && <p class="muted">To see their canary, you need {answer.toSee}.</p>}
-      </LingeringCard>
-      {runs.length > 0 && <p>{othersText(unchanged)}</p>}
-      {mayStart && offers.count > 0 && <Offers offers={offers} reviewed={reviewed} />}
-      {mayStart && !hasGroups && (
-        <p class="muted">
-          No canary group reads these keys. A machine joins one with <code>--canary GROUP</code>.
+      {unseen && (
+        <p>
+          A canary of this request is running on {unseen.names.join(", ")}.
+          {unseen.missingGrants && ` To see how it is doing, you need ${unseen.missingGrants}.`}
         </p>
       )}
-      {hidesMachines && (
+      <LingeringCard machines={lingering} />
+      {runs.length > 0 && <p>{othersText(unchanged)}</p>}
+      {mayStart && offers.length > 0 && <Offers offers={offers} reviewed={reviewed} />}
+      {mayStart && !hasOffers && (
+        <p class="muted">
+          No running machine can take a canary of these keys. Start one with <code>--app</code> and{" "}
+          <code>--env</code>.
+        </p>
+      )}
+      {mayBeMore && (
         <p class="muted">Your roles or a limit hide some reports, so there may be more machines.</p>
       )}
     </>

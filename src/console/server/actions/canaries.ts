@@ -1,15 +1,16 @@
 // Starting and stopping the canary of a change request.
 import * as v from "valibot";
-import { equalBytes } from "../../../base/index.ts";
 import {
-  canaryOf,
+  choose,
+  labelOfSlot,
   planStart,
   planStop,
+  readCanaries,
   readPointer,
 } from "../../../configuration/canaries/index.ts";
 import { commit, type Permissions } from "../../../configuration/history/index.ts";
-import { missingGrants, type Review } from "../../../configuration/requests/index.ts";
-import { targetOf, whyNotGroup } from "../../../settings/index.ts";
+import { missingGrants } from "../../../configuration/requests/index.ts";
+import { targetOf } from "../../../settings/index.ts";
 import { escapeBytes } from "../../../values/index.ts";
 import { arg, checked, type Parsed } from "../arguments.ts";
 import type { Context } from "../context.ts";
@@ -18,60 +19,52 @@ import type { Plan } from "./plan.ts";
 import { statementOf } from "./reason.ts";
 import { releasePreview, requestShape, reviewed } from "./requests.ts";
 
-const groupShape = v.object({
-  group: arg.text,
-  /** The revision of the group's pointer that the page shows, or 0 if it shows none. */
+const slotShape = v.object({
+  slot: arg.text,
+  /** The revision of the slot's pointer that the page shows, or 0 if it shows none. */
   replaces: arg.number,
 });
-export type GroupArguments = Parsed<typeof groupShape>;
+type SlotArguments = Parsed<typeof slotShape>;
 
-/** Returns the group's pointer. A dialog never moves on to a canary that its page did not show. */
-async function shownPointer({ etcd, signal }: Context, { group, replaces }: GroupArguments) {
-  const stored = await readPointer(etcd, group, { signal });
-  if ((stored?.startedAt ?? 0) === replaces) return stored;
-  throw new Error(
-    `Nothing was written, because somebody has started or stopped a canary on ${group} meanwhile. Close this dialog, and look again.`,
-  );
-}
-
-/** Checks the group's name, and says why the user may not write its pointer. */
-function whyForbidden(
-  verb: "start" | "stop",
-  group: string,
+/** Says why the user may not write the pointer. A dialog never moves on to a canary that its page did not show. */
+async function whyForbidden(
+  { etcd, signal }: Context,
+  { slot, replaces }: SlotArguments,
   permissions: Permissions | undefined,
-): string | undefined {
-  const problem = whyNotGroup(group, "A canary");
-  if (problem !== undefined) throw new Error(`${problem}.`);
-  const missing = missingGrants({ runCanary: group }, new Uint8Array(), permissions);
-  return missing && `To ${verb} a canary on this group, you need ${missing}.`;
-}
-
-/** Names the canary of another request that the start would end. */
-async function replacedText(
-  context: Context,
-  args: GroupArguments,
-  { review, permissions }: { review: Review; permissions: Permissions | undefined },
 ): Promise<string | undefined> {
-  const stored = await shownPointer(context, args);
-  if (stored === undefined) return undefined;
-  const other = await canaryOf(context.etcd, stored, { permissions, signal: context.signal });
-  if (other === "leftover") return undefined;
-  if (other === "unknown") return `The group ${args.group} may have a canary that you cannot see.`;
-  if (equalBytes(other.pointer.id, review.id)) return undefined;
-  return `The group ${args.group} has the canary of the request ${escapeBytes(other.pointer.id)}.`;
+  const label = labelOfSlot(slot);
+  const missing = missingGrants({ runCanary: slot }, new Uint8Array(), permissions);
+  if (missing !== undefined) return `To start or stop a canary on ${label}, you need ${missing}.`;
+  if (((await readPointer(etcd, slot, { signal }))?.startedAt ?? 0) === replaces) return undefined;
+  throw new Error(
+    `Nothing was written, because somebody has started or stopped a canary on ${label} meanwhile. Close this dialog, and look again.`,
+  );
 }
 
 const startShape = v.object({
   ...requestShape.entries,
-  ...groupShape.entries,
+  ...slotShape.entries,
+  choice: v.union([v.object({ machines: arg.list(arg.text) }), v.object({ group: arg.text })]),
   endsOther: arg.flag,
 });
 
 async function startCanary(context: Context, args: Parsed<typeof startShape>): Promise<Plan> {
   const { review, forbidden } = await reviewed(context, args);
   const permissions = await permissionsOf(context);
-  const toStart = whyForbidden("start", args.group, permissions);
-  const replaced = toStart ? undefined : await replacedText(context, args, { review, permissions });
+  const toStart = await whyForbidden(context, args, permissions);
+  const { offers, cluster } = await readCanaries(context.etcd, review, {
+    permissions,
+    signal: context.signal,
+  });
+  const offered = offers
+    .filter(({ slot }) => slot === args.slot)
+    .map((offer) => ({ ...offer, replaces: args.replaces }));
+  const replaced = offered[0]?.occupant;
+  const { choice } = args;
+  const picked =
+    "group" in choice
+      ? `The machines of the group ${choice.group}`
+      : `These machines (${choice.machines.join(", ")})`;
   const { checkShown, ...preview } = await releasePreview(context, review, args, "start a canary");
   const mustAsk = replaced !== undefined && args.endsOther !== true;
   const label = "End that canary, and start this one";
@@ -82,28 +75,30 @@ async function startCanary(context: Context, args: Parsed<typeof startShape>): P
     isRefused: preview.isRefused || mustAsk,
     options: replaced === undefined ? [] : [{ name: "endsOther", label, warning: replaced }],
     prompt:
-      `The machines of the group ${args.group} get these values now. No key in ${escapeBytes(targetOf(review.id)) || "the cluster"} ` +
+      `${picked} get these values now. No key in ${escapeBytes(targetOf(review.id)) || "the cluster"} ` +
       "is written until somebody approves the request.",
     async *run() {
       checkShown();
       if (mustAsk) throw new Error(`Nothing was written. ${replaced}`);
-      const start = planStart(review, args, await statementOf(context));
+      const start = planStart(review, choose(offered, choice), {
+        ...(await statementOf(context)),
+        cluster,
+      });
       yield { revision: await commit(context.etcd, start) };
     },
   };
 }
 
-async function stopCanary(context: Context, args: GroupArguments): Promise<Plan> {
-  const forbidden = whyForbidden("stop", args.group, await permissionsOf(context));
-  if (forbidden === undefined) await shownPointer(context, args);
+async function stopCanary(context: Context, args: SlotArguments): Promise<Plan> {
+  const { slot, replaces: startedAt } = args;
   return {
-    forbidden,
-    prompt: `The machines of the group ${args.group} go back to the stored values. The request stays open.`,
-    run: () => commit(context.etcd, planStop(args)),
+    forbidden: await whyForbidden(context, args, await permissionsOf(context)),
+    prompt: `The machines of ${labelOfSlot(slot)} go back to the stored values. The request stays open.`,
+    run: () => commit(context.etcd, planStop([{ slot, startedAt }])),
   };
 }
 
 export const canaryActions = {
   startCanary: checked(startShape, startCanary),
-  stopCanary: checked(groupShape, stopCanary),
+  stopCanary: checked(slotShape, stopCanary),
 };

@@ -16,7 +16,6 @@ import { applicationActions } from "./applications.ts";
 import { applicationRoleActions } from "./application-roles.ts";
 import { definitionActions } from "./definitions.ts";
 import { clusterActions } from "./cluster.ts";
-import { dismiss } from "./dismiss.ts";
 import { environmentActions } from "./environments.ts";
 import { historyActions } from "./history.ts";
 import { keyActions } from "./keys.ts";
@@ -46,7 +45,6 @@ const actions = {
   ...leaseActions,
   ...accessActions,
   ...clusterActions,
-  dismiss,
   setType,
 } satisfies Record<string, Handler<Plan | Promise<Plan>>>;
 

@@ -1,5 +1,6 @@
 // Approving, rejecting, withdrawing and renewing a change request.
 import * as v from "valibot";
+import { canaryWarnings, readCanaries } from "../../../configuration/canaries/index.ts";
 import { type Change, commit, keyList } from "../../../configuration/history/index.ts";
 import {
   firstRequesterNote,
@@ -75,11 +76,18 @@ export async function releasePreview(
   };
 }
 
+const canariesOf = async (context: Context, review: Review) =>
+  readCanaries(context.etcd, review, {
+    permissions: await permissionsOf(context),
+    signal: context.signal,
+  });
+
 async function approveRequest(context: Context, args: RequestArguments): Promise<Plan> {
   const { review, forbidden } = await reviewed(context, args);
   const { checkShown, ...preview } = await releasePreview(context, review, args, "approve");
   return {
     ...preview,
+    warnings: [...canaryWarnings(await canariesOf(context, review)), ...preview.warnings],
     recordsOverride: true,
     forbidden: forbidden.approve,
     prompt: "The values and your decision are written in one transaction, under your login.",
@@ -107,6 +115,9 @@ async function withdrawRequest(context: Context, args: RequestArguments): Promis
   const { review, forbidden } = await reviewed(context, args);
   return {
     forbidden: forbidden.withdraw,
+    warnings: (await canariesOf(context, review)).runs.map(
+      ({ label }) => `This ends the canary on ${label}.`,
+    ),
     prompt: `This deletes the request without recording a decision. ${valuesRemain}`,
     run: () => commit(context.etcd, planWithdrawal(review)),
   };

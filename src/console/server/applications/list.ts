@@ -6,7 +6,7 @@ import { escapeText } from "../../../values/index.ts";
 import { arg, checked, nameShape } from "../arguments.ts";
 import { grantedRanges } from "../permissions.ts";
 import { knownApplications } from "./known.ts";
-import { Machines } from "./machines.ts";
+import { machinesOf, readFleet } from "./machines.ts";
 import { applicationOf, tableOf } from "./table.ts";
 
 const applicationsMax = 20;
@@ -48,11 +48,11 @@ const applicationSummariesShape = v.object({ names: arg.list(arg.text) });
 export const applicationSummaries = checked(
   applicationSummariesShape,
   async function* (context, { names }) {
-    let read: { at: number; machines: Machines | undefined } | undefined;
+    let read: { at: number; fleet: Awaited<ReturnType<typeof readFleet>> } | undefined;
     for (const name of names.slice(0, applicationsMax)) {
       const found = await applicationOf(context, name);
       if (found === undefined || "problem" in found) continue;
-      read ??= { at: found.revision, machines: await Machines.read(context, found.revision) };
+      read ??= { at: found.revision, fleet: await readFleet(context) };
       const table = await tableOf(context, found, read.at);
       yield {
         name,
@@ -65,7 +65,7 @@ export const applicationSummaries = checked(
         empty: table.environments
           .filter(({ emptyPrefixes }) => emptyPrefixes.length > 0)
           .map(({ environment }) => environment.name),
-        machines: await read.machines?.of(found.definition),
+        machines: read.fleet && (await machinesOf(read.fleet, found)),
       };
     }
   },
@@ -75,5 +75,6 @@ export const applicationSummaries = checked(
 export const applicationMachines = checked(nameShape, async (context, { name }) => {
   const found = await applicationOf(context, name);
   if (found === undefined || "problem" in found) return null;
-  return (await (await Machines.read(context, found.revision))?.of(found.definition)) ?? null;
+  const fleet = await readFleet(context);
+  return fleet === undefined ? null : machinesOf(fleet, found);
 });

@@ -1,33 +1,19 @@
 // The canaries that are running, for the lists on which a forgotten one must be seen.
+import { id64Hex } from "../../../base/index.ts";
 import {
   type Canary,
   canaryOf,
+  pointersMax,
   readPointers,
-  type StoredPointer,
 } from "../../../configuration/canaries/index.ts";
-import type { Permissions } from "../../../configuration/history/index.ts";
-import { canariesPrefix, targetOf } from "../../../settings/index.ts";
+import { targetOf } from "../../../settings/index.ts";
 import { escapeBytes, escapeText } from "../../../values/index.ts";
 import type { Context } from "../context.ts";
-import { grantedRanges, permissionsOf } from "../permissions.ts";
+import { permissionsOf } from "../permissions.ts";
 
-/** How many pointers are looked at. A group has one at most. */
-export const pointersMax = 1000;
-
-/** Returns one more than `pointersMax` if there are too many. */
-export async function readGrantedPointers(
-  { etcd, signal }: Context,
-  permissions: Permissions | undefined,
-): Promise<StoredPointer[]> {
-  const pointers: StoredPointer[] = [];
-  const ranges = grantedRanges(canariesPrefix, permissions);
-  for await (const stored of readPointers(etcd, ranges, { signal }))
-    if (pointers.push(stored) > pointersMax) break;
-  return pointers;
-}
-
-export const summaryOf = ({ group, startedAt, pointer, status }: Canary) => ({
-  group,
+export const summaryOf = ({ slot, label, startedAt, pointer, status }: Canary) => ({
+  slot,
+  label,
   startedAt,
   id: escapeBytes(pointer.id),
   target: escapeBytes(targetOf(pointer.id)),
@@ -44,9 +30,10 @@ export async function canaries(context: Context) {
   const { etcd, signal } = context;
   const permissions = await permissionsOf(context);
   const items: CanarySummary[] = [];
-  const pointers = await readGrantedPointers(context, permissions);
+  const pointers = await readPointers(etcd, { permissions, signal });
+  const cluster = pointers.length > 0 ? id64Hex(await etcd.cluster.id({ signal })) : "";
   for (const stored of pointers.slice(0, pointersMax)) {
-    const canary = await canaryOf(etcd, stored, { permissions, signal });
+    const canary = await canaryOf(etcd, stored, { permissions, signal, cluster });
     if (typeof canary !== "string") items.push(summaryOf(canary));
   }
   return { items, isTruncated: pointers.length > pointersMax };

@@ -80,6 +80,22 @@ const list: CommandSpec = {
   run: async (call) => (await import("./list.ts")).list(call),
 };
 
+const status: CommandSpec = {
+  use: "status [options] <name>",
+  short: "Show which machines have each environment's settings, or wait until they do",
+  example: "  quorate app status shop --env prod --wait --machines 3",
+  flags: [
+    strings("env", "the environments; all by default"),
+    flags.int("revision", "ask for this revision instead of the current settings"),
+    bool("wait", "wait until all running machines have it, and fail if a process exits"),
+    flags.int("machines", "with --wait, how many machines must be running", { default: 1n }),
+    flags.duration("timeout", "how long --wait waits", 120_000),
+    json,
+  ],
+  arguments: exactly(1),
+  run: async (call) => (await import("./status.ts")).status(call),
+};
+
 const roleFlags = [
   string("as", "the role: developer, releaser, machine or shared", {
     completions: ["developer", "releaser", "machine", "shared"],
@@ -127,5 +143,5 @@ const updateRoles: CommandSpec = {
 export const app: CommandSpec = {
   use: "app <subcommand>",
   short: "Manage applications, their environments and who may use them",
-  commands: [create, list, edit, remove, grant, revoke, access, updateRoles, moveSecrets],
+  commands: [create, list, status, edit, remove, grant, revoke, access, updateRoles, moveSecrets],
 };

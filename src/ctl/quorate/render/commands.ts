@@ -1,9 +1,11 @@
 // The arguments and flags of render and run.
-import { atLeast, type CommandSpec, flags } from "../../../io/command-line/index.ts";
+import { type CommandSpec, flags } from "../../../io/command-line/index.ts";
 
 const { bool, duration, string, strings } = flags;
 
 const sharedFlags = [
+  string("app", "the application, whose definition has the prefixes and the format"),
+  string("env", "with --app, the environment"),
   strings("optional", "the prefixes that are allowed to have no keys"),
   string("separator", "the separator between key segments", { default: "/" }),
   strings("allow", "the variables that may be set, such as PORT or the pattern DB_*"),
@@ -12,11 +14,14 @@ const sharedFlags = [
 ];
 
 export const render: CommandSpec = {
-  use: "render [options] <prefix>...",
-  short: "Write the keys below prefixes as a settings file, and keep it current",
-  long: `Write the keys below prefixes as a settings file. A later prefix overrides an earlier one.
-With --format raw the arguments are keys, and the file is the value of the last one.`,
-  example: "  quorate render common/ prod/ -o app.yaml --watch --reload 'systemctl reload app'",
+  use: "render [options] [prefix]...",
+  short:
+    "Write an environment's settings, or the keys below prefixes, as a file, and keep it current",
+  long: `Write the settings of an application's environment, or the keys below prefixes, as a file.
+A later prefix overrides an earlier one. With --app, the prefixes come after those of the definition.
+With --format raw the arguments are keys, or with --app their names, and the file is the value of the last one.`,
+  example:
+    "  quorate render --app shop --env prod -o app.yaml --watch --reload 'systemctl reload app'",
   suggestFor: ["template"],
   flags: [
     string("output", "the file to write; standard output by default", { shorthand: "o" }),
@@ -43,22 +48,22 @@ With --format raw the arguments are keys, and the file is the value of the last 
     duration("exec-timeout", "how long the check or the reload command may take", 120_000),
     string(
       "report",
-      "a name for this machine; --watch then tells the console what it has delivered",
+      "the name under which --watch reports what it has delivered; with --app, the host name by default",
     ),
-    string("canary", "with --report, the group whose canaries this machine gets before the others"),
-    bool("no-record", "with --report, store no record that outlasts the process"),
+    bool("no-report", "with --app, report nothing and take no canary"),
+    bool("no-record", "let the status end with the process, instead of some days later"),
+    string("canary", "the group whose canaries this machine gets before the others"),
     ...sharedFlags,
   ],
-  arguments: atLeast(1),
   run: async (call) => (await import("./render.ts")).render(call),
 };
 
 export const run: CommandSpec = {
-  use: "run [options] <prefix>... -- <command>",
-  short: "Start a program with the keys below prefixes as environment variables",
-  long: `Start a program with the keys below prefixes as environment variables, and exit with its code.
+  use: "run [options] [prefix]... -- <command>",
+  short: "Start a program with an environment's settings, or the keys below prefixes, as variables",
+  long: `Start a program with settings as environment variables, and exit with its code.
 A later prefix overrides an earlier one. --allow or --env-prefix must say which variables may be set.`,
-  example: "  quorate run common/ prod/ --allow 'PORT,DB_*' -- ./server",
+  example: "  quorate run --app shop --env prod --allow 'PORT,DB_*' -- ./server",
   suggestFor: ["exec", "env"],
   omitsFlagsFromUsage: true,
   flags: sharedFlags,

@@ -4,10 +4,9 @@ import { rm, writeFile } from "node:fs/promises";
 import { equalBytes, escapeForTerminal } from "../../../base/index.ts";
 import { type Call, childEnvironment } from "../../../io/command-line/index.ts";
 import { OperationError } from "../../../connection/index.ts";
-import { recordPassedCheck, takePassedCheck } from "./check-record.ts";
-import { digestOf, digestOfFile, ReloadRecord, unknown } from "./reload-record.ts";
 import { type FileAccess, followLinks, replaceFile, siblingOf } from "./replace-file.ts";
 import { runShellCommand } from "./shell-command.ts";
+import { digestOf, digestOfFile, StateFile } from "./state-file.ts";
 
 const advice: Readonly<Record<string, string>> = {
   ENOENT: ". Create its directory first",
@@ -25,8 +24,7 @@ export class OutputFile {
   readonly name: string;
   readonly #call: Call;
   readonly #signal: AbortSignal;
-  /** Undefined without a reload command. */
-  readonly #record: ReloadRecord | undefined;
+  readonly #state: StateFile;
   /** The target of --output at the last update, after following symbolic links. */
   #path: string;
   #hasWarnedOfAcl = false;
@@ -42,24 +40,26 @@ export class OutputFile {
     this.#signal = signal;
     this.#path = call.flags.string("output");
     this.name = escapeForTerminal(this.#path);
-    if (call.flags.string("reload") !== "") this.#record = new ReloadRecord(call);
+    this.#state = new StateFile(call);
   }
 
-  /** Loads the record at once, because somebody may write the file while the cluster is still unreachable. */
+  /** Loads the state at once, because somebody may write the file while the cluster is still unreachable. */
   static async open(call: Call, signal: AbortSignal): Promise<OutputFile> {
     const file = new OutputFile(call, signal);
     // The first update reports a path that cannot be used.
     const path = await followLinks(file.#path).catch(() => undefined);
     if (path === undefined) return file;
     file.#path = path;
-    await file.#record?.load(path);
-    file.#checked = file.#record?.checked;
+    await file.#state.load(path);
+    const { content } = file.#state;
+    file.#checked = content?.stage === "checked" ? content.digest : undefined;
     return file;
   }
 
   /**
    * The path of a marker file that exists from before a replacement until its reload succeeds, so
-   * that a restart does not lose the reload.
+   * that a restart does not lose the reload. It lies next to the output, because a container that
+   * is restarted keeps its volumes, but may lose its state directory.
    */
   get #marker(): string {
     return siblingOf(this.#path, "reload-pending");
@@ -71,15 +71,15 @@ export class OutputFile {
    */
   async inspect(next: Uint8Array | undefined): Promise<"own" | "foreign" | "missing"> {
     const output = this.#call.flags.string("output");
-    const digest = await followLinks(output).then(digestOfFile, () => unknown);
+    const digest = await followLinks(output).then(digestOfFile, () => undefined);
     if (this.#last === undefined) {
-      if (digest !== unknown && this.#record?.needsReload(digest))
-        await this.#record.forget(this.#path);
+      if (digest !== undefined && this.#state.needsReload(digest))
+        await this.#state.setContent(this.#path, undefined);
       return "own";
     }
     if ([this.#last.content, next].some((own) => own && digestOf(own) === digest)) return "own";
-    if (digest === unknown) return "missing";
-    await this.#record?.forget(this.#path);
+    if (digest === undefined) return "missing";
+    await this.#state.setContent(this.#path, undefined);
     return "foreign";
   }
 
@@ -94,7 +94,7 @@ export class OutputFile {
       if (failure !== undefined) throw new CheckFailedError(failure);
       this.#checked = digestOf(content);
       if (!flags.bool("watch") && flags.string("check") !== "")
-        await recordPassedCheck(this.#call, { output: this.#path, digest: this.#checked });
+        await this.#state.recordPassedCheck(this.#path, this.#checked);
       if (hasReload && !existsSync(this.#marker)) await writeFile(this.#marker, "", { flag: "wx" });
     };
     const onUnknownAcl = (): void => {
@@ -115,9 +115,9 @@ export class OutputFile {
       this.#last = { content, access };
       // Even if this content was reloaded before, the program may have started on the replaced file.
       if (outcome !== "unchanged") return { outcome: "written", needsReload: hasReload };
-      if (this.#record === undefined) return { outcome, needsReload: false };
-      await this.#record.save(this.#path);
-      const needsReload = wasInterrupted || this.#record.needsReload(digestOf(content));
+      if (!hasReload) return { outcome, needsReload: false };
+      if (flags.bool("watch")) await this.#state.setContent(this.#path, this.#state.content);
+      const needsReload = wasInterrupted || this.#state.needsReload(digestOf(content));
       return { outcome, needsReload };
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
@@ -152,19 +152,21 @@ export class OutputFile {
    * the last update, so that the program gets their content.
    */
   async reload(onOtherContent?: () => void): Promise<string | undefined> {
-    await this.#record?.forget(this.#path);
+    await this.#state.setContent(this.#path, undefined);
     const digest = await digestOfFile(this.#path);
     const isWatcher = this.#call.flags.bool("watch");
-    if (isWatcher && (await takePassedCheck(this.#call, { output: this.#path, digest })))
+    if (isWatcher && (await this.#state.takePassedCheck(this.#path, digest)))
       this.#checked = digest;
     // Somebody else may have written content that the watcher's check rejects.
-    const isUnchecked = isWatcher && digest !== this.#checked;
+    const isUnchecked = isWatcher && (digest === undefined || digest !== this.#checked);
     const rejection = isUnchecked ? await this.#run("check", this.#path) : undefined;
-    if (rejection === undefined) await this.#record?.rememberChecked(this.#path, digest);
+    const reach = (stage: "checked" | "reloaded"): Promise<void> =>
+      this.#state.setContent(this.#path, digest === undefined ? undefined : { stage, digest });
+    if (isWatcher && rejection === undefined) await reach("checked");
     const failure = rejection ?? (await this.#run("reload", this.#path));
     if (this.#last !== undefined && digest !== digestOf(this.#last.content)) onOtherContent?.();
     if (failure !== undefined) return failure;
-    await this.#record?.remember(this.#path, digest);
+    await reach("reloaded");
     await rm(this.#marker, { force: true }).catch((error: Error) =>
       this.#call.err(
         `the reload command will run again at the next start: ${escapeForTerminal(error.message)}\n`,

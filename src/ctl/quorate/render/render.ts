@@ -2,35 +2,40 @@
 import { setMaxListeners } from "node:events";
 import type { Etcd } from "../../../client/index.ts";
 import {
+  type Accepted,
   CanaryMember,
-  type CanaryRead,
-  type CanaryReceiver,
   type DeliveryProgress,
   type Destination,
   Follower,
   layersOf,
+  type Layout,
   readFailureOf,
-  readKeys,
-  readLayers,
   type RenderResult,
+  type Selection,
+  type SettingsRead,
+  SettingsReader,
 } from "../../../client/settings/index.ts";
 import { renderLayers, type RenderOptions } from "../../../configuration/render/index.ts";
 import { OperationError } from "../../../connection/index.ts";
 import { interruption, pause } from "../../etcdctl/cluster/index.ts";
 import { withEtcd } from "../cluster.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import type { Layer, Renderer, Source } from "../../../settings/index.ts";
-import { renderOptionsOf, sourcesOf } from "./options.ts";
+import {
+  type Identity,
+  type Layer,
+  type Reading,
+  reportedSourcesOf,
+} from "../../../settings/index.ts";
+import { checkOutputFlags, chosenFormatOf, renderOptionsOf, selectionOf } from "./options.ts";
 import { CheckFailedError, OutputFile } from "./output-file.ts";
-import { reportedRendererOf } from "./report.ts";
+import { identityOf, readingOf } from "./report.ts";
 
 type Origin = "stored" | "canary";
 
 interface Job {
   readonly call: Call;
   readonly etcd: Etcd;
-  readonly sources: readonly Source[];
-  readonly options: RenderOptions;
+  readonly selection: Selection;
   /** The notes of the last render of the stored keys, and of a canary. They are not printed again. */
   readonly notes: Record<Origin, readonly string[]>;
 }
@@ -42,23 +47,40 @@ interface Rendered {
 
 export function render(call: Call): Promise<number | void> {
   const { flags } = call;
-  const options = renderOptionsOf(call);
-  const sources = sourcesOf(call, call.arguments, options.format === "raw" ? "key" : "prefix");
-  const reported = reportedRendererOf(call, sources, options);
+  checkOutputFlags(call);
+  const format = chosenFormatOf(call);
+  const selection = selectionOf(call, call.arguments, format === "raw" ? "key" : "prefix");
+  // Mistakes in the flags are reported before the cluster is asked, as far as they can be known.
+  if (selection.environment === undefined || format !== undefined) renderOptionsOf(call);
+  const identity = identityOf(call, selection);
   if (flags.bool("watch")) call.treatOutputAsLog?.();
   if (flags.isChanged("check") && !flags.string("check").includes("QUORATE_FILE"))
     call.err(
       "warning: --check does not mention $QUORATE_FILE, so it may check the old file instead of the new one\n",
     );
   return withEtcd(call, async (etcd) => {
-    const job: Job = { call, etcd, sources, options, notes: { stored: [], canary: [] } };
+    const job: Job = { call, etcd, selection, notes: { stored: [], canary: [] } };
     if (flags.string("output") === "") return call.out((await readContent(job)).content);
-    return flags.bool("watch") ? watch(job, reported) : writeOnce(job);
+    return flags.bool("watch") ? watch(job, identity) : writeOnce(job);
   });
 }
 
-function contentOf(job: Job, layers: readonly Layer[], origin: Origin): Uint8Array {
-  const { content, notes } = renderLayers(layers, job.options);
+/** @throws OperationError if the definition does not suit the flags. It must not end a watcher. */
+function optionsOf({ call }: Job, { application }: Layout): RenderOptions {
+  try {
+    return renderOptionsOf(call, application?.definition);
+  } catch (error) {
+    throw error instanceof ExitError ? new OperationError(error.message) : error;
+  }
+}
+
+function contentOf(
+  job: Job,
+  layers: readonly Layer[],
+  options: RenderOptions,
+  origin: Origin,
+): Uint8Array {
+  const { content, notes } = renderLayers(layers, options);
   const printed = new Set([...job.notes.stored, ...job.notes.canary]);
   for (const note of notes) if (!printed.has(note)) job.call.err(`${note}\n`);
   job.notes[origin] = notes;
@@ -66,8 +88,9 @@ function contentOf(job: Job, layers: readonly Layer[], origin: Origin): Uint8Arr
 }
 
 async function readContent(job: Job, signal?: AbortSignal): Promise<Rendered> {
-  const { revision, layers } = await readLayers(job.etcd, job.sources, signal);
-  return { content: contentOf(job, layers, "stored"), revision };
+  const { revision, layout, keys } = await new SettingsReader(job.etcd, job.selection).read(signal);
+  const content = contentOf(job, layersOf(layout, keys), optionsOf(job, layout), "stored");
+  return { content, revision };
 }
 
 async function update(
@@ -95,7 +118,7 @@ async function writeOnce(job: Job): Promise<void> {
     );
 }
 
-function writeFailureOf(error: unknown): RenderResult {
+function writeFailureOf(error: unknown): Accepted {
   if (!(error instanceof OperationError)) throw error;
   const outcome = error instanceof CheckFailedError ? "check-failed" : "write-failed";
   return { outcome, reason: error.message };
@@ -104,34 +127,36 @@ function writeFailureOf(error: unknown): RenderResult {
 interface Watcher {
   readonly job: Job;
   readonly file: OutputFile;
-  readonly canary: CanaryMember | undefined;
+  readonly reader: SettingsReader;
   readonly signal: AbortSignal;
 }
 
 async function renderWatched(watcher: Watcher, progress: DeliveryProgress): Promise<RenderResult> {
-  const { job, file, canary, signal } = watcher;
-  const { etcd, sources } = job;
+  const { job, file, reader, signal } = watcher;
   const findings = new Set<"own" | "foreign" | "missing">();
-  const write = async (rendered: Rendered): Promise<RenderResult> => {
-    findings.add(await file.inspect(rendered.content));
-    return update(job, file, rendered).catch(writeFailureOf);
-  };
-  const deliver = async (read: CanaryRead): Promise<RenderResult> => {
-    const { revision, version, keys } = read;
-    const receiver: CanaryReceiver = {
-      contentOf: (layers) => renderLayers(layers, job.options).content,
-      accept: (layers) => write({ content: contentOf(job, layers, "canary"), revision }),
+  const deliver = (read: SettingsRead): Promise<RenderResult> => {
+    const { revision, layout } = read;
+    const options = optionsOf(job, layout);
+    const accept = async (layers: readonly Layer[], origin: Origin): Promise<Accepted> => {
+      const content = contentOf(job, layers, options, origin);
+      findings.add(await file.inspect(content));
+      return update(job, file, { content, revision }).then(
+        (result) => ({ ...result, content }),
+        writeFailureOf,
+      );
     };
-    const taken = await canary?.deliver(read, receiver, progress);
-    if (taken !== undefined) return taken;
-    const content = contentOf(job, layersOf(sources, keys), "stored");
-    const result = await write({ content, revision });
-    if (!("reason" in result)) progress.fileIsCurrent({ revision, version, content });
-    return result;
+    const reading = readingOf(layout.sources, options);
+    const receiver = {
+      reading,
+      accept,
+      contentOf: (layers: readonly Layer[]) => renderLayers(layers, options).content,
+    };
+    return reader.deliver(read, receiver, progress);
   };
-  const result = await (canary?.read(signal) ?? readKeys(etcd, sources, signal))
+  const result = await reader
+    .read(signal)
     .then(deliver)
-    .catch((error: unknown) => readFailureOf(error, etcd.endpoints));
+    .catch((error: unknown) => readFailureOf(error, job.etcd.endpoints));
   if (findings.size === 0) findings.add(await file.inspect(undefined));
   // The next render confirms a repair. Otherwise a file that keeps changing would cause reports forever.
   if (findings.has("foreign") || (findings.has("missing") && "reason" in result))
@@ -139,8 +164,16 @@ async function renderWatched(watcher: Watcher, progress: DeliveryProgress): Prom
   return result;
 }
 
-async function watch(job: Job, renderer: Renderer | undefined): Promise<void> {
-  const { call, etcd, sources } = job;
+/** What a status says until the keys have been read. */
+function firstReadingOf({ call, selection }: Job): Reading {
+  if (selection.environment === undefined)
+    return readingOf(selection.sources, renderOptionsOf(call));
+  return { ...reportedSourcesOf([]), format: "", separator: "/", keepsCase: false };
+}
+
+async function watch(job: Job, identity: Identity | undefined): Promise<void> {
+  const { call, etcd, selection } = job;
+  const { environment } = selection;
   const stop = new AbortController();
   const { signal } = stop;
   setMaxListeners(Infinity, signal);
@@ -148,22 +181,26 @@ async function watch(job: Job, renderer: Renderer | undefined): Promise<void> {
   interrupted.addEventListener("abort", () => stop.abort());
   const file = await OutputFile.open(call, signal);
   const log = (message: string): void => call.err(`${message}\n`);
-  const group = call.flags.string("canary");
+  const group = call.flags.string("canary") || undefined;
   const canary =
-    renderer === undefined || group === ""
-      ? undefined
-      : new CanaryMember({ etcd, group, sources, renderer, log, warn: log });
+    identity && CanaryMember.of({ etcd, name: identity.name, environment, group, log, warn: log });
+  const reader = new SettingsReader(etcd, selection, canary);
   const destination: Destination = {
     name: file.name,
-    render: (progress) => renderWatched({ job, file, canary, signal }, progress),
+    reading: firstReadingOf(job),
+    render: (progress) => renderWatched({ job, file, reader, signal }, progress),
     reload: (progress) => file.reload(() => progress.doubtFile()),
   };
   const follower = new Follower(destination, {
     etcd,
-    sources,
+    reader,
     settleMs: call.flags.durationMs("settle"),
-    report: renderer && { etcd, renderer, keepsRecord: !call.flags.bool("no-record") },
-    canary,
+    report: identity && {
+      etcd,
+      identity,
+      environment,
+      outlastsProcess: !call.flags.bool("no-record"),
+    },
     host: { nowMs: () => performance.now(), pause, log },
   });
   // Node resets the SIGHUP disposition that nohup sets, so without a handler a logout would stop

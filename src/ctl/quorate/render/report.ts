@@ -1,30 +1,46 @@
-// The flag --report of render.
+// What a watcher says about itself in its status.
 import { hostname } from "node:os";
 import { resolve } from "node:path";
+import type { Selection } from "../../../client/settings/index.ts";
 import type { RenderOptions } from "../../../configuration/render/index.ts";
 import type { Call } from "../../../io/command-line/index.ts";
 import {
   hashOfAllowed,
-  type Renderer,
-  rendererOf,
+  type Identity,
+  nameOfHost,
+  type Reading,
+  reportedSourcesOf,
   type Source,
   whyCannotReport,
+  whyNotGroup,
 } from "../../../settings/index.ts";
-import { wrongUsage } from "./options.ts";
+import { refuseFlags, wrongUsage } from "./options.ts";
 
-/** Returns what the reports say about this process, or undefined if it writes none. */
-export function reportedRendererOf(
-  call: Call,
+/** Checks the flags about reports and canaries. Returns undefined if this process writes no status. */
+export function identityOf(call: Call, { environment, sources }: Selection): Identity | undefined {
+  const { flags } = call;
+  const isNamed = flags.isChanged("report");
+  if (!flags.bool("watch")) refuseFlags(call, ["report"], "--watch");
+  if (isNamed && flags.bool("no-report")) wrongUsage("--report and --no-report exclude each other");
+  if (!flags.bool("watch") || flags.bool("no-report") || (!isNamed && environment === undefined)) {
+    refuseFlags(call, ["no-record"], "--report");
+    refuseFlags(call, ["canary"], "--watch and --report");
+    return undefined;
+  }
+  const host = hostname();
+  const name = isNamed ? flags.string("report") : nameOfHost(host);
+  const whyNot = flags.isChanged("canary")
+    ? whyNotGroup(flags.string("canary"), "--canary")
+    : undefined;
+  const why = whyNot ?? whyCannotReport(name, sources, "--report");
+  if (why !== undefined) wrongUsage(why);
+  return { kind: "file", name, host, file: resolve(flags.string("output")) };
+}
+
+export function readingOf(
   sources: readonly Source[],
   { format, separator, keepsCase, allowed, envPrefix }: RenderOptions,
-): Renderer | undefined {
-  const { flags } = call;
-  if (!flags.isChanged("report")) return undefined;
-  if (!flags.bool("watch")) wrongUsage("--report needs --watch");
-  const file = resolve(flags.string("output"));
-  const renderer = rendererOf({ name: flags.string("report"), host: hostname(), file }, sources);
-  const why = whyCannotReport(renderer, sources);
-  if (why !== undefined) wrongUsage(why);
+): Reading {
   const selection = allowed.length > 0 && { envPrefix, allowHashes: allowed.map(hashOfAllowed) };
-  return { ...renderer, format, separator, keepsCase, ...selection };
+  return { ...reportedSourcesOf(sources), format, separator, keepsCase, ...selection };
 }

@@ -1,11 +1,11 @@
 // quorate run.
-import { readLayers } from "../../../client/settings/index.ts";
+import { layersOf, SettingsReader } from "../../../client/settings/index.ts";
 import { variablesOf } from "../../../configuration/render/index.ts";
 import { withEtcd } from "../cluster.ts";
 import { type Call, childEnvironment, ExitError } from "../../../io/command-line/index.ts";
 import { escapeBytes } from "../../../values/index.ts";
 import { runForeground } from "./foreground.ts";
-import { sourcesOf, variableOptionsOf, wrongUsage } from "./options.ts";
+import { selectionOf, variableOptionsOf, wrongUsage } from "./options.ts";
 
 /** Linux's MAX_ARG_STRLEN, which counts `NAME=value` and a final zero byte. */
 const variableBytesMax = 128 * 1024;
@@ -16,12 +16,12 @@ const loginVariables = ["ETCDCTL_USER", "ETCDCTL_PASSWORD", "ETCDCTL_AUTH_JWT_TO
 export async function run(call: Call): Promise<number> {
   const prefixes = call.arguments.slice(0, call.countAtDash);
   const command = call.arguments.slice(prefixes.length);
-  if (prefixes.length === 0 || !command[0])
+  if (call.countAtDash === undefined || !command[0])
     wrongUsage(
-      "expected prefixes, then --, then a command, as in: quorate run prod/ --allow PORT -- ./app\n" +
+      "expected --app and --env or prefixes, then --, then a command, as in: quorate run prod/ --allow PORT -- ./app\n" +
         "To start a server, use quorate serve",
     );
-  const sources = sourcesOf(call, prefixes, "prefix");
+  const selection = selectionOf(call, prefixes, "prefix");
   const options = variableOptionsOf(call);
   if (options.allowed.length === 0 && options.envPrefix === "")
     wrongUsage(
@@ -32,8 +32,9 @@ export async function run(call: Call): Promise<number> {
   const environment = childEnvironment(call.environment);
   for (const name of loginVariables) Reflect.deleteProperty(environment, name);
   await withEtcd(call, async (etcd) => {
-    const { layers } = await readLayers(etcd, sources);
-    const { variables, notes } = variablesOf(layers, options);
+    const { layout, keys } = await new SettingsReader(etcd, selection).read();
+    const naming = variableOptionsOf(call, layout.application?.definition);
+    const { variables, notes } = variablesOf(layersOf(layout, keys), naming);
     for (const note of notes) call.err(`${note}\n`);
     for (const { key, name, value } of variables) {
       if (Buffer.byteLength(`${name}=${value}\0`) > variableBytesMax)

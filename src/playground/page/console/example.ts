@@ -128,5 +128,5 @@ export async function addExample(context: Context): Promise<void> {
   }
   for (const [environment, names] of Object.entries(machines))
     for (const report of names)
-      await context.etcd.settings(["common/shop/", `${environment}/shop/`], { report });
+      await context.etcd.settings({ app: "shop", env: environment, report });
 }

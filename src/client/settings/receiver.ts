@@ -1,0 +1,22 @@
+// One read of a machine's settings, and how a destination takes it.
+import type { Layer, Reading } from "../../settings/index.ts";
+import type { Layout } from "./layout.ts";
+import type { FoundCanary } from "./read-canary.ts";
+import type { StoredRead } from "./read-layers.ts";
+import type { RenderFailure, RenderSuccess } from "./schedule.ts";
+
+export interface SettingsRead extends StoredRead {
+  readonly layout: Layout;
+  readonly canary?: FoundCanary | undefined;
+}
+
+export type Accepted = (RenderSuccess & { readonly content: Uint8Array }) | RenderFailure;
+
+/** How a destination takes one read. Both functions may throw an OperationError for invalid settings. */
+export interface Receiver {
+  readonly reading: Reading;
+  /** Returns the content that these layers would give, and delivers nothing. */
+  readonly contentOf: (layers: readonly Layer[]) => Uint8Array;
+  /** Delivers the layers, or fails and keeps what it had. */
+  readonly accept: (layers: readonly Layer[], origin: "stored" | "canary") => Promise<Accepted>;
+}

@@ -1,0 +1,224 @@
+// The state of one process, for each kind of question. It does no I/O.
+import type { FoundCanary } from "../../client/settings/index.ts";
+import {
+  type CanaryPointer,
+  type CanaryStatus,
+  hasTakenCanary,
+  holdsCanary,
+  isHiddenByPatch,
+  isPicked,
+  type Process,
+  type Reach,
+  reachOfPatch,
+  readsPatch,
+  staleCodes,
+  type Status,
+} from "../../settings/index.ts";
+import {
+  differenceOf,
+  findHashed,
+  type HashedKey,
+  type KnownEnvironment,
+  type PrefixKeys,
+  slotOfProcess,
+} from "./members.ts";
+import type { State } from "./words.ts";
+
+/** What was read besides the statuses. A prefix is missing if it could not be read. */
+export interface Facts {
+  readonly cluster: string;
+  readonly prefixes: ReadonlyMap<string, PrefixKeys>;
+  readonly canaries: ReadonlyMap<string, FoundCanary>;
+}
+
+/** A process, with the environments whose definitions it must match. */
+export interface Member extends Process {
+  readonly environments: readonly KnownEnvironment[];
+}
+
+export interface Finding {
+  readonly state: State;
+  readonly detail?: string | undefined;
+  readonly keys?: readonly Uint8Array[];
+}
+
+export type Changes = Parameters<typeof reachOfPatch>[2];
+
+export function failureOf({ stale, reloadFailed }: Status): State | undefined {
+  if (stale !== null) return staleCodes.find((code) => code === stale) ?? "stale";
+  return reloadFailed ? "reload-failed" : undefined;
+}
+
+export const isPickedBy = (pointer: CanaryPointer, { environment, status }: Process): boolean =>
+  isPicked(pointer, { environment, name: status.name, group: status.canary?.group });
+
+function hashedKeysOf({ status, environments }: Member, facts: Facts): (HashedKey | undefined)[] {
+  const prefixes = environments
+    .flatMap((each) => each.prefixes)
+    .filter((each) => facts.prefixes.has(each));
+  return status.keyHashes.map((hash) =>
+    prefixes.map((prefix) => findHashed(hash, prefix, facts.prefixes.get(prefix)!)).find(Boolean),
+  );
+}
+
+/** A machine that reads single keys differs if a later prefix has a key of the same name. */
+function rawDifferenceOf(member: Member, facts: Facts): string | undefined {
+  const used = hashedKeysOf(member, facts).findLast(Boolean);
+  if (used === undefined || member.environment !== undefined) return undefined;
+  const hasName = (prefix: string): boolean => {
+    const key = Buffer.from(prefix + used.name);
+    return facts.prefixes.get(prefix)?.keys.some((each) => key.equals(each.key)) === true;
+  };
+  const isOverridden = member.environments.some(({ prefixes }) =>
+    prefixes.slice(prefixes.indexOf(used.prefix) + 1).some(hasName),
+  );
+  return isOverridden ? "A later prefix of the definition overrides its key." : undefined;
+}
+
+/** Finds what keeps a process from having anything: another definition, or the revisions of another cluster. */
+export function obstacleOf(member: Member, facts: Facts): Finding | undefined {
+  const { status, environment, environments } = member;
+  const detail =
+    status.keyHashes.length > 0
+      ? rawDifferenceOf(member, facts)
+      : environments.map((each) => differenceOf(status, each)).find(Boolean);
+  if (detail !== undefined && environment === undefined) return { state: "other-prefixes", detail };
+  if (detail === undefined && status.cluster === facts.cluster) return undefined;
+  return { state: failureOf(status) ?? "waiting" };
+}
+
+/** Compares what the process has delivered with the keys that its sources have now. */
+function lagOf(member: Member, facts: Facts): "none" | "behind" | "unknown" {
+  const { status, environment, environments } = member;
+  const { revision, keyCounts } = status;
+  const hasOldDefinition = environments.some((each) => each.definitionRevision > revision);
+  if (revision === 0 || (environment !== undefined && hasOldDefinition)) return "behind";
+  // Only a machine of the environment is known to have no key outside it.
+  const knowsAll =
+    environment !== undefined &&
+    environments[0]?.prefixes.every((each) => facts.prefixes.has(each));
+  const absent = knowsAll === true ? { count: 0, modRevision: 0 } : undefined;
+  const versions = [
+    ...status.prefixes.map((prefix) => {
+      const listing = facts.prefixes.get(prefix);
+      return listing && { count: listing.keys.length, modRevision: listing.modRevisionMax };
+    }),
+    ...hashedKeysOf(member, facts).map((key) => (key ? { ...key, count: 1 } : absent)),
+  ];
+  // A deletion leaves no revision behind, so only the number of keys shows it.
+  if (
+    versions.some(
+      (each, at) => each && (each.count !== keyCounts[at] || each.modRevision > revision),
+    )
+  )
+    return "behind";
+  return versions.includes(undefined) ? "unknown" : "none";
+}
+
+/** Returns the canary that the process holds if it still runs, and "hidden" if the user cannot tell. */
+function heldCanaryOf(process: Process, facts: Facts) {
+  const report = process.status.canary!;
+  const found = facts.canaries.get(slotOfProcess(process) ?? "");
+  if (found === undefined || found.kind === "denied")
+    return hasTakenCanary(report) && report.revision === report.holds ? "hidden" : "ended";
+  const isHeld = found.kind === "active" && found.pointer.revision === report.holds;
+  return isHeld && isPickedBy(found.pointer, process) ? found : "ended";
+}
+
+export const isLingering = (process: Process, facts: Facts): boolean =>
+  holdsCanary(process) && heldCanaryOf(process, facts) === "ended";
+
+const holderOf = (process: Process, facts: Facts): Finding => ({
+  state: isLingering(process, facts) ? "lingering" : "canary",
+});
+
+export function currentStateOf(member: Member, facts: Facts): Finding {
+  const failure = failureOf(member.status);
+  if (failure !== undefined) return { state: failure };
+  const lag = lagOf(member, facts);
+  if (lag === "behind") return { state: "waiting" };
+  if (holdsCanary(member)) return holderOf(member, facts);
+  return { state: lag === "none" ? "delivered" : "unknown" };
+}
+
+/** Says whether the changed keys arrive. Only the sources after the first changed one can override them. */
+export function reachOf({ status }: Member, facts: Facts, changes: Changes): Reach | undefined {
+  const { prefixes, keyHashes, keyCounts, revision } = status;
+  const isChanged = (sources: Partial<Status>): boolean =>
+    readsPatch({ prefixes: [], keyHashes: [], ...sources }, changes);
+  if (keyHashes.length > 0) {
+    const last = keyHashes.findLastIndex((hash) => isChanged({ keyHashes: [hash] }));
+    const isOverridden = keyCounts.slice(last + 1).some((count) => count > 0);
+    return { state: isOverridden ? "overridden" : "delivered", keys: [] };
+  }
+  const first = prefixes.findIndex((prefix) => isChanged({ prefixes: [prefix] }));
+  const layers: Changes[] = [];
+  for (const [at, prefix] of prefixes.entries()) {
+    const listing = facts.prefixes.get(prefix);
+    const matters = at > first && keyCounts[at] !== 0;
+    if (matters && listing === undefined) return { state: "unchecked", keys: [] };
+    // The keys that it has read are no longer known.
+    if (
+      matters &&
+      (listing!.keys.length !== keyCounts[at] || listing!.createRevisionMax > revision)
+    )
+      return undefined;
+    layers.push(matters ? listing!.keys : []);
+  }
+  return reachOfPatch(status, layers, changes);
+}
+
+export interface Change {
+  readonly revision: number;
+  /** Without them, the process is judged only by its revision. */
+  readonly changes?: Changes | undefined;
+}
+
+/** `reach` is `reachOf`, which processes with the same sources can share. */
+export function changeStateOf(
+  member: Member,
+  facts: Facts,
+  { revision, changes }: Change,
+  reach: (changes: Changes) => Reach | undefined,
+): Finding {
+  const { status } = member;
+  const failure = failureOf(status);
+  const lagging: Finding = { state: failure ?? "waiting" };
+  if (status.revision < revision) {
+    // A revision does not advance with changes of other keys.
+    const lag = failure === undefined ? lagOf(member, facts) : "behind";
+    const isRead = changes !== undefined && readsPatch(status, changes);
+    if (lag === "behind" || isRead) return lagging;
+    if (lag === "unknown") return { state: "unknown" };
+  }
+  if (holdsCanary(member)) {
+    const held = heldCanaryOf(member, facts);
+    const keys = changes?.map(({ key }) => key);
+    if (typeof held === "string" || keys === undefined || isHiddenByPatch(status, keys, held.patch))
+      return holderOf(member, facts);
+  }
+  const found = changes === undefined ? { state: "delivered" as const } : reach(changes);
+  if (found === undefined) return lagging;
+  return { ...found, detail: failure && "It cannot deliver the current settings." };
+}
+
+export function canaryStateOf(
+  member: Member,
+  facts: Facts,
+  { pointer, status: run }: { readonly pointer: CanaryPointer; readonly status: CanaryStatus },
+): Finding {
+  const { revision, state, holds } = member.status.canary!;
+  const failure = failureOf(member.status);
+  if (run.kind !== "active") return { state: holds > 0 ? "lingering" : "reverted" };
+  if (member.status.reloadFailed) return { state: "reload-failed" };
+  if (failure !== undefined) return { state: holds === pointer.revision ? "kept" : failure };
+  // A machine that cannot read the pointer does not know the request's revision.
+  if ((state === "denied" || state === "invalid") && [0, pointer.revision].includes(revision))
+    return { state };
+  if (revision !== pointer.revision || ["none", "suspended", "pending"].includes(state))
+    return { state: "waiting" };
+  if (state === "delivered") return { state };
+  if (state === "skipped" || state === "overridden")
+    return { state, keys: reachOf(member, facts, run.patch)?.keys ?? [] };
+  return { state: staleCodes.find((code) => code === state) ?? "stale" };
+}

@@ -1,0 +1,135 @@
+// What the judge says: a row for each process, and the count. It does no I/O.
+import { groupBy } from "../../base/index.ts";
+import { states, type State, type Tone, words } from "./words.ts";
+
+/** All texts are safe to show. */
+export interface MachineRow {
+  readonly name: string;
+  readonly host: string;
+  readonly file: string;
+  readonly prefixes: readonly string[];
+  /** True if it was started with an application and an environment. */
+  readonly followsDefinition: boolean;
+  /** The last revision that it has delivered, or 0. */
+  readonly revision: number;
+  readonly state: State;
+  readonly tone: Tone;
+  readonly label: string;
+  readonly reason: string;
+  /** The keys that it skips, or those that override the change. */
+  readonly keys: readonly string[];
+}
+
+export interface Verdict {
+  /** A machine is all processes with the same name and host name. */
+  readonly running: number;
+  /** The running machines on which every process has what was asked for. */
+  readonly having: number;
+  /** The running processes, with the worst state first. */
+  readonly rows: readonly MachineRow[];
+  /** The processes that have stopped or gone silent. They are outside the count. */
+  readonly ended: readonly MachineRow[];
+  /** The names of the machines on which a process has exited since the canary or the wait began. */
+  readonly exited: readonly string[];
+  /** The user's roles or a limit hide some statuses. */
+  readonly mayBeMore: boolean;
+  /** At least one machine runs, all running ones have it, none has exited, and none is hidden. */
+  readonly isComplete: boolean;
+  /** It is `good` if the verdict is complete, and no machine skips or overrides anything. */
+  readonly tone: Tone;
+  readonly headline: string;
+  /** Names the ended machines. It belongs next to the headline, and is empty if there are none. */
+  readonly endedText: string;
+}
+
+const nameOrder = new Intl.Collator("en", { numeric: true });
+
+export const sortedRows = (rows: readonly MachineRow[]): MachineRow[] =>
+  rows.toSorted(
+    (a, b) =>
+      states.indexOf(a.state) - states.indexOf(b.state) || nameOrder.compare(a.name, b.name),
+  );
+
+function toneOf(verdict: Omit<Verdict, "tone" | "headline" | "endedText">): Tone {
+  const tones = new Set(verdict.rows.map(({ tone }) => tone));
+  if (tones.has("bad") || verdict.exited.length > 0) return "bad";
+  if (tones.has("warn")) return "warn";
+  if (tones.has("neutral") || tones.size === 0) return "neutral";
+  return tones.has("accent") || !verdict.isComplete ? "accent" : "good";
+}
+
+const namesMax = 5;
+
+function namesOf(names: readonly string[]): string {
+  const all = [...new Set(names)];
+  const more = all.length > namesMax ? ` and ${all.length - namesMax} more` : "";
+  return all.slice(0, namesMax).join(", ") + more;
+}
+
+const number = (count: number): string => count.toLocaleString("en");
+
+type Counted = Omit<Verdict, "tone" | "headline" | "endedText"> & {
+  readonly machines: readonly (readonly MachineRow[])[];
+};
+
+function countOf(counted: Counted, subject: string): string {
+  const { running, having, machines, exited, mayBeMore } = counted;
+  const countIn = (...wanted: State[]): number =>
+    machines.filter(([worst]) => wanted.includes(worst!.state)).length;
+  const unknown = countIn("unknown", "unreadable");
+  const noun = `running machine${running === 1 ? "" : "s"}${mayBeMore ? " that you may see" : ""}`;
+  const verb = running === 1 ? "has" : "have";
+  const exits = exited.length > 0 ? ` A process has exited on ${namesOf(exited)}.` : "";
+  if (running === 0)
+    return `No running machine${mayBeMore ? " that you may see" : ""} reports.${exits}`;
+  if (unknown === running)
+    return `It is unknown whether ${number(running)} ${noun} ${verb} ${subject}.${exits}`;
+  const remarks = Object.entries({
+    unknown,
+    skipped: countIn("skipped"),
+    overridden: countIn("overridden"),
+    "not checked": countIn("unchecked"),
+  }).flatMap(([label, count]) => (count > 0 ? [`${label} on ${number(count)}`] : []));
+  const limits = remarks.length > 0 ? ` (${remarks.join(", ")})` : "";
+  return `${number(having)} of ${number(running)} ${noun} ${verb} ${subject}${limits}.${exits}`;
+}
+
+function endedTextOf(ended: readonly MachineRow[]): string {
+  const titles = { silent: "Silent", restarted: "Restarted", stopped: "Stopped" };
+  const sentences = Object.entries(titles).flatMap(([state, title]) => {
+    const names = ended.filter((row) => row.state === state).map(({ name }) => name);
+    return names.length > 0 ? [`${title}: ${namesOf(names)}.`] : [];
+  });
+  return sentences.join(" ");
+}
+
+const linesMax = 50;
+
+/** The count, and a line for each process that needs attention. */
+export function verdictLines({ headline, endedText, rows, ended }: Verdict): string[] {
+  const listed = [...rows.filter(({ state }) => state !== "delivered"), ...ended];
+  const lines = listed
+    .slice(0, linesMax)
+    .map(({ name, label, reason, keys }) =>
+      `  ${name}: ${label}. ${reason} ${keys.join(", ")}`.trimEnd(),
+    );
+  if (listed.length > linesMax) lines.push(`  and ${number(listed.length - linesMax)} more`);
+  return [`${headline} ${endedText}`.trimEnd(), ...lines];
+}
+
+/** `subject` is what the machines should have, such as "this change". */
+export function verdictOf(
+  found: Pick<Verdict, "rows" | "ended" | "exited" | "mayBeMore">,
+  subject: string,
+): Verdict {
+  const rows = sortedRows(found.rows);
+  const ended = sortedRows(found.ended);
+  const machines = [...groupBy(rows, ({ name, host }) => JSON.stringify([name, host])).values()];
+  const running = machines.length;
+  const having = machines.filter((each) => each.every(({ state }) => words[state].has)).length;
+  const isComplete =
+    running > 0 && having === running && found.exited.length === 0 && !found.mayBeMore;
+  const counted = { ...found, rows, ended, running, having, isComplete };
+  const headline = countOf({ ...counted, machines }, subject);
+  return { ...counted, tone: toneOf(counted), headline, endedText: endedTextOf(ended) };
+}

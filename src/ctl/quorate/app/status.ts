@@ -1,0 +1,116 @@
+// app status.
+import { escapeForTerminal } from "../../../base/index.ts";
+import type { Etcd } from "../../../client/index.ts";
+import {
+  declaredApplicationOf,
+  readApplications,
+} from "../../../configuration/applications/index.ts";
+import {
+  Fleet,
+  type Question,
+  type Verdict,
+  verdictLines,
+  waitForMachines,
+} from "../../../configuration/delivery/index.ts";
+import { type Permissions, readPermissions } from "../../../configuration/history/index.ts";
+import { userNameOf } from "../../../connection/index.ts";
+import { type Call, ExitError } from "../../../io/command-line/index.ts";
+import { definitionKeyOf, type EnvironmentName } from "../../../settings/index.ts";
+import { pause } from "../../etcdctl/cluster/index.ts";
+import { isJson, jsonLine } from "../../printing/index.ts";
+import { withEtcd } from "../cluster.ts";
+
+function print(call: Call, { app, env }: EnvironmentName, verdict: Verdict): void {
+  if (isJson(call)) return call.out(jsonLine({ app, env, ...verdict }));
+  const delivered = verdict.rows.filter(({ state }) => state === "delivered");
+  const lines = [
+    ...verdictLines(verdict),
+    ...delivered.map(({ name, label }) => `  ${name}: ${label}`),
+  ];
+  call.out(`${escapeForTerminal(env)}: ${lines.join("\n")}\n`);
+}
+
+function questionOf({ flags }: Call, environment: EnvironmentName): Question {
+  if (!flags.isChanged("revision")) return { kind: "current", environment };
+  return { kind: "change", revision: flags.integer("revision"), environment };
+}
+
+const failures = {
+  failed: "a process has exited during the wait",
+  unknown: "your roles or a limit hide some machines. You need read on _quorate/delivery/",
+  timeout: "the time has run out",
+};
+
+async function wait(
+  call: Call,
+  etcd: Etcd,
+  {
+    environments,
+    permissions,
+  }: { environments: EnvironmentName[]; permissions: Permissions | undefined },
+): Promise<void> {
+  const machines = call.flags.integer("machines");
+  const signal = AbortSignal.timeout(call.flags.durationMs("timeout"));
+  const waits = environments.map(async (environment) => {
+    const onProgress = ({ headline, endedText }: Verdict): void =>
+      call.err(`${escapeForTerminal(environment.env)}: ${`${headline} ${endedText}`.trim()}\n`);
+    const options = { permissions, machines, signal, pause, onProgress };
+    return {
+      environment,
+      ...(await waitForMachines(etcd, questionOf(call, environment), options)),
+    };
+  });
+  const results = await Promise.all(waits);
+  for (const { environment, verdict } of results) if (verdict) print(call, environment, verdict);
+  for (const { environment, outcome } of results) {
+    if (outcome === "delivered") continue;
+    const wanted = machines > 1 ? `${machines} machines` : "the machines";
+    throw new ExitError(
+      1,
+      `the delivery to ${wanted} of ${escapeForTerminal(environment.env)} is not confirmed: ${failures[outcome]}`,
+    );
+  }
+}
+
+function checkFlags({ flags }: Call): void {
+  const stray = ["machines", "timeout"].find((name) => flags.isChanged(name));
+  if (stray !== undefined && !flags.bool("wait"))
+    throw new ExitError(128, `--${stray} needs --wait`);
+  if (flags.bool("wait") && flags.strings("env").length === 0)
+    throw new ExitError(128, "--wait needs --env");
+  const small = ["machines", "revision"].find(
+    (name) => flags.isChanged(name) && flags.integer(name) < 1,
+  );
+  if (small !== undefined) throw new ExitError(128, `--${small} must be at least 1`);
+  if (flags.durationMs("timeout") <= 0)
+    throw new ExitError(128, "--timeout must be greater than 0");
+}
+
+export function status(call: Call): Promise<number | void> {
+  const { flags } = call;
+  const app = call.arguments[0]!;
+  checkFlags(call);
+  return withEtcd(call, async (etcd, settings) => {
+    const permissions = await readPermissions(etcd, await userNameOf(settings));
+    const known = await readApplications(etcd, { permissions });
+    const all = declaredApplicationOf(known, app).definition.environments.map(({ name }) => name);
+    const named = flags.strings("env");
+    const stray = named.find((env) => !all.includes(env));
+    if (stray !== undefined)
+      throw new ExitError(
+        1,
+        escapeForTerminal(`${app} has no environment "${stray}". It has ${all.join(", ")}`),
+      );
+    const { revision } = await etcd.list(definitionKeyOf(app), { keysOnly: true }).first();
+    if (flags.integer("revision") > revision)
+      throw new ExitError(
+        1,
+        `revision ${flags.integer("revision")} does not exist; the newest is ${revision}`,
+      );
+    const environments = (named.length > 0 ? named : all).map((env) => ({ app, env }));
+    if (flags.bool("wait")) return wait(call, etcd, { environments, permissions });
+    const fleet = await Fleet.read(etcd, { permissions, applications: known.applications });
+    for (const environment of environments)
+      print(call, environment, await fleet.judge(questionOf(call, environment)));
+  });
+}
