@@ -18,6 +18,8 @@ export function writeDeclarations(root, entries, directory) {
       rootDir: "../src",
       outDir: ".",
       removeComments: false,
+      // The types of bundled libraries are not shipped, so no declaration may lead to them.
+      stripInternal: true,
     },
     include: [],
     files: entries.map((path) => `../${path}`),
