@@ -28,7 +28,10 @@ export class LiveSettings<Value = Record<string, unknown>> implements AsyncDispo
     );
   }
 
-  /** Resolves when there is a first object. */
+  /**
+   * Resolves when there is a first object.
+   * @internal
+   */
   static async open<Value>(
     source: SettingsSource,
     options: SettingsOptions<Value>,

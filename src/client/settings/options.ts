@@ -101,7 +101,10 @@ const applicationRules = {
   prefixes: rule("an array of prefixes", isStrings),
 };
 
-/** @throws TypeError for wrong arguments of `settings`. */
+/**
+ * @throws TypeError for wrong arguments of `settings`.
+ * @internal
+ */
 export function checkedArguments(
   scope: Scope,
   first: string | readonly string[] | ApplicationOptions,
@@ -183,11 +186,17 @@ function checkPrefix(prefix: string): void {
   );
 }
 
-/** A status has the real prefixes, with the namespace. */
+/**
+ * A status has the real prefixes, with the namespace.
+ * @internal
+ */
 export const realSourcesOf = (scope: Scope, sources: readonly Source[]): Source[] =>
   sources.map((source) => ({ ...source, key: String(Buffer.from(scope.prefix)) + source.key }));
 
-/** Returns who this program is in its status, or undefined if it writes none. */
+/**
+ * Returns who this program is in its status, or undefined if it writes none.
+ * @internal
+ */
 export function identityOf(
   scope: Scope,
   { environment, sources }: Selection,
