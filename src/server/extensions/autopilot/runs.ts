@@ -74,7 +74,7 @@ export class Runs {
   }
 
   /**
-   * The copies that still send requests. A copy says that it is one, except in release 0.7. There it
+   * The copies that still send requests. A run that does not say that it is a copy
    * must have kept calling after its refusal, unlike an exited run whose last request arrived late.
    */
   runningCopies(view: CopyView): Sender[] {
