@@ -90,6 +90,6 @@ export function samplesOf(format: Format, count: number): { keys: Keys; text: st
       throw error;
     }
   });
-  if (samples.length < count / 3) throw new Error(`only ${samples.length} samples were rendered`);
+  if (samples.length < count / 2) throw new Error(`only ${samples.length} samples were rendered`);
   return samples;
 }
