@@ -135,7 +135,6 @@ export {
   isSameValue,
   markChangesOf,
   markedTypeOf,
-  markKeyOf,
   markOf,
   marksIn,
   marksPrefixOf,

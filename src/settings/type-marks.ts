@@ -29,7 +29,7 @@ const slash = 0x2f;
 const tilde = 0x7e;
 const suffixes = new Map(valueTypes.map((type) => [`~${type}/`, type]));
 
-export const markKeyOf = (key: Uint8Array, type: ValueType): Uint8Array =>
+const markKeyOf = (key: Uint8Array, type: ValueType): Uint8Array =>
   concatBytes([key, encodeUtf8(`~${type}/`)]);
 
 /** Every mark of a key begins with this. Other keys may too. */

@@ -202,3 +202,15 @@ test("a single key keeps its type when it is copied, renamed, reverted, deleted 
   assert.match(reverted, /^put +single\/a .*as a number instead of text\)\n$/);
   assert.deepEqual(await rendered("single/"), { a: 1, b: 80, d: "1" });
 });
+
+test("a renewed request still asks for its type, after somebody has stored another", async () => {
+  await etcd.put("renewed/a", "word");
+  const edit = { ...(await editOf("renewed/a", "80")), isRequest: true, reason: "text" };
+  const { request: id } = (await run("put", edit)) as { request: string };
+  await run("put", { ...(await editOf("renewed/a", "8.0")), types: [["renewed/a", "number"]] });
+  for (const action of ["renewRequest", "approveRequest"]) {
+    const { open } = await ask<{ open: { digest: string } }>(url, "changeRequest", { id });
+    await run(action, { id, digest: open.digest, reason: "again" });
+  }
+  assert.deepEqual(await rendered("renewed/"), { a: "80" });
+});

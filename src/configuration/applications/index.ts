@@ -58,4 +58,4 @@ export { parseSchema, type Schema } from "./schema/parse.ts";
 export { readSchema, SchemaReader, type StoredSchema } from "./schema/read.ts";
 export { type WriteOnlyRule, writeOnlyRuleOf } from "./schema/write-only.ts";
 export { readTable, type Row, rowsOf, type SettingsTable } from "./table.ts";
-export { allowedTypesIn, readAllowedTypes, retypedNotes, withSchemaTypes } from "./typing.ts";
+export { readAllowedTypes, retypedNotes, withSchemaTypes } from "./typing.ts";

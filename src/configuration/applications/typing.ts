@@ -22,7 +22,7 @@ import { allowedTypesAt } from "./schema/types.ts";
 import type { KeyChange } from "./changed-environments.ts";
 
 /** A key that several environments read must fit them all. */
-export function allowedTypesIn(
+function allowedTypesIn(
   applications: readonly Application[],
   schemaOf: (application: Application, environment: Environment) => Schema | undefined,
 ): AllowedTypes {

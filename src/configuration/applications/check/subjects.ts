@@ -7,7 +7,6 @@ import {
   marksIn,
   pathOf,
   treeOf,
-  type TypedBytes,
 } from "../../../settings/index.ts";
 import type { ChangedEnvironment, Transition } from "../changed-environments.ts";
 import type { EffectiveSettings } from "../effective.ts";
@@ -84,10 +83,7 @@ export function subjectsOf(
 }
 
 /** Leaves out an empty map or null that has settings below it, because no program gets it. */
-export function withoutFilled<Item extends TypedBytes & { readonly path: readonly string[] }>(
-  items: readonly Item[],
-  { settings }: EffectiveSettings,
-): Item[] {
+function withoutFilled(items: readonly Subject[], { settings }: EffectiveSettings): Subject[] {
   const filled = new Set<string>();
   treeOf([...settings.values()], ({ path }) => filled.add(JSON.stringify(path)));
   return items.filter((item) => !filled.has(JSON.stringify(item.path)) || !isPlaceholder(item));

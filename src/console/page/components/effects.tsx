@@ -131,7 +131,7 @@ export function Findings({ effects, children }: CheckProps) {
 }
 
 function Side({ side }: { side: Altered["before"] }) {
-  if (side.state === "set") return <ShortValue value={side.value} />;
+  if (side.state === "set") return <ShortValue value={side.value} markedType={side.markedType} />;
   return <i class="muted">{side.state === "absent" ? "not set" : "not readable"}</i>;
 }
 

@@ -1,7 +1,8 @@
 // The values of a request that is made again after somebody has changed its keys.
 import { isCompacted } from "../../../client/index.ts";
-import type { Change } from "../../../configuration/history/index.ts";
+import { type Change, foldMarkChanges, readMarks } from "../../../configuration/history/index.ts";
 import { isSameValue, type Review } from "../../../configuration/requests/index.ts";
+import { isMark, storedTypeOf } from "../../../settings/index.ts";
 import { textOf } from "../../../values/index.ts";
 import type { Context } from "../context.ts";
 import { mergeTexts } from "./merge.ts";
@@ -43,6 +44,22 @@ function mergedValue({ current, wanted }: Change, edited: Uint8Array): Uint8Arra
   return merged === undefined || merged.hasConflicts ? undefined : Buffer.from(merged.text);
 }
 
+/** The newer change may have given a key another type mark, which the request does not know. */
+async function withCurrentMarks(
+  { etcd, signal }: Context,
+  changes: readonly Change[],
+): Promise<Change[]> {
+  const settings = foldMarkChanges(changes);
+  const marks = await readMarks(etcd, settings, { signal });
+  const requested = new Set(changes);
+  return settings.flatMap((change) => {
+    const { key, wanted } = change;
+    // A change is replaced only if the request changes its marks, and so says which type it wants.
+    const type = wanted && !requested.has(change) ? storedTypeOf(wanted) : undefined;
+    return [change, ...marks.changesOf({ key, value: wanted?.value, type })];
+  });
+}
+
 export async function renewalOf(context: Context, review: Review): Promise<Renewal> {
   const { request, revision: requestedAt } = review;
   const changes = [...review.changes];
@@ -51,6 +68,7 @@ export async function renewalOf(context: Context, review: Review): Promise<Renew
   if (!review.isOutdated || "problem" in request) return { changes, merged, unmerged };
   for (const [at, change] of review.changes.entries()) {
     const { replaces } = request.changes[at]!;
+    if (isMark({ key: change.key })) continue;
     if (replaces === (change.current?.modRevision ?? 0)) continue;
     if (isSameValue(change.current?.value, change.wanted?.value)) continue;
     const base = await readBase(context, change.key, { replaces, requestedAt });
@@ -62,5 +80,5 @@ export async function renewalOf(context: Context, review: Review): Promise<Renew
       merged.push(change);
     }
   }
-  return { changes, merged, unmerged };
+  return { changes: await withCurrentMarks(context, changes), merged, unmerged };
 }

@@ -12,6 +12,7 @@ import { fingerprintOf } from "../actions/review.ts";
 import { secrecyOfAll, type WriteOnlyRule } from "../../../configuration/secrets/index.ts";
 import { type Finding, isOverridable } from "../../../configuration/review/index.ts";
 import type { PlanReview } from "./check.ts";
+import { typeNames } from "../../../settings/index.ts";
 
 /** For all environments of a preview together. The others are counted. */
 const alteredSettingsMax = 2000;
@@ -36,6 +37,7 @@ function alteredOf({ name, before, after, isSideEffect }: AlteredSetting, maskin
           state: cell.state,
           key: escapeBytes(cell.key),
           isInherited: cell.isInherited,
+          markedType: cell.type && typeNames[cell.type],
           value: isSecret && !masking.showsSecrets ? undefined : shortValue(cell.value),
         }
       : cell;

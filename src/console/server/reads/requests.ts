@@ -44,6 +44,13 @@ import { askedChangesMax } from "../authors.ts";
 import type { Context } from "../context.ts";
 import { grantedRanges, permissionsOf } from "../permissions.ts";
 import { editOf } from "./edit.ts";
+import { isMark } from "../../../settings/index.ts";
+
+/** A key's type mark is part of its setting, unless the change has nothing else. */
+function settingList(changes: readonly { readonly key: Uint8Array }[]): string {
+  const settings = changes.filter(({ key }) => !isMark({ key }));
+  return keyList(settings.length > 0 ? settings : changes);
+}
 
 export interface RequestSummary {
   readonly id: string;
@@ -75,7 +82,7 @@ function requestSummary({
   return {
     ...namesOf(id),
     state: "open",
-    keys: keyList(request.changes),
+    keys: settingList(request.changes),
     lines: [requestLine(request, author)],
   };
 }
@@ -94,7 +101,7 @@ async function decisionSummary(
     ...namesOf(id),
     state: decision.outcome,
     isUndone: await isUndone(etcd, checked, { signal }),
-    keys: keyList(decision.changes),
+    keys: settingList(decision.changes),
     lines: decisionLines(checked),
     problem,
   };
