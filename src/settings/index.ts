@@ -61,7 +61,7 @@ export {
   quotedKeys,
   variableNameOf,
 } from "./names.ts";
-export { allowTestOf, hashOfAllowed, type LayerEntry, overridingEntries } from "./reach.ts";
+export { hashOfAllowed } from "./reach.ts";
 export { hasInexactInteger, otherReadingOf } from "./readings.ts";
 export { orderedByReferences, referencesIn } from "./references.ts";
 export {

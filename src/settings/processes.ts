@@ -29,6 +29,7 @@ export interface StoredStatus {
 
 export interface Process extends Omit<StoredStatus, "bytes"> {
   readonly id: string;
+  readonly folder: string;
   /** Set if the process follows a definition. It is taken from the key, which permissions protect. */
   readonly environment: EnvironmentName | undefined;
   readonly status: Status;
@@ -45,7 +46,7 @@ function processOf(
   { key, bytes, lease, createRevision, modRevision }: StoredStatus,
   { folder, id, isAlive }: { folder: string; id: string; isAlive: boolean },
 ): Process | undefined {
-  const stored = { key, lease, createRevision, modRevision };
+  const stored = { key, folder, lease, createRevision, modRevision };
   const status = parseStatus(bytes);
   // Nobody can have delivered a revision before it existed.
   if (status === undefined || status.revision >= stored.modRevision) return undefined;
@@ -86,14 +87,19 @@ const describesFile = (process: Process): boolean =>
   process.status.revision > 0 || holdsCanary(process);
 
 /** A process that was started next to a silent one may be its sibling, so it must have started later. */
-const replaces = (later: Process, ended: Process): boolean =>
-  later.createRevision > (ended.life === "stopped" ? ended.createRevision : ended.modRevision) &&
-  (describesFile(later) || !describesFile(ended));
+function replaces(later: Process, ended: Process): boolean {
+  const since = ended.life === "stopped" ? ended.createRevision : ended.modRevision;
+  // A machine of another environment could claim any name.
+  const isTrusted = ended.environment === undefined || later.folder === ended.folder;
+  return (
+    isTrusted && later.createRevision > since && (describesFile(later) || !describesFile(ended))
+  );
+}
 
 /** Returns the ended processes that have a successor with the same name, host and file. */
 export function replacedAmong(processes: readonly Process[]): Set<Process> {
-  const places = groupBy(processes, ({ status, environment }) =>
-    JSON.stringify([status.name, status.host, status.file, environment]),
+  const places = groupBy(processes, ({ status }) =>
+    JSON.stringify([status.name, status.host, status.file]),
   );
   return new Set(
     [...places.values()].flatMap((same) =>

@@ -9,6 +9,7 @@ import {
   type Process,
   processesOf,
   readsPatch,
+  replacedAmong,
   reportsPrefix,
   statusesPrefixOf,
   type UnknownProcess,
@@ -83,6 +84,7 @@ export class Fleet {
   readonly #etcd: Etcd;
   readonly #options: FleetOptions;
   readonly #processes: readonly Process[];
+  readonly #replaced: ReadonlySet<string>;
   readonly #unknown: readonly UnknownProcess[];
   readonly #environments: readonly KnownEnvironment[];
   readonly #memberships = new Map<string, readonly KnownEnvironment[]>();
@@ -100,6 +102,7 @@ export class Fleet {
     this.#etcd = etcd;
     this.#options = options;
     this.#processes = processes;
+    this.#replaced = new Set([...replacedAmong(processes)].map(({ key }) => key));
     this.#unknown = unknown;
     this.#environments = options.applications.flatMap(environmentsOf);
     this.revision = read.revision;
@@ -129,7 +132,7 @@ export class Fleet {
       ({ status }) => status.keyHashes.length > 0 || status.prefixes.some(overlaps),
     );
     await this.#readCanaries(readers);
-    return lingeringAmong(readers, this.#facts);
+    return lingeringAmong(readers, this.#replaced, this.#facts);
   }
 
   async select(question: Question): Promise<Selected> {
@@ -172,7 +175,7 @@ export class Fleet {
         (each) => this.#readsOwnKeys(sources, each) || (named && sources.keyHashes.length > 0),
       );
     });
-    return { members, unknown, mayBeMore: this.mayBeMore };
+    return { members, replaced: this.#replaced, unknown, mayBeMore: this.mayBeMore };
   }
 
   #readsOwnKeys(

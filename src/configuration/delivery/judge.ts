@@ -6,7 +6,6 @@ import {
   holdsCanary,
   type Process,
   type Reach,
-  replacedAmong,
   reportsPrefix,
   type UnknownProcess,
 } from "../../settings/index.ts";
@@ -58,6 +57,8 @@ export type Question = { readonly since?: Baseline | undefined } & (
 /** The processes that a question is about. */
 export interface Selected {
   readonly members: readonly Member[];
+  /** The keys of the ended processes that have a successor, which need not be a member. */
+  readonly replaced: ReadonlySet<string>;
   readonly unknown: readonly UnknownProcess[];
   readonly mayBeMore: boolean;
 }
@@ -143,17 +144,16 @@ function finderOf(question: Question, facts: Facts): (member: Member) => Finding
 }
 
 export function judge(question: Question, selected: Selected, facts: Facts): Verdict {
-  const { members, unknown, mayBeMore } = selected;
+  const { members, replaced, unknown, mayBeMore } = selected;
   const { since } = question;
   const subject = subjects[question.kind];
   const find = finderOf(question, facts);
-  const replaced = replacedAmong(members);
   const hasExited = (process: Process): boolean => {
     if (since === undefined) return false;
     if (process.modRevision > since.revision) return true;
     if (since.processes !== undefined) return Object.hasOwn(since.processes, process.id);
     // Nothing tells when it went silent.
-    return process.life === "silent" && !replaced.has(process);
+    return process.life === "silent" && !replaced.has(process.key);
   };
   const rows = unknown.map(unknownRowOf);
   const ended: MachineRow[] = [];
@@ -161,13 +161,13 @@ export function judge(question: Question, selected: Selected, facts: Facts): Ver
   for (const member of members) {
     const { life, status } = member;
     if (life === "running") rows.push(rowOf(shownOf(member), find(member)));
-    if (life === "running" || (replaced.has(member) && !hasExited(member))) continue;
+    if (life === "running" || (replaced.has(member.key) && !hasExited(member))) continue;
     if (hasExited(member)) exited.push(status.name);
     const hadIt = words[find(member).state].has;
     const revision = status.revision > 0 ? `revision ${status.revision}` : "no known revision";
     const detail = lastOf(member, hadIt ? `It had ${subject}.` : `It last had ${revision}.`);
     ended.push(
-      rowOf(shownOf(member), { state: replaced.has(member) ? "restarted" : life, detail }),
+      rowOf(shownOf(member), { state: replaced.has(member.key) ? "restarted" : life, detail }),
     );
   }
   const ids = new Set(members.map(({ id }) => id));
@@ -183,11 +183,15 @@ export function judge(question: Question, selected: Selected, facts: Facts): Ver
 }
 
 /** The processes whose programs may have the values of a canary that has ended. */
-export function lingeringAmong(processes: readonly Process[], facts: Facts): MachineRow[] {
-  const replaced = replacedAmong(processes);
+export function lingeringAmong(
+  processes: readonly Process[],
+  replaced: Selected["replaced"],
+  facts: Facts,
+): MachineRow[] {
   const rows = processes.flatMap((process) => {
     const { life, status } = process;
-    const hasNothing = replaced.has(process) || (life === "stopped" && status.kind === "program");
+    const hasNothing =
+      replaced.has(process.key) || (life === "stopped" && status.kind === "program");
     if (hasNothing || !isLingering(process, facts)) return [];
     const failure = failureOf(status);
     if (life !== "running")

@@ -63,7 +63,7 @@ export {
   timesFrom,
   UnknownRevisionError,
 } from "./revision-times.ts";
-export { storedEvents, storedVersions } from "./stored-history.ts";
+export { storedVersions } from "./stored-history.ts";
 export {
   changeNote,
   typeNote,
