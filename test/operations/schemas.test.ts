@@ -164,6 +164,7 @@ async function assertPublishes(
   const environment = [`PATH=${path}`, `ETCDCTL_ENDPOINTS=${etcd.endpoints.join()}`, ...variables];
   const timeouts = ["COMMAND", "DIAL"].map((name) => `ETCDCTL_${name}_TIMEOUT=${waitMsMax}ms`);
   await outputIn(folder, [...environment, ...timeouts, "sh", "-c", recipe.body]);
+  await etcd.put(schemaKey, readFileSync(join(folder, "schema.json")));
   assert.ok((await refusalOf(etcd, ...importOf("pool: ten"), "--validate")).includes(poolProblem));
   await etcd.put("prod/shop/other", "1");
   await outputOf(etcd, ...importOf("pool: 5"), "--validate");
