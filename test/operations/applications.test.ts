@@ -1,6 +1,7 @@
 // quorate app, on Go's etcd and on Quorate.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { z } from "zod";
 import { type Etcd, isPermissionDenied } from "../../src/client/index.ts";
 import { kinds } from "../client/servers.ts";
 import { type Cluster, startCluster } from "./shop.ts";
@@ -194,4 +195,28 @@ test("an edit shows what each environment would get, and is refused if machines 
   assert.doesNotMatch(refused.out + refused.err, /hunter2/);
   assert.match(await refusalOf(cluster, "root", ...edit, "--env=qa,prod"), /qa needs its prefixes/);
   await admin(...edit, "--format=env", "--override-check");
+});
+
+test("an environment is removed, and its secrets are moved, only if no running machine is harmed", async (t) => {
+  const cluster = await startCluster(t, "quorate", []);
+  const { root, admin } = cluster;
+  await putAll(root, { "prod/password": "hunter2", "prod/a": "1", "dev/a": "1" });
+  await admin("app", "create", "shop", "--env=dev,prod", "--prefixes={env}/");
+  const schema = z.looseObject({});
+  const plain = await root.settings("prod/", { schema, report: "old" });
+  const following = await root.settings({ app: "shop", env: "prod", schema, report: "new" });
+  await admin("app", "status", "shop", "--env=prod", "--wait", "--machines=2");
+
+  const move = ["app", "move-secrets", "shop", "--secret=password", "--yes"];
+  assert.match(await refusalOf(cluster, "root", ...move), /would lose the secrets: old\n/);
+  await plain.close();
+  await admin(...move);
+  await admin("app", "status", "shop", "--env=prod", "--wait");
+  assert.deepEqual(following.value, { a: 1, password: "hunter2" });
+
+  const remove = ["app", "delete", "shop", "--yes"];
+  assert.match(await refusalOf(cluster, "root", ...remove), /machines are running in prod: new\n/);
+  await admin("app", "edit", "shop", "--env=prod", "--yes");
+  await following.close();
+  await admin(...remove);
 });

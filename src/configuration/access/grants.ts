@@ -83,7 +83,7 @@ export const sharedPrefixesOf = (
 ];
 
 /** Where the machines of an environment keep their locks, elections and registrations. */
-export const runPrefixOf = (application: string, environment: string): string =>
+const runPrefixOf = (application: string, environment: string): string =>
   `run/${application}/${environment}/`;
 
 /** Two environments may name the same prefix for their secrets. Any other overlap with secrets leaks them. */

@@ -10,7 +10,8 @@ import {
   type ReadAtOptions,
   readersOf,
 } from "../applications/index.ts";
-import { keyList } from "../history/index.ts";
+import { Fleet } from "../delivery/index.ts";
+import { keyList, namedKeysMax } from "../history/index.ts";
 
 export interface DefinitionFinding {
   /** The change is refused unless the user overrides the check. */
@@ -112,13 +113,44 @@ function* overlapFindings({ versions, others }: Facts): Generator<DefinitionFind
   if (foreign.length > 0) yield blocking(`another application reads ${keyList(foreign)} too`);
 }
 
+/** Running machines keep their last settings, so they would hide the fault until they restart. */
+async function machineFindings(
+  etcd: Etcd,
+  { name: app, versions, effects }: Facts,
+  { permissions, signal }: ReadAtOptions,
+): Promise<DefinitionFinding[]> {
+  const movesSecrets = versions.changes.length > 0;
+  const exposed = effects.filter(({ before, after }) => before && (!after || movesSecrets));
+  if (exposed.length === 0) return [];
+  const fleet = await Fleet.read(etcd, { permissions, signal });
+  if (fleet.mayBeMore)
+    return [blocking("not all statuses can be read, so machines may be affected")];
+  const findings: DefinitionFinding[] = [];
+  for (const { name: env, after } of exposed) {
+    const { rows } = await fleet.judge({ kind: "current", environment: { app, env } });
+    const harmed = rows.filter(
+      ({ followsDefinition }) => after === undefined || !followsDefinition,
+    );
+    const names = [...new Set(harmed.map(({ name }) => name))];
+    if (names.length === 0) continue;
+    const machines = `${names.slice(0, namedKeysMax).join(", ")}${names.length > namedKeysMax ? " and others" : ""}`;
+    const text =
+      after === undefined
+        ? `machines are running in ${listOf([env])}: ${machines}`
+        : `these machines of ${listOf([env])} were not started with --app, and would lose the secrets: ${machines}`;
+    findings.push(blocking(text));
+  }
+  return findings;
+}
+
 export async function findingsOf(
-  _etcd: Etcd,
+  etcd: Etcd,
   facts: Facts,
-  _options: ReadAtOptions,
+  options: ReadAtOptions,
 ): Promise<DefinitionFinding[]> {
   return [
     ...facts.effects.flatMap((effect) => [...environmentFindings(facts, effect)]),
+    ...(await machineFindings(etcd, facts, options)),
     ...overlapFindings(facts),
     ...refusalsOf(facts.roles).map(note),
     ...(facts.versions.changes.length > 0 ? moveNotes : []),
