@@ -86,8 +86,8 @@ async function promotes({ releaser, developer, write, state }: Scene): Promise<v
   await confirm(releaser, "Save");
   await button(releaser, "Remove the mark: db/host").waitFor();
   await press(link(developer, "Promote"));
-  await sees(card(developer, "timeoutMs"), "newer in prod/shop/");
-  await sees(developer.getByRole("group", { name: "Last change in prod/shop/" }), "by root");
+  await sees(card(developer, "timeoutMs"), "newer in prod");
+  await sees(developer.getByRole("group", { name: "Last change in prod" }), "by root");
   await press(button(developer, "Select new and changed"));
   await button(developer, "Add 1 secret").waitFor();
   await inspect(developer);
@@ -124,14 +124,13 @@ async function explainsPromotion({ releaser, url, write }: Scene): Promise<void>
   await write({ "staging/shop/port ": "80" });
   await releaser.goto(`${url}#applications?name=shop&tab=Promote`);
   await press(button(releaser, "Refresh"));
-  const inherited = releaser.getByRole("region", { name: "Inherited differences" });
-  await sees(inherited, "1 inherited value cannot be selected");
-  await sees(inherited, /level\s*staging inherits it from common\/shop\//);
+  await press(button(releaser, "Select new and changed"));
+  await sees(releaser, "Not selected, because the source only inherits the value: level");
   for (const name of ["db/host", "port"]) await card(releaser, name).getByRole("checkbox").check();
   await press(button(releaser, "Promote 2 keys"));
   await sees(
     dialog(releaser),
-    "db/host differs on purpose, but prod will get the same value as staging.",
+    "db/host differs on purpose, but prod would get the same value as staging.",
   );
   await dialog(releaser).locator(".altered .key .space").waitFor();
   await press(button(dialog(releaser), "Cancel"));

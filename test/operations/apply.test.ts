@@ -98,6 +98,8 @@ test("a new name that only looks secret stops the change once", async (t) => {
     stopped.err,
     /saltRounds is new, and may be a secret[^]*--secret NAME or --not-secret NAME/,
   );
+  const mistyped = await quorate(etcd, ...applying(yaml, "--secret=*,STRIP"));
+  assert.match(mistyped.err, /--secret STRIP matches no setting/);
   await outputOf(etcd, ...applying(yaml, "--not-secret=saltRounds", "--secret=*,STRIPE"));
   const again = await quorate(
     etcd,

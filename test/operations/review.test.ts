@@ -191,3 +191,11 @@ test("an environment's own schema replaces the application's", async (t) => {
   assert.deepEqual(await importing("prod/shop/"), [1, "misfit prod/shop/pool"]);
   assert.deepEqual(await importing("common/shop/"), [1, "misfit common/shop/pool"]);
 });
+
+test("an undo shows a value that does not fit, and is not blocked", async (t) => {
+  const etcd = await serverWith(t, { ...shop, "prod/shop/db/pool": "ten" });
+  const { revision } = await etcd.put("prod/shop/db/pool", "5");
+  const { status, err } = await quorate(etcd, "undo", revision);
+  assert.deepEqual([status, (await etcd.get("prod/shop/db/pool"))?.text], [0, "ten"]);
+  assert.match(err, /warning: the schema of shop says that prod\/shop\/db\/pool must be/);
+});

@@ -115,13 +115,31 @@ export interface Placement {
   readonly ifUnread: "block" | "leave-out";
 }
 
+/** The user has named secrets, but the environment keeps its secrets among its settings. */
+function unplaced(
+  { changes }: Draft,
+  { before }: WrittenEnvironment,
+  answers: SecretAnswers,
+): Finding[] {
+  return changes.flatMap(({ key }): Finding[] => {
+    const keyName = keyNameIn(ownPrefixOf(before.environment), key);
+    if (keyName === undefined || answers(keyName, false) !== "secret") return [];
+    const text = `${escapeBytes(key)} is stored among the settings, because ${before.environment.name} has no prefix for secrets`;
+    return [{ kind: "misplaced-secret", key, blocks: false, text }];
+  });
+}
+
 export function withSecretsPlaced(
   draft: Draft,
   written: WrittenEnvironment,
   placement: Placement,
 ): Draft {
   const { environment, hasUnreadSecrets } = written.before;
-  if (environment.secrets === undefined) return draft;
+  if (environment.secrets === undefined)
+    return {
+      ...draft,
+      findings: [...draft.findings, ...unplaced(draft, written, placement.answers)],
+    };
   const placeOf = placeRuleOf(environment, placement.rules, placement.answers);
   const secrets = escapeText(environment.secrets);
   const advice = whoCanSet(written.application, environment);

@@ -29,6 +29,7 @@ import { findingsJson, printFindings, reviewOf } from "../run/review.ts";
 import { checkReasonFlags, outcomeJson, outcomeText, submit } from "../run/submit.ts";
 import { printInformation, printWarnings, readImport } from "../run/transfer.ts";
 import { hidingFor, type ValueCall, withValues } from "../shown-values.ts";
+import { checkDelivery, checkWaitFlags, waitForDelivery } from "./wait.ts";
 
 type Place = Pick<Files, "application" | "environment">;
 
@@ -40,6 +41,10 @@ function checkFlags(call: Call): void {
     throw new ExitError(128, "name the files to apply");
   if (flags.bool("check") && flags.bool("request"))
     throw new ExitError(128, "--check and --request cannot be used together");
+  const other = ["check", "dry-run", "request"].find((name) => flags.bool(name));
+  if (flags.bool("wait") && other !== undefined)
+    throw new ExitError(128, `--wait and --${other} cannot be used together`);
+  checkWaitFlags(call);
   checkReasonFlags(call);
 }
 
@@ -140,8 +145,13 @@ async function runApply(given: ValueCall, etcd: Etcd): Promise<number> {
   const call = hidingFor(given, review);
   if (flags.bool("check")) return reportDrift(call, review);
   const outcome = await submit(call, review, { verb: "applied", isDryRun: flags.bool("dry-run") });
-  printChanges(call, review, outcomeJson(outcome));
+  if (!isJson(call)) printChanges(call, review, {});
   call.err(outcomeText(call, outcome, { verb: "applied", changes: review.changes, prefix }));
+  // A job that was interrupted has nothing to write when it runs again, but must still wait.
+  const environment = { app: application.name, env: place.environment.name };
+  const delivery = await waitForDelivery(call, { kind: "current", environment });
+  if (isJson(call)) printChanges(call, review, { ...outcomeJson(outcome), delivery });
+  checkDelivery(call, delivery);
   return 0;
 }
 

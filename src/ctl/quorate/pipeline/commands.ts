@@ -10,6 +10,12 @@ const exitStatus = `Exit status:
   2    an error, such as a lost connection or a missing permission
   128  a wrong command line`;
 
+const waitFlags = [
+  bool("wait", "wait until all running machines have the settings"),
+  int64("machines", "with --wait, how many machines must be running", { default: 1n }),
+  flags.duration("timeout", "how long --wait waits", 120_000),
+];
+
 export const apply: CommandSpec = {
   use: "apply [options] <file>...",
   short: "Make an environment's own settings equal to files, in one reviewed transaction",
@@ -26,6 +32,7 @@ ${exitStatus}`,
     bool("check", "write nothing, and exit with 1 if the environment differs from the files"),
     dryRun,
     ...reasonFlags,
+    ...waitFlags,
     ...reviewFlags,
     string("format", "the file format, if it cannot be detected"),
     string("encoding", "the encoding of a file that is not UTF-8"),
@@ -71,11 +78,31 @@ const approve: CommandSpec = {
     revision,
     string("reason", "a remark for the decision"),
     overrideCheck,
+    ...waitFlags,
     ...valueFlags,
     json,
   ],
   arguments: exactly(1),
   run: async (call) => (await import("./decide.ts")).approve(call),
+};
+
+const canary: CommandSpec = {
+  use: "canary [options] <id>",
+  short: "Give a request to some machines, until they have held it or one fails",
+  flags: [
+    revision,
+    strings("machine", "the machines that get it, by the names under which they report"),
+    string("group", "the group of machines that gets it"),
+    flags.duration("hold", "how long the machines must keep it", 30_000),
+    flags.duration("timeout", "how much longer than --hold it may take", 120_000),
+    bool("replace", "end another request's canary on the same environment or group"),
+    bool("stop", "stop this request's canary"),
+    overrideCheck,
+    ...valueFlags,
+    json,
+  ],
+  arguments: exactly(1),
+  run: async (call) => (await import("./canary.ts")).canary(call),
 };
 
 const reject: CommandSpec = {
@@ -100,7 +127,7 @@ export const request: CommandSpec = {
   long: `List, try and decide change requests. To make one, add --request to apply or promote.
 
 ${exitStatus}`,
-  commands: [list, show, approve, reject, withdraw].map((each) => ({
+  commands: [list, show, canary, approve, reject, withdraw].map((each) => ({
     ...each,
     usageExitCode: 128,
   })),

@@ -8,6 +8,7 @@ import {
   planRejection,
   planWithdrawal,
   type Review,
+  targetOf,
 } from "../../../configuration/requests/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { askToContinue, isJson, jsonLine, suggestedCommand } from "../../printing/index.ts";
@@ -22,6 +23,11 @@ import {
   requestText,
   reviewed,
 } from "./stored-request.ts";
+import { checkDelivery, checkWaitFlags, waitForDelivery } from "./wait.ts";
+import { ownPrefixOf, readersOf } from "../../../configuration/applications/index.ts";
+import { canaryWarnings, readCanaries } from "../../../configuration/canaries/index.ts";
+import type { Question } from "../../../configuration/delivery/index.ts";
+import { unescaped } from "../../../values/index.ts";
 
 /** Returns the revision of a decision that already has the wanted outcome. */
 async function earlierDecision(
@@ -86,13 +92,44 @@ function printDecision(call: Call, state: string, revision: number, fields: obje
   if (isJson(call)) call.out(jsonLine({ request: call.arguments[0], state, revision, ...fields }));
 }
 
+/** Nobody reads a pipeline's warnings, so a canary that has failed since it passed stops the approval. */
+async function checkCanaries(call: ValueCall, etcd: Etcd, request: Review): Promise<void> {
+  const { permissions } = await call.reviewContext();
+  const { runs } = await readCanaries(etcd, request, { permissions });
+  for (const warning of canaryWarnings({ runs })) call.err(`warning: ${warning}\n`);
+  const hasFailed = runs.some(
+    ({ status, verdict }) => status.kind === "active" && verdict.tone === "bad",
+  );
+  if (hasFailed && !call.flags.bool("override-check"))
+    throw new Refusal(
+      "nothing was approved, because its canary has failed",
+      "run the canary again, or add --override-check",
+    );
+}
+
+/** A request for one environment may change only its schema, which no machine reads. */
+async function questionOf(call: ValueCall, revision: number): Promise<Question> {
+  const target = Buffer.from(targetOf(unescaped(call.arguments[0]!))).toString();
+  const { known } = await call.reviewContext();
+  const readers = readersOf(known.applications, Buffer.from(target));
+  const [only] = readers;
+  if (readers.length !== 1 || ownPrefixOf(only!.environment) !== target)
+    return { kind: "change", revision };
+  return {
+    kind: "current",
+    environment: { app: only!.application.name, env: only!.environment.name },
+  };
+}
+
 async function runApprove(call: ValueCall, etcd: Etcd): Promise<number> {
+  checkWaitFlags(call);
   await checkGranted(call, "decide");
   const stored = await namedRequest(call);
   let revision: number;
   if (stored.state === "decided")
     revision = await earlierDecision(call, etcd, { ...stored, wanted: "applied" });
   else {
+    await checkCanaries(call, etcd, stored.request);
     const overrides = await confirmRelease(call, stored.request, "approved");
     revision = await commit(etcd, planApproval(stored.request, statementOf(call, { overrides })));
     const undo = suggestedCommand(call, ["quorate", "undo", String(revision)], {
@@ -100,7 +137,9 @@ async function runApprove(call: ValueCall, etcd: Etcd): Promise<number> {
     });
     call.err(`approved in revision ${revision}; to undo this, run: ${undo}\n`);
   }
-  printDecision(call, "applied", revision);
+  const delivery = await waitForDelivery(call, await questionOf(call, revision));
+  printDecision(call, "applied", revision, { delivery });
+  checkDelivery(call, delivery);
   return 0;
 }
 

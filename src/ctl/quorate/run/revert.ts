@@ -34,6 +34,7 @@ import { neededRevisionOf, revisionOf, sinceOf } from "../moments.ts";
 import { checkWritable, planOptionsOf, refusePlan, runPlan } from "../run-plan.ts";
 import { checkExclusions } from "../exclusions.ts";
 import { withConnection } from "../../printing/index.ts";
+import { warnOfRestore } from "./review.ts";
 
 /** Unless `mayNarrow` is set, a target that is only partly readable is not narrowed, so etcd refuses it. */
 async function permissionsFor(
@@ -44,6 +45,11 @@ async function permissionsFor(
 ): Promise<Permissions | undefined> {
   const permissions = await readPermissions(etcd, await userNameOf(access));
   return mayNarrow || !mayHideKeys(target, permissions) ? permissions : undefined;
+}
+
+async function runRestore(call: ValueCall, etcd: Etcd, plan: Plan): Promise<number> {
+  await warnOfRestore(call, plan.changes);
+  return runPlan(call, etcd, plan);
 }
 
 export const revert = (call: Call): Promise<number | void> =>
@@ -57,7 +63,7 @@ export const revert = (call: Call): Promise<number | void> =>
       ? planFromBackup(call, etcd)
       : planFromHistory(call, etcd, permissions));
     checkWritable(call, plan, permissions);
-    const status = await runPlan(call, etcd, plan);
+    const status = await runRestore(call, etcd, plan);
     if (plan.changes.length === 0) await suggestPrefix(call, etcd);
     return status;
   });
@@ -120,7 +126,7 @@ export const revertNamespace = (call: Call): Promise<number | void> =>
     const [namespace = ""] = call.arguments;
     const to = await neededRevisionOf(call, etcd, "to");
     const root = call.flags.string("etcd-prefix");
-    return runPlan(
+    return runRestore(
       call,
       etcd,
       await planNamespace(etcd, namespace, { ...planOptionsOf(call), to, root }),
@@ -161,7 +167,7 @@ async function runUndelete(call: ValueCall, etcd: Etcd, plan: UndeletePlan): Pro
       "nothing was changed, because there are several deletions, and some may have been intended",
       "choose one of the commands above",
     );
-  const status = await runPlan(call, etcd, plan);
+  const status = await runRestore(call, etcd, plan);
   if (plan.leftOut.some(({ reason }) => reason === "exists"))
     call.err(`hint: ${revertHint(call)}\n`);
   if (plan.changes.length > 0) return status;
@@ -210,7 +216,7 @@ export const undo = (call: Call): Promise<number | void> =>
     }
     const discardsMore = plan.changes.some(({ isChangedSince }) => isChangedSince === true);
     if (!discardsMore || plan.splitKeys.length > 0 || force || call.flags.bool("dry-run"))
-      return runPlan(call, etcd, plan);
+      return runRestore(call, etcd, plan);
     await checkExclusions(call, etcd, plan);
     return refusePlan(
       call,

@@ -1,5 +1,5 @@
 // Presents the review of a change: prints its findings, and refuses the change if one of them blocks.
-import { counted } from "../../../base/index.ts";
+import { counted, escapeForTerminal } from "../../../base/index.ts";
 import {
   blockersOf,
   type ChangeReview,
@@ -16,6 +16,7 @@ import { isJson, jsonLine } from "../../printing/index.ts";
 import { Refusal } from "../exit-codes.ts";
 import { bytesJson } from "../json.ts";
 import type { ValueCall } from "../shown-values.ts";
+import type { Change } from "../../../configuration/history/index.ts";
 
 /** Of each kind. A schema that covers few settings would otherwise fill the log. */
 const printedMaxOf = (kind: FindingKind): number => (kind === "unchecked" ? 10 : 100);
@@ -43,6 +44,30 @@ function answersOf({ flags }: Call): SecretAnswers {
   };
 }
 
+function keysOf(proposal: Proposal, targets: readonly Uint8Array[]): readonly Uint8Array[] {
+  if (proposal.kind === "files") return proposal.files.keys.map(({ key }) => key);
+  if (proposal.kind !== "promotion") return targets;
+  return proposal.promotion.comparisons.map(({ targetKey }) => targetKey);
+}
+
+/** After a typing mistake in --secret, the secret would become a new setting, which developers can read. */
+function checkSecretNames(
+  { flags }: Call,
+  keys: readonly Uint8Array[],
+  { changes }: ChangeReview,
+): void {
+  if (!flags.isChanged("secret") || changes.every(({ current }) => current !== undefined)) return;
+  const texts = keys.map((key) => Buffer.from(key).toString());
+  const unknown = flags
+    .strings("secret")
+    .find((name) => !name.endsWith("*") && !texts.some((text) => text.endsWith(name)));
+  if (unknown !== undefined)
+    throw new Refusal(
+      `nothing was written, because --secret ${escapeForTerminal(unknown)} matches no setting`,
+      "write the key without its prefix, such as db/password",
+    );
+}
+
 /** `targets` are the keys or prefixes that the command is about, whether or not they change. */
 export async function reviewOf(
   call: ValueCall,
@@ -52,6 +77,7 @@ export async function reviewOf(
   const context = await call.reviewContext();
   const options = { isRequest: isSet(call, "request"), answers: answersOf(call) };
   const review = await reviewChanges(context, proposal, options);
+  checkSecretNames(call, keysOf(proposal, targets), review);
   if (!isSet(call, "validate")) return review;
   const missing = await missingSchemaFindings(context, review, targets);
   return { ...review, findings: [...missing, ...review.findings] };
@@ -67,6 +93,8 @@ export const findingsJson = (findings: readonly Finding[]): object[] =>
 
 const warnings: ReadonlySet<FindingKind> = new Set([
   "undeliverable",
+  "misfit",
+  "misplaced-secret",
   "still-undeliverable",
   "stored-misfit",
   "missing",
@@ -124,4 +152,15 @@ export function checkFindings(call: Call, { findings }: ChangeReview, verb: stri
   if (isJson(call)) call.out(jsonLine({ findings: findingsJson(findings), error }));
   const remedies = new Set(blockers.flatMap((each) => remedyOf(each) ?? []));
   throw new Refusal(error, [...remedies].join("\nhint: ") || undefined);
+}
+
+/** Bringing back earlier values is never blocked, so only the failed checks are worth a line. */
+export async function warnOfRestore(call: ValueCall, changes: readonly Change[]): Promise<void> {
+  const context = await call.reviewContext();
+  if (context.known.applications.length === 0) return;
+  const { findings } = await reviewChanges(context, { kind: "restore", changes });
+  printFindings(
+    call,
+    findings.filter(({ kind }) => kind !== "unchecked"),
+  );
 }

@@ -1,0 +1,80 @@
+// Canaries and waits from the command line, with real services and the roles that quorate app grant makes.
+import assert from "node:assert/strict";
+import { test, type TestContext } from "node:test";
+import { z } from "zod";
+import { kinds } from "../client/servers.ts";
+import { untilTrue } from "../until.ts";
+import { applying, schemaFlag } from "./pipeline.ts";
+import { startCluster } from "./shop.ts";
+
+const schema = z.object({ pool: z.int().max(50) });
+
+async function startShop(t: TestContext, kind: (typeof kinds)[number]) {
+  const { root, run, admin, clientOf } = await startCluster(t, kind, ["rel", "web"]);
+  await admin("app", "create", "shop", "--env=prod", "--yes");
+  await admin("app", "grant", "shop", "--env=prod", "--as=releaser", "rel", "--yes");
+  await admin("app", "grant", "shop", "--env=prod", "--as=machine", "web", "--yes");
+  const said = async (status: number, ...words: (string | number)[]) => {
+    const result = await run("rel", ...words);
+    assert.equal(result.status, status, result.out + result.err);
+    return result;
+  };
+  const request = async (pool: number): Promise<string[]> => {
+    const words = applying(`pool: ${pool}`, schemaFlag(99), "--request", "--reason=load", "--json");
+    const printed = JSON.parse((await said(0, ...words)).out) as Record<string, string>;
+    return [printed["request"]!, `--revision=${printed["requestRevision"]}`];
+  };
+  const start = (report: string) =>
+    clientOf("web").settings({ app: "shop", env: "prod", schema, report });
+  return { root, said, request, start };
+}
+
+for (const kind of kinds)
+  test(`a canary passes or is stopped, and a wait ends with the delivery (${kind})`, async (t) => {
+    const { root, said, request, start } = await startShop(t, kind);
+    const alone = await said(1, ...applying("pool: 5", "--wait", "--timeout=1s"));
+    assert.match(alone.err, /No running machine reports[^]*the settings are stored/);
+    await using web1 = await start("web1");
+    await using web2 = await start("web2");
+    await said(0, ...applying("pool: 5", "--wait", "--machines=2"));
+
+    const refused = await request(70);
+    assert.match(
+      (await said(128, "request", "canary", ...refused)).err,
+      /--machine web1, --machine web2/,
+    );
+    assert.match(
+      (await said(1, "request", "canary", ...refused, "--machine=web1")).err,
+      /has failed/,
+    );
+    assert.equal(await root.count({ prefix: "_quorate/canaries/" }), 0);
+
+    const good = await request(20);
+    const passed = await said(
+      0,
+      "request",
+      "canary",
+      ...good,
+      "--machine=web1",
+      "--hold=0s",
+      "--json",
+    );
+    assert.equal(JSON.parse(passed.out).outcome, "passed");
+    assert.deepEqual([web1.value.pool, web2.value.pool], [20, 5]);
+    assert.match(
+      (await said(1, "request", "canary", ...refused, "--machine=web2")).err,
+      /--replace/,
+    );
+    await said(0, "request", "canary", good[0]!, "--stop");
+    await untilTrue("the stored value", () => web1.value.pool === 5);
+
+    {
+      await using _web3 = await start("web3");
+      await said(0, ...applying("pool: 5", "--wait", "--machines=3"));
+      await said(0, "request", "canary", ...good, "--machine=web3", "--hold=0s");
+    }
+    assert.match((await said(1, "request", "approve", ...good)).err, /its canary has failed/);
+    await said(0, "request", "canary", ...good, "--machine=web1", "--hold=0s");
+    for (const _ of ["first", "repeated"]) await said(0, "request", "approve", ...good, "--wait");
+    assert.deepEqual([web1.value.pool, web2.value.pool], [20, 20]);
+  });
