@@ -217,7 +217,7 @@ async function hidesSecrets({ signIn, write }: Office): Promise<void> {
     rows.map(({ value }) => value?.text),
     ["${HUSH}$hush", undefined, "shop", undefined],
   );
-  for (const format of ["yaml", "json", "properties", "env"]) {
+  for (const format of ["yaml", "json", "properties", "plain-env"]) {
     const file = await fileOf(visitor, { format });
     assert.doesNotMatch(JSON.stringify(file), /hush/i);
     assert.deepEqual([file.hiddenCount, file.text!.match(/<hidden>/g)!.length], [4, 4]);
@@ -226,10 +226,13 @@ async function hidesSecrets({ signIn, write }: Office): Promise<void> {
     assert.equal(file.noteCount, shown.noteCount);
   }
   // The placeholder could be written, but the real value cannot.
-  await write({ "prod/db/password": `hush'"\\` });
-  const refused = await fileOf(visitor, { format: "env" });
-  assert.equal(refused.text, undefined);
-  assert.match(refused.notes.join(), /hidden value of "prod\/db\/password"/);
+  for (const password of ["${HUSH}$hush", `hush'"\\`]) {
+    await write({ "prod/db/password": password });
+    const refused = await fileOf(visitor, { format: "env" });
+    assert.equal(refused.text, undefined);
+    assert.match(refused.notes.join(), /hidden value of "prod\/db\/password"/);
+    assert.doesNotMatch(JSON.stringify(refused), /hush/i);
+  }
 }
 
 async function namesAuthors({ signIn, write, root }: Office, kind: Kind): Promise<void> {
