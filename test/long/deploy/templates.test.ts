@@ -1,6 +1,7 @@
 // The chart under `helm lint` and `helm template`.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { retentionFlags } from "../../../src/backup/flags/index.ts";
 import { run } from "../../e2e/command.ts";
 import { condaProgram } from "../conda.ts";
 import { chart, helm, podValues, render, type Rendered, withChoices } from "./helm.ts";
@@ -150,12 +151,24 @@ test("the guard and the bump are on unless the values turn them off", { skip }, 
   const guard = "--quorate-backup-guard-bootstrap";
   assert.deepEqual(await flagsOf({}), [guard]);
   assert.deepEqual(await flagsOf({ guardBootstrap: false }), [`${guard}=false`]);
+  assert.equal((await flagsOf({ flags: { "guard-bootstrap": false } })).at(-1), `${guard}=false`);
   assert.deepEqual(await flagsOf({ existingClaim: "" }), []);
   assert.deepEqual(await flagsOf({}, { enabled: true }), ["--auto-bump=true"]);
   assert.deepEqual(await flagsOf({}, { enabled: true, autoBump: false }), ["--auto-bump=false"]);
   const args = ["--bump-revision=1000"];
   assert.deepEqual(await flagsOf({}, { enabled: true, args }), args);
 });
+
+test(
+  "a command in a pod gets the members' storage, but not their retention",
+  { skip },
+  async () => {
+    const flags = Object.fromEntries(retentionFlags.map(({ name }) => [name, "3"]));
+    const text = JSON.stringify(await render({ backup: { existingClaim: "backups", flags } }));
+    assert.deepEqual(text.match(/QUORATE_BACKUP_\w+/g), ["QUORATE_BACKUP_DIR"]);
+    for (const { name } of retentionFlags) assert.ok(text.includes(`--quorate-backup-${name}=3`));
+  },
+);
 
 test("the longest name of a release gives valid names", { skip }, async () => {
   for (const { kind, metadata } of await render(everything, "a".repeat(53)))

@@ -61,8 +61,8 @@ envFrom:
 # `quorate backup verify` needs a folder that it can write to.
 - name: XDG_CACHE_HOME
   value: /tmp
-{{- /* `quorate backup` and `quorate restore` read these. */}}
-{{- range $name, $value := include "quorate.backupFlags" . | fromJson }}
+{{- /* `quorate backup` and `quorate restore` read these. The members' retention must not apply to saved snapshots. */}}
+{{- range $name, $value := omit (include "quorate.backupFlags" . | fromJson) "snapshot-retention" "retention-age" "timeline-retention-age" }}
 - name: QUORATE_BACKUP_{{ $name | upper | replace "-" "_" }}
   value: {{ quote $value }}
 {{- end }}

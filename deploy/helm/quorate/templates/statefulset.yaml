@@ -92,13 +92,13 @@ spec:
             {{- if $passwordSecret }}
             - --quorate-root-password-file=/etc/quorate/root/password
             {{- end }}
-            {{- range $flag, $value := include "quorate.backupFlags" . | fromJson }}
-            - {{ printf "--quorate-backup-%s=%s" $flag $value | quote }}
-            {{- end }}
             {{- if eq (toString .Values.backup.guardBootstrap) "false" }}
             - --quorate-backup-guard-bootstrap=false
             {{- else if or .Values.backup.s3.bucket .Values.backup.existingClaim }}
             - --quorate-backup-guard-bootstrap
+            {{- end }}
+            {{- range $flag, $value := include "quorate.backupFlags" . | fromJson }}
+            - {{ printf "--quorate-backup-%s=%s" $flag $value | quote }}
             {{- end }}
             {{- with .Values.autoCompactionRetention }}
             - --auto-compaction-mode={{ $.Values.autoCompactionMode | default "periodic" }}
