@@ -20,7 +20,7 @@ import { lightWhenIdle, PutLoad } from "./put-load.ts";
 import { ServerProcess } from "./server-process.ts";
 import { steadyLeader, TestCluster } from "./test-cluster.ts";
 import { connect } from "../../src/client/index.ts";
-import { outputOf, refusalOf } from "../operations/quorate.ts";
+import { fill as fillQuota, outputOf, refusalOf } from "../operations/quorate.ts";
 import { waitMsMax } from "../wait-limit.ts";
 import { untilTrue } from "../until.ts";
 
@@ -193,6 +193,31 @@ test("space recover gives up history for a full disk only if that can help", asy
     assert.match(await outputOf(etcd, "space", "recover"), /forgot history/);
     const { revision } = await etcd.put("a", "4");
     assert.ok((await etcd.maintenance.oldestRevision()) < revision - 10);
+  } finally {
+    await run("umount", ["-l", disk]);
+    rmSync(disk, { recursive: true, force: true });
+  }
+});
+
+test("space recover needs no room for a copy of the history that it discards (Go's etcd)", async (t) => {
+  const disk = await smallDisk(t);
+  if (disk === undefined) return;
+  try {
+    const flags = [`--quota-backend-bytes=${32 * megabyte}`, "--backend-batch-limit=1"];
+    await using server = await ServerProcess.start({ kind: "etcd", parent: disk, flags });
+    await using etcd = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
+    const leave = (megabytes: number): void => {
+      const ballast = fill(disk);
+      truncateSync(ballast, statSync(ballast).size - megabytes * megabyte);
+    };
+    await fillQuota(etcd);
+    leave(22);
+    await outputOf(etcd, "space", "recover");
+    const { revision } = await etcd.put("a", "1");
+    assert.ok((await etcd.maintenance.oldestRevision()) < revision - 10);
+
+    leave(5);
+    assert.match(await refusalOf(etcd, "space", "recover"), /delete its unfinished copy/);
   } finally {
     await run("umount", ["-l", disk]);
     rmSync(disk, { recursive: true, force: true });

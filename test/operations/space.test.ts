@@ -15,11 +15,11 @@ import { until } from "../until.ts";
 import { fill, outputOf, quorate, refusalOf, smallQuota } from "./quorate.ts";
 import { sampled } from "../scale.ts";
 
-/** Two followers, the hand-over, the old leader, the compaction, the alarms. */
-const allSteps = [0, 1, 2, 3, 4, 5];
+/** A compaction, two followers, the hand-over, the old leader, a further compaction, the alarms. */
+const allSteps = [0, 1, 2, 3, 4, 5, 6];
 /** Under the small quota, free pages take so much of a full file of Go's etcd that its data fits. */
 const largerQuota = [`--quota-backend-bytes=${32 << 20}`, ...smallQuota.slice(1)];
-const killedSteps = sampled([4], allSteps);
+const killedSteps = sampled([5], allSteps);
 
 /** As an operator would, runs the command again if an election on a busy machine stopped it. */
 const recover = (etcd: Etcd): Promise<string> =>
@@ -76,7 +76,7 @@ void suite("space recover", { concurrency: 2 }, () => {
         await fill(etcd);
         assert.match(
           await outputOf(etcd, "space", "recover", "--dry-run"),
-          /^(?:defragment m.\n){2}hand .* from (m.) .*\ndefragment \1\nforget .*\ndisarm .*\n$/,
+          /^forget .*\n(?:defragment m.\n){2}hand .* from (m.) .*\ndefragment \1\nforget .*\ndisarm .*\n$/,
         );
         assert.match((await quorate(etcd, "doctor")).out, /^critical: m. is out of space/m);
         const victim = await strikeDuring(cluster, at, (member) => member.kill());
@@ -103,7 +103,7 @@ void suite("the history that space recover keeps", { concurrency: 2 }, () => {
     test(`the alarm stays while live keys fill the quota (${kind})`, async () => {
       await using server = await ServerProcess.start({ kind, flags: smallQuota.slice(1) });
       await using etcd = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
-      for (const at of allSteps) await etcd.put(`live/keys/${at}`, new Uint8Array(1_000_000));
+      for (let at = 0; at < 6; at++) await etcd.put(`live/keys/${at}`, new Uint8Array(1_000_000));
       await server.end("SIGTERM");
       await server.restart(...smallQuota);
       await fill(etcd);

@@ -33,11 +33,30 @@ export class HistoryTrim {
     this.#limit = limit;
   }
 
+  /**
+   * Discards the history that cannot fit, however well a defragmentation packs it. Go's etcd defragments
+   * into a second file, for which the disk may have no room otherwise. Resolves with a line if it did.
+   */
+  async beforeDefragmenting(): Promise<string | undefined> {
+    const members = await this.#recovery.healthyMembers();
+    const share = dataShareOf(members);
+    if (share <= dataShareGoal) return undefined;
+    const { bytes, liveBytes } = await this.#totalSize(this.#etcd);
+    if (share * liveBytes >= dataShareGoal * bytes) return undefined;
+    const bytesInUse = Math.max(...members.map(({ status }) => status.databaseBytesInUse));
+    await this.#halveDownTo(dataShareGoal * Math.max(1, bytesInUse / bytes));
+    return this.#effect();
+  }
+
   /** Expects defragmented members, and leaves them so. Resolves with a line about its effect. */
   async run(): Promise<string> {
     await this.#fitQuota();
     await this.#fitDisk();
-    if (this.#compacted === undefined) return "kept all history";
+    return this.#effect() ?? "kept all history";
+  }
+
+  #effect(): string | undefined {
+    if (this.#compacted === undefined) return undefined;
     return `forgot history before revision ${this.#compacted}`;
   }
 
@@ -49,8 +68,13 @@ export class HistoryTrim {
     if (liveShare >= fullShare) return;
     // If the live keys alone exceed the goal, aiming at it would discard all history.
     const goal = liveShare < dataShareGoal ? dataShareGoal : (liveShare + fullShare) / 2;
-    while ((await this.#dataShare()) > goal) if (!(await this.#halve())) break;
-    if (this.#compacted !== undefined) await this.#recovery.defragmentAll();
+    const before = this.#compacted;
+    await this.#halveDownTo(goal);
+    if (this.#compacted !== before) await this.#recovery.defragmentAll();
+  }
+
+  async #halveDownTo(share: number): Promise<void> {
+    while ((await this.#dataShare()) > share) if (!(await this.#halve())) break;
   }
 
   /**

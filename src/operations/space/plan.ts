@@ -1,6 +1,6 @@
-// Orders the steps that recover space: defragment the followers, transfer the leadership and defragment
-// the old leader, give up history if that was not enough, and disarm the alarms. History that the user
-// does not want to keep is compacted first instead.
+// Orders the steps that recover space: discard the history that cannot fit or that the user does not want,
+// defragment the followers, transfer the leadership and defragment the old leader, give up more history
+// if that was not enough, and disarm the alarms.
 import { dataShareGoal } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
 import { OperationError } from "../../connection/index.ts";
@@ -53,6 +53,13 @@ export async function planRecovery(
   const revision = Math.min(newest - (keep ?? 0), keepSince ?? Infinity);
   if (isChosen && revision > 1)
     addForgetting(`forget history before revision ${revision}`, () => recovery.compact(revision));
+  const mayTrim = !isChosen && (alarms.length > 0 || dataShareOf(members) > dataShareGoal);
+  const trim = new HistoryTrim(etcd, recovery, totalSize, newest);
+  const goal = `${Math.round(100 * dataShareGoal)} % of the quota`;
+  if (mayTrim)
+    addForgetting(`forget the oldest history, only while the data exceeds ${goal}`, () =>
+      trim.beforeDefragmenting(),
+    );
   const successor = successorOf(members);
   for (const { member, isLeader } of leaderLast(members)) {
     if (isLeader && successor !== undefined) {
@@ -61,12 +68,11 @@ export async function planRecovery(
     }
     add(`defragment ${nameOf(member)}`, () => recovery.defragment(member.id));
   }
-  if (!isChosen && (alarms.length > 0 || dataShareOf(members) > dataShareGoal)) {
-    const need = `the data exceeds ${Math.round(100 * dataShareGoal)} % of the quota or the disk is full`;
-    addForgetting(`forget the oldest history, only while ${need}`, () =>
-      new HistoryTrim(etcd, recovery, totalSize, newest).run(),
+  if (mayTrim)
+    addForgetting(
+      `forget more, only while the data still exceeds ${goal} or the disk is full`,
+      () => trim.run(),
     );
-  }
   const names = alarms.map(({ memberId }) => {
     const seen = members.find(({ member }) => member.id === memberId);
     return seen === undefined ? memberId.toString(16) : nameOf(seen.member);

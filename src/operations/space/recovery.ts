@@ -1,7 +1,7 @@
 // What each step of a recovery does.
-import { humanSize } from "../../base/index.ts";
+import { errorText, humanSize } from "../../base/index.ts";
 import { type Etcd, EtcdError, isCompacted, type MemberStatus } from "../../client/index.ts";
-import { errors } from "../../core/errors/index.ts";
+import { Code, errors } from "../../core/errors/index.ts";
 import { OperationError } from "../../connection/index.ts";
 import { nextPoll, pollMs, namesOf, type SeenMember, seenMembers } from "../members/index.ts";
 
@@ -14,6 +14,10 @@ const workMs = 30 * 60_000;
 const probeTtlSeconds = 60;
 /** A member must be below this share of its quota, or it would raise its alarm again at once. */
 export const fullShare = 0.95;
+
+const fullDiskAdvice =
+  "If the member is Go's etcd and its disk is full, delete its unfinished copy member/snap/db.tmp.* now, " +
+  "and then add disk space or pass --keep 0";
 
 export const successorOf = (members: readonly SeenMember[]): SeenMember | undefined =>
   members.find(({ member, isLeader }) => !isLeader && !member.isLearner);
@@ -116,7 +120,13 @@ export class Recovery {
     const { maintenance } = this.#etcd;
     // An election may have made it the leader since the plan was made.
     const { endpoint, status: before } = await this.asFollower(id);
-    await maintenance.defragment({ endpoint, timeoutMs: workMs });
+    try {
+      await maintenance.defragment({ endpoint, timeoutMs: workMs });
+    } catch (error) {
+      // Go's etcd reports an error of its disk with this code.
+      if (!(error instanceof EtcdError && error.code === Code.Unknown)) throw error;
+      throw new OperationError(`${errorText(error)}. ${fullDiskAdvice}`);
+    }
     const after = await maintenance.status({ endpoint });
     return `${humanSize(before.databaseBytes)} → ${humanSize(after.databaseBytes)}`;
   }
