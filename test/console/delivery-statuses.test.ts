@@ -1,10 +1,14 @@
 // What processes leave behind, and what becomes of it.
 import assert from "node:assert/strict";
 import { describe, test, type TestContext } from "node:test";
-import type { Etcd, LeaseOptions } from "../../src/client/index.ts";
+import { connect, type Etcd, type LeaseOptions } from "../../src/client/index.ts";
 import { Reporter } from "../../src/client/settings/reporter.ts";
+import { waitForMachines } from "../../src/configuration/delivery/index.ts";
+import { pause } from "../../src/ctl/etcdctl/cluster/index.ts";
+import { startTestCluster } from "../../src/testing/index.ts";
 import { bothKinds, type Kind } from "../e2e/server-process.ts";
 import { untilTrue } from "../until.ts";
+import { waitMsMax } from "../wait-limit.ts";
 import { brief, reports, startFleet } from "./fleet.ts";
 
 async function outlastsHistory(kind: Kind): Promise<void> {
@@ -110,10 +114,40 @@ async function doubtsOtherFormats(): Promise<void> {
   assert.equal((await look(2)).tone, "good");
 }
 
+async function survivesNewLeaders(): Promise<void> {
+  await using cluster = await startTestCluster();
+  await using etcd = connect({ endpoints: cluster.endpoints, timeoutMs: waitMsMax });
+  await etcd.put("prod/a", "0");
+  await using running = await etcd.settings("prod/", { report: "running" });
+  await (await etcd.settings("prod/", { report: "ended" })).close();
+  for (const value of [1, 2]) {
+    const { leaderId } = await etcd.maintenance.status({ endpoint: cluster.endpoints[0] });
+    const members = await etcd.cluster.members();
+    const endpoint = members.find(({ id }) => id === leaderId)!.clientUrls[0];
+    const next = members.find(({ id }) => id !== leaderId)!;
+    await etcd.maintenance.moveLeader(next.id, { endpoint });
+    const { revision } = await etcd.put("prod/a", String(value), { idempotent: true });
+    const question = {
+      kind: "change",
+      revision,
+      changes: [{ key: Buffer.from("prod/a"), value }],
+    } as const;
+    const { outcome, verdict } = await waitForMachines(etcd, question, {
+      pause,
+      signal: AbortSignal.timeout(waitMsMax),
+    });
+    assert.deepEqual(
+      [outcome, verdict!.endedText, running.value],
+      ["delivered", "Stopped: ended.", { a: value }],
+    );
+  }
+}
+
 describe("statuses", { concurrency: 2 }, () => {
   for (const kind of bothKinds)
     test(`${kind}: a death is named after a revert and a compaction, until the restart`, () =>
       outlastsHistory(kind));
+  test("a new leader changes neither the count nor who has ended", survivesNewLeaders);
   test("a stop before the response to a grant leaves no lease", stopsDuringGrant);
   test("dead pods are limited by their number, and one with a canary is spared", limitsDeadPods);
   test("a report of format 1 is unknown, and its records are removed", doubtsOtherFormats);
