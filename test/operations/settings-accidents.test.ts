@@ -44,9 +44,9 @@ const accidents = {
       await etcd.delete({ prefix: `${prefix}db/` });
       await etcd.delete({ prefix: `${prefix}mq/` });
     },
-    status: 0,
+    status: 1,
     // What each listed command leads to. The last brings everything back.
-    states: ["db/a=1 db/b=1 mq/a=1 mq/b=1 x=1", "db/a=1 db/b=1 mq/a=1 mq/b=1 x=1"],
+    states: ["mq/a=1 mq/b=1 x=1", "db/a=1 db/b=1 x=1", "db/a=1 db/b=1 mq/a=1 mq/b=1 x=1"],
   },
   "a key was deleted after a prefix": {
     async happen(prefix: string) {

@@ -350,6 +350,20 @@ test("keys that were deleted one by one need --since, which also reaches past a 
   assert.equal(await etcd.count({ prefix: "loop/" }), 3);
 });
 
+test("a bulk deletion of a part of the prefix is not taken for the accident", async () => {
+  for (const key of ["part/host", "part/port", "part/tokens/a", "part/tokens/b"])
+    await etcd.put(key, "");
+  const { revision } = await etcd.delete("part/host");
+  await etcd.delete({ prefix: "part/tokens/" });
+  const refusal = await refusalOf(etcd, "undelete", "part/", "--prefix");
+  assert.match(refusal, new RegExp(`quorate undo ${revision} part/`));
+  assert.equal(await etcd.count({ prefix: "part/" }), 1);
+  await outputOf(etcd, "undelete", "part/tokens/", "--prefix");
+  await etcd.delete({ prefix: "part/" });
+  await outputOf(etcd, "undelete", "part/", "--prefix");
+  assert.equal(await etcd.count({ prefix: "part/" }), 3);
+});
+
 const commit = async (
   ...operations: ReturnType<typeof op.put | typeof op.delete>[]
 ): Promise<number> =>

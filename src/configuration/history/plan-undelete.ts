@@ -23,7 +23,7 @@ export interface UndeleteOptions extends PlanOptions {
 }
 
 export interface UndeletePlan extends Plan {
-  /** The plan undoes several deletions, although no `since` chose them. Some may have been intended. */
+  /** There are several deletions, and no `since` chose among them. Some may have been intended. */
   readonly isAmbiguous: boolean;
   /** Every deletion whose keys are still absent and could come back, whether or not the plan has it. */
   readonly deletions: readonly OpenDeletion[];
@@ -91,8 +91,7 @@ export async function planUndelete(
     ),
     ...(await laterKeysOf(etcd, { target, ...history, undone, permissions, signal }, builder)),
   ];
-  const isAmbiguous = since === undefined && undone.size > 1;
-  if (undone.size > 1 && !isAmbiguous) {
+  if (undone.size > 1 && since !== undefined) {
     const sorted = [...undone].toSorted((a, b) => a - b);
     builder.warnings.push(
       `these keys were deleted in ${undone.size} revisions, ` +
@@ -112,11 +111,28 @@ export async function planUndelete(
   }
   const search = { range: rangeOf(target), changes, revisionOf, ...revisions };
   const plan = builder.finish(at, await otherKeysOf(etcd, search), splitKeys);
-  return {
-    ...plan,
-    isAmbiguous,
-    deletions: openDeletionsOf(plan, history, { deletedAt, includeLeased: options.includeLeased }),
-  };
+  const open = openDeletionsOf(plan, history, { deletedAt, includeLeased: options.includeLeased });
+  const isAmbiguous = since === undefined && (await hasChoice(etcd, ranges, open, signal));
+  return { ...plan, isAmbiguous, deletions: open };
+}
+
+/**
+ * Whether the user may mean another deletion than the planned one. A deletion that emptied the whole
+ * target is the one that they named, whatever was deleted before it.
+ */
+async function hasChoice(
+  etcd: Etcd,
+  ranges: readonly Target[],
+  deletions: readonly OpenDeletion[],
+  signal: AbortSignal | undefined,
+): Promise<boolean> {
+  const [planned, ...others] = deletions.filter(({ isPlanned }) => isPlanned);
+  if (planned === undefined) return false;
+  if (others.length > 0) return true;
+  if (deletions.every(({ isPlanned, isMove }) => isPlanned || isMove)) return false;
+  for (const range of ranges)
+    if ((await etcd.count(range, { revision: planned.revision, signal })) > 0) return true;
+  return false;
 }
 
 /** Groups the absent keys of a plan by the revision that deleted them. */
