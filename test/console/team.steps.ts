@@ -190,8 +190,17 @@ async function onlyReads(page: Page, url: string): Promise<void> {
   await page.evaluate("void open(location.href)");
   const otherTab = await opened;
   await sees(otherTab.locator(".value"), "hello");
+  const openedAlone = page.context().waitForEvent("page");
+  await page.evaluate("void open(location.href, `_blank`, `noopener`)");
+  const tabWithOwnLogin = await openedAlone;
+  if (await page.evaluate("sessionStorage.length > 0")) {
+    await field(tabWithOwnLogin, "User").fill("support");
+    await field(tabWithOwnLogin, "Password").fill(passwordOf("support"));
+    await press(button(tabWithOwnLogin, "Sign in"));
+  }
+  await sees(tabWithOwnLogin.locator(".value"), "hello");
   await press(button(page, "Sign out"));
-  for (const tab of [page, otherTab]) {
+  for (const tab of [page, otherTab, tabWithOwnLogin]) {
     await sees(tab, "Sign in with your etcd user name");
     assert.doesNotMatch(await tab.content(), /hello/);
   }

@@ -16,9 +16,15 @@ function switchTheme(): void {
   localStorage.setItem("theme", dataset["theme"]);
 }
 
-/** Tabs may have the same login, so a sign-out clears them all. */
+/** A sign-out ends the login of every tab, or the next person could go on in another one. */
 const signOuts = new BroadcastChannel("sign-out");
-signOuts.addEventListener("message", discardPage);
+signOuts.addEventListener("message", () => {
+  // A shared console's cookie is gone already. On loopback, a tab has its own secret.
+  if (loginId.get() === "") return discardPage();
+  const ended = call("signOut", {}, AbortSignal.timeout(2000));
+  loginId.set("");
+  ended.then(discardPage, discardPage);
+});
 
 async function signOut(): Promise<void> {
   if (!mayDiscardDraft({ includesRows: true })) return;
