@@ -52,7 +52,7 @@ interface RunOptions {
   readonly terminal?: TerminalOutput | undefined;
   /** Serves the console even where no flag asks for it. */
   readonly offersConsole?: boolean;
-  /** Refuses requests from web pages, unless --cors is given. etcd allows every origin. */
+  /** Refuses requests from web pages that --cors does not list. etcd allows every origin. */
   readonly refusesOrigins?: boolean;
 }
 
@@ -94,7 +94,8 @@ export async function runServer(
   try {
     config = withDefaultHost(withFallbackDirectory(given, fallback, nodeDisk, log), log);
     config = withPasswordVariable(config);
-    if (refusesOrigins && !config.given.has("cors")) config = { ...config, cors: "none" };
+    if (refusesOrigins)
+      config = { ...config, refusesOrigins, cors: config.given.has("cors") ? config.cors : [] };
     warn(config, log);
     logDirectory(config.dataDirectory, nodeDisk, log);
     const shutdown = endOnSignal(log);

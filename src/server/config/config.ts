@@ -52,8 +52,9 @@ export interface Config extends FlagFields, ConsoleConfig, SecurityConfig, LogCo
   readonly isObserver?: boolean;
   /** The backup flags by their short names; undefined when none is set. */
   readonly backup: Readonly<Record<string, string>> | undefined;
-  /** "none" is the default of `quorate serve`. No flag sets it. */
-  readonly cors: readonly string[] | "none";
+  readonly cors: readonly string[];
+  /** Refuses every request from a page that `cors` does not list. Only `quorate serve` sets it. */
+  readonly refusesOrigins?: boolean;
   /** Values that are kept only to be logged. */
   readonly onlyLogged: {
     readonly gates: string;

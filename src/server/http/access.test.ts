@@ -57,7 +57,7 @@ test("a client without a certificate has no common name, so the gateway admits i
 });
 
 test("with no origin allowed, a page's request is refused, and a program's is not", () => {
-  const options = { corsOrigins: "none", ownHosts: ["db.example.com"] } as const;
+  const options = { refusesOrigins: true, ownHosts: ["db.example.com"] };
   const statusOf = (host: string, origin?: string): number =>
     ask(options, origin === undefined ? { host } : { host, origin }, "POST").status;
   for (const origin of ["https://example.org", "http://localhost:3000", "null"])
@@ -66,4 +66,15 @@ test("with no origin allowed, a page's request is refused, and a program's is no
   assert.notEqual(statusOf("alias.example.org:2379"), 403);
   for (const host of ["localhost:2379", "10.0.0.1:2379", "[::1]:2379", "db.example.com:2379"])
     assert.notEqual(statusOf(host, `http://${host}`), 403, host);
+});
+
+test("allowing one page allows no other, and its default port may be left out", () => {
+  const from = (origin: string, ...corsOrigins: string[]) =>
+    ask({ refusesOrigins: true, corsOrigins }, { host: "localhost:2379", origin }, "POST");
+  const listed = ["https://ui.example:443", "http://ui.example:80", "http://dev.example:443"];
+  for (const origin of ["https://ui.example", "http://ui.example", "http://dev.example:443"])
+    assert.equal(from(origin, ...listed).seen.get("Access-Control-Allow-Origin"), origin);
+  for (const origin of ["https://other.example", "http://dev.example", "null"])
+    assert.equal(from(origin, ...listed).status, 403, origin);
+  assert.ok(from("https://other.example", "*").isAdmitted);
 });

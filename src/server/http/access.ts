@@ -9,8 +9,10 @@ import {
 import { replyError } from "./reply.ts";
 
 export interface AccessOptions {
-  /** --cors: `*`, or the origins that may read responses. With "none", no web page may even send a request. */
-  readonly corsOrigins: readonly string[] | "none";
+  /** --cors: `*`, or the origins that may read responses. */
+  readonly corsOrigins: readonly string[];
+  /** A page of any other origin may not even send a request, and an empty list allows none. */
+  readonly refusesOrigins?: boolean | undefined;
   /** The host names of the member's advertised URLs. */
   readonly ownHosts?: readonly string[];
   /** --host-whitelist: `*`, or the host names that are ours. */
@@ -36,7 +38,8 @@ interface Refusal {
  * them.
  */
 export class AccessController {
-  readonly #origins: ReadonlySet<string> | "none";
+  readonly #origins: ReadonlySet<string>;
+  readonly #refusesOrigins: boolean;
   readonly #ownHosts: ReadonlySet<string>;
   readonly #hosts: ReadonlySet<string>;
   readonly #log: Log;
@@ -44,7 +47,8 @@ export class AccessController {
 
   constructor(options: AccessOptions) {
     const { corsOrigins, hostWhitelist, log, knowsByCertificate = () => false } = options;
-    this.#origins = corsOrigins === "none" ? "none" : new Set(corsOrigins);
+    this.#refusesOrigins = options.refusesOrigins === true;
+    this.#origins = new Set(this.#refusesOrigins ? corsOrigins.map(asBrowsersSend) : corsOrigins);
     this.#ownHosts = new Set(["localhost", ...(options.ownHosts ?? [])]);
     this.#hosts = new Set(hostWhitelist);
     this.#log = log;
@@ -92,7 +96,7 @@ export class AccessController {
       return { status: 421, reason: "Misdirected Request", text: rebindingText(host), host };
     }
     // A browser sends a simple POST without a preflight, so withholding the CORS headers is not enough.
-    if (this.#origins === "none" && this.#isFromPage(request)) {
+    if (this.#refusesOrigins && this.#isFromOtherPage(request)) {
       return { status: 403, reason: "Forbidden", text: pageText };
     }
     // The gateway ignores a certificate's common name. Such a caller must not be taken for anonymous.
@@ -121,8 +125,8 @@ export class AccessController {
    * Some WebSocket libraries name the member itself as their origin. So does a page whose DNS name was
    * rebound to the member, but that name is not one of the member's own.
    */
-  #isFromPage({ socket, headers: { origin, host } }: Request): boolean {
-    if (origin === undefined) return false;
+  #isFromOtherPage({ socket, headers: { origin, host } }: Request): boolean {
+    if (origin === undefined || this.#allows(origin)) return false;
     if (authorityOf(origin) !== host) return true;
     const name = hostName(host);
     return !("encrypted" in socket || isAddress(name) || this.#ownHosts.has(name));
@@ -140,8 +144,8 @@ export class AccessController {
   }
 
   #allows(origin: string): boolean {
-    if (this.#origins === "none") return false;
-    return this.#origins.size === 0 || this.#origins.has("*") || this.#origins.has(origin);
+    if (this.#origins.size === 0) return !this.#refusesOrigins;
+    return this.#origins.has("*") || this.#origins.has(origin);
   }
 }
 
@@ -149,10 +153,14 @@ export class AccessController {
 const namedText =
   "CommonName of client sending a request against gateway will be ignored and not used as expected";
 
-const pageText = "request origin not allowed; to allow it, list it in --cors";
+const pageText = "request origin not allowed; to allow it, list it with its port in --cors";
 
 /** Whether a host that a browser has sent is an IP address. It takes a name of only digits for one too. */
 const isAddress = (host: string): boolean => /^[\d.]+$|:/.test(host);
+
+/** --cors demands a port, but a browser leaves out the default one. */
+const asBrowsersSend = (origin: string): string =>
+  origin.replace(/^(https:.*):443$|^(http:.*):80$/, "$1$2");
 
 const authorityOf = (origin: string): string => origin.replace(/^[^/]*\/\//, "");
 

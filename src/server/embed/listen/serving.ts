@@ -144,6 +144,7 @@ function makeHttp(
   return clientHttpOf({
     access: new AccessController({
       corsOrigins: config.cors,
+      refusesOrigins: config.refusesOrigins,
       ownHosts: config.advertiseClientUrls.map(({ host }) => host),
       hostWhitelist: config.hostWhitelist,
       log,

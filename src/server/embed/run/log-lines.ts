@@ -86,7 +86,7 @@ function startFields(config: Config, disk: Disk): Record<string, unknown> {
     "listen-client-urls": texts(config.listenClientUrls),
     "listen-metrics-urls": texts(config.listenMetricsUrls),
     "local-address": inferredAddress(config) ?? "",
-    cors: config.cors === "none" ? [] : config.cors.toSorted(),
+    cors: config.cors.toSorted(),
     "host-whitelist": config.hostWhitelist.toSorted(),
     // A restarted member follows its log and ignores the flag.
     "initial-cluster": wasInitialized ? "" : initialClusterText(config),
