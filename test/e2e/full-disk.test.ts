@@ -61,12 +61,7 @@ test("a full disk refuses writes with NOSPACE, answers reads, and recovers when 
   const disk = await smallDisk(t);
   if (disk === undefined) return;
   try {
-    await using server = await ServerProcess.start({
-      kind: "quorate",
-      parent: disk,
-      // Use a variable, because the etcd that runs last would refuse the flag.
-      environment: { ETCD_QUORATE_DISARM_NOSPACE: "true" },
-    });
+    await using server = await ServerProcess.start({ kind: "quorate", parent: disk });
     const put = (key: string): Promise<{ code: number | null; stderr: string }> =>
       etcdctl(server.endpoint, ["put", key, "value"]);
     const get = async (key: string): Promise<string> => {
@@ -87,6 +82,7 @@ test("a full disk refuses writes with NOSPACE, answers reads, and recovers when 
         await server.kill();
         await server.restart();
         assert.equal(await get("before"), "value");
+        assert.notEqual((await put("while")).code, 0);
       }
       rmSync(ballast);
       await untilTrue("a write succeeds again", async () => (await put("after")).code === 0);

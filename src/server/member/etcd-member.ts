@@ -366,6 +366,10 @@ export class EtcdMember implements MemberState {
     return true;
   }
 
+  lacksDiskSpace(): boolean {
+    return this.#fullDisk.refusesWrites();
+  }
+
   /** Whether a write of this size must be refused, because of the quota or a full disk. */
   isOverQuota(bytes: number): boolean {
     if (this.#fullDisk.refusesWrites()) return true;

@@ -14,7 +14,10 @@ import {
 import type { Proposal } from "./turn/proposal.ts";
 import type { MemberState } from "./member-state.ts";
 
-type Guarded = Pick<MemberState, "loop" | "log" | "options" | "memberId" | "isOverQuota">;
+type Guarded = Pick<
+  MemberState,
+  "loop" | "log" | "options" | "memberId" | "isOverQuota" | "lacksDiskSpace"
+>;
 
 interface EncodedWrite {
   readonly bytes: Uint8Array;
@@ -27,6 +30,8 @@ interface ClientWrite<Request> extends EncodedWrite {
 }
 
 export class GuardedWrites {
+  /** The member last raised NOSPACE because of a full disk, and not because of the quota. */
+  isAlarmForDisk = false;
   readonly #member: Guarded;
 
   constructor(member: Guarded) {
@@ -55,7 +60,9 @@ export class GuardedWrites {
   /** Proposes the NOSPACE alarm, and calls `then` when that has succeeded or failed. */
   raiseNoSpace(then: () => void): void {
     if (this.#member.options.isObserver === true) return then();
-    this.#member.log.warn("message exceeded backend quota; raising alarm", {
+    this.isAlarmForDisk = this.#member.lacksDiskSpace();
+    const cause = this.isAlarmForDisk ? "the disk is full" : "message exceeded backend quota";
+    this.#member.log.warn(`${cause}; raising alarm`, {
       "quota-size-bytes": this.#member.options.quotaBackendBytes,
       "quota-size": humanSize(this.#member.options.quotaBackendBytes),
       error: errors.noSpace(),

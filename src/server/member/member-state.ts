@@ -41,6 +41,8 @@ export interface MemberState {
    * member no transport. A real member has one even if it is alone.
    */
   readonly peers: Peers | undefined;
+  /** Whether writes must be refused because of a full disk. */
+  lacksDiskSpace(): boolean;
   /** Whether a write of this size must be refused, because of the quota or a full disk. */
   isOverQuota(bytes: number): boolean;
   /** Whether a downgrade is under way, and to which version. */

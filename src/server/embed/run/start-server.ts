@@ -172,7 +172,7 @@ function startBackground(
   const thread = new StarvationMonitor(() => ({ cpuMs: threadCpuMs(), waitMs: threadWaitMs() }));
   const stopThreadSampling = member.loop.ticker.every(starvationPeriodMs, () => thread.sample());
   const stopLeaderMonitor = monitorLeader(member, served);
-  const stopSpaceWatch = config.clearsNoSpaceAlarm ? watchSpace(member) : () => {};
+  const stopSpaceWatch = watchSpace(member, { clearsQuota: config.clearsNoSpaceAlarm });
   const stopSpaceRecovery = manageSpace(member, config);
   return {
     // The clock's timers do not keep a process alive; a member that is running does.

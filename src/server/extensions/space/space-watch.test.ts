@@ -23,24 +23,29 @@ function put({ server, clock }: TestServer): unknown {
 
 const isDone = (answer: unknown): boolean => answer !== "nothing" && !(answer instanceof EtcdError);
 
-for (const clears of [false, true]) {
-  test(`a full disk refuses writes with NOSPACE; with room again the alarm ${
-    clears ? "is taken back when the flag says so" : "waits for an operator, as etcd's does"
-  }`, () => {
-    let isFull = false;
-    const backend = { ...testBackendHost(), isDiskFull: () => isFull };
-    const test = leadingServer({}, { backend });
-    if (clears) watchSpace(test.server);
+test("a full disk refuses writes with NOSPACE, and the alarm ends when there is room again", () => {
+  let isFull = false;
+  const backend = { ...testBackendHost(), isDiskFull: () => isFull };
+  const test = leadingServer({}, { backend });
+  watchSpace(test.server, { clearsQuota: false });
+  for (const fullMs of [0, 10_000]) {
     assert.ok(isDone(put(test)));
     isFull = true;
     assert.equal(put(test), errors.noSpace());
-    assert.ok(test.server.alarms.isRaised(AlarmType.NOSPACE));
-    test.clock.advance(10_000);
+    test.clock.advance(fullMs);
     assert.ok(test.server.alarms.isRaised(AlarmType.NOSPACE), "while it is full");
     isFull = false;
     test.clock.advance(10_000);
-    assert.equal(test.server.alarms.isRaised(AlarmType.NOSPACE), !clears);
-    if (clears) assert.ok(isDone(put(test)));
-    else assert.equal(put(test), errors.noSpace());
+  }
+  assert.ok(isDone(put(test)));
+});
+
+for (const clearsQuota of [false, true]) {
+  test(`the quota's alarm ${clearsQuota ? "ends when the flag says so" : "waits for an operator, as etcd's does"}`, () => {
+    const test = leadingServer();
+    watchSpace(test.server, { clearsQuota });
+    test.server.writes.raiseNoSpace(() => {});
+    test.clock.advance(10_000);
+    assert.equal(isDone(put(test)), clearsQuota);
   });
 }

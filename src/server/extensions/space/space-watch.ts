@@ -1,5 +1,5 @@
-// Disarms a member's own NOSPACE alarm when there is space again. It runs only if a flag asks for it; etcd
-// leaves this to an operator (etcdctl alarm disarm).
+// Disarms a member's own NOSPACE alarm when there is space again. etcd raises none for a full disk, so
+// that one always ends by itself. It leaves the quota's alarm to an operator, and so do we, unless a flag asks.
 import {
   AlarmAction,
   type AlarmMember,
@@ -18,11 +18,11 @@ const quotaPartFree = 0.05;
 
 type Watched = Pick<
   MemberState,
-  "alarms" | "isOverQuota" | "log" | "loop" | "memberId" | "options"
->;
+  "alarms" | "isOverQuota" | "lacksDiskSpace" | "log" | "loop" | "memberId" | "options"
+> & { readonly writes: { isAlarmForDisk: boolean } };
 
-export function watchSpace(member: Watched): Cancel {
-  const { alarms, log, loop, memberId, options } = member;
+export function watchSpace(member: Watched, { clearsQuota }: { clearsQuota: boolean }): Cancel {
+  const { alarms, log, loop, memberId, options, writes } = member;
   const alarm = AlarmType.NOSPACE;
   const isOwn = ({ memberID }: AlarmMember): boolean => memberID === memberId;
   const request = makeAlarmRequest({ action: AlarmAction.DEACTIVATE, memberID: memberId, alarm });
@@ -30,7 +30,11 @@ export function watchSpace(member: Watched): Cancel {
   let polls = 0;
   let isAsking = false;
   return loop.ticker.every(intervalMs, () => {
-    const mayClear = alarms.list(alarm).some(isOwn) && !member.isOverQuota(margin);
+    const isRaised = alarms.list(alarm).some(isOwn);
+    // The alarm may be from before a restart.
+    if (isRaised && member.lacksDiskSpace()) writes.isAlarmForDisk = true;
+    const mayClear =
+      isRaised && (clearsQuota || writes.isAlarmForDisk) && !member.isOverQuota(margin);
     polls = mayClear ? polls + 1 : 0;
     if (polls < pollsNeeded || isAsking) return;
     log.info("space is available again; disarming the NOSPACE alarm of this member");
