@@ -143,6 +143,21 @@ test("an import and a promotion take the schema's type, and the check refuses wh
   assert.doesNotMatch(out, /pin|~/);
 });
 
+test("apply makes an environment equal to its file, and then finds no drift", async () => {
+  const environments = [{ name: "prod", prefixes: ["applied/"] }];
+  await etcd.put(definitionKeyOf("applied"), JSON.stringify({ version: 1, environments }));
+  const apply = ["apply", space.path("1.2.yaml"), "--app=applied", "--env=prod", "--prune"];
+  const property = fc.asyncProperty(pairs, async (both) => {
+    for (const data of both) {
+      space.write("1.2.yaml", writers["1.2.yaml"]!(data));
+      await outputOf(etcd, ...apply, "--format=nested");
+      await assertArrives("applied/", data, "apply");
+      await outputOf(etcd, ...apply, "--format=nested", "--check");
+    }
+  });
+  await fc.assert(property, { numRuns: scaled(12), endOnFailure: true });
+});
+
 test(
   "PyYAML reads a rendered file as it reads the imported one",
   { skip: whyNoPytest() },

@@ -12,15 +12,12 @@ import {
   typedTextOf,
 } from "../../settings/index.ts";
 
+const wouldRound = (setting: Setting): boolean =>
+  hasInexactInteger(jsonValueOf(typedTextOf(setting)));
+
 /** A mark never makes a reader refuse, so a marked value that JavaScript would round stays text. */
-function withoutRounding(setting: Setting): Setting {
-  if (!hasInexactInteger(jsonValueOf(typedTextOf(setting)))) return setting;
-  if (setting.type !== undefined) return { ...setting, type: "string" };
-  return refuse(
-    setting,
-    "has an integer beyond 2^53, which JavaScript would round. Put it in quotes",
-  );
-}
+const withoutRounding = (setting: Setting): Setting =>
+  setting.type !== undefined && wouldRound(setting) ? { ...setting, type: "string" } : setting;
 
 export class SettingsDocument {
   /** The output of `render --format json`, except that a number which JavaScript would round is text. */
@@ -35,6 +32,9 @@ export class SettingsDocument {
     const { settings } = settingsOf(layers, { separator, nameOf: (property) => property });
     this.#settings = settings.map(withoutRounding);
     this.json = jsonText(this.#settings, { isAllStrings: false });
+    const inexact = this.#settings.find(wouldRound);
+    if (inexact !== undefined)
+      refuse(inexact, "has an integer beyond 2^53, which JavaScript would round. Put it in quotes");
   }
 
   /** The settings that are in the object. An empty map that a later layer has filled is not. */
