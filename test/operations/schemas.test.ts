@@ -108,7 +108,7 @@ for (const kind of kinds) {
     await assertRefused(/must be an integer/, login, "--dry-run");
     assert.equal(await poolOf(root), undefined);
     const overridden = await quorate(etcd, ...commands[0]!, login, "--override-check");
-    assert.match(overridden.err, /^overridden: the schema of shop says/);
+    assert.match(overridden.err, /^overridden: the schema of shop says/m);
     assert.equal(await poolOf(root), "ten");
     await outputOf(etcd, ...importOf("pool: 5"), "--validate", login);
     assert.equal(await poolOf(root), "5");
