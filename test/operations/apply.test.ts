@@ -136,6 +136,23 @@ test("a list with a secret item is stored with the secrets as a whole", async (t
   });
 });
 
+test("a list of secrets becomes shorter through apply and import", async (t) => {
+  const etcd = await shopOn(
+    t,
+    Object.fromEntries([0, 1, 2].map((at) => [`secrets/shop/prod/k[${at}]`, "old"])),
+  );
+  await outputOf(
+    etcd,
+    "apply",
+    fileOf("a.properties", "x=1\nk[0]=a\nk[1]=b\n"),
+    "--app=shop",
+    "--env=prod",
+  );
+  assert.deepEqual(await keysBelow(etcd, "secrets/shop/prod/"), { "k[0]": "a", "k[1]": "b" });
+  await outputOf(etcd, "import", fileOf("a.properties", "k[0]=a\n"), "--prefix=shop/prod/");
+  assert.deepEqual(await keysBelow(etcd, "secrets/shop/prod/"), { "k[0]": "a" });
+});
+
 test("publishing a schema lists the values that no longer fit, and they block no other change", async (t) => {
   const etcd = await shopOn(t, { "shop/prod/pool": "50" });
   const published = await quorate(etcd, "apply", "--app=shop", "--env=prod", schemaFlag(10));

@@ -15,7 +15,6 @@ export {
   parseDefinition,
   prefixesOf,
   schemaKeyOf,
-  whyInvalidName,
 } from "../../settings/index.ts";
 export {
   type DefinitionEffect,
@@ -31,11 +30,9 @@ export {
 } from "./effective.ts";
 export { type AlteredSetting, type EnvironmentEffect, readEffects } from "./effects.ts";
 export {
-  decisionsPrefixOf,
   environmentSchemaKeyOf,
   layerPrefixesOf,
   ownPrefixOf,
-  requestsPrefixOf,
   schemaPrefixOf,
 } from "./environment-keys.ts";
 export {

@@ -10,4 +10,4 @@ export {
   routeBetween,
   unreadSecretsOf,
 } from "./route.ts";
-export { checkRead } from "./settings.ts";
+export { unreadError } from "./settings.ts";

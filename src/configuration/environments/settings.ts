@@ -22,16 +22,13 @@ export interface Environments {
   readonly target: Environment;
 }
 
-/** @throws OperationError if a prefix was not read, because its settings would look deleted. */
-export function checkRead({ unread: [first] }: Pick<EffectiveSettings, "unread">): void {
-  if (first === undefined) return;
-  const prefix = escapeText(first.prefix);
-  throw new OperationError(
-    first.why === "denied"
-      ? `permission denied: you may not read all of ${prefix}`
-      : `${prefix} has too many keys to read`,
+/** The settings of a prefix that was not read would look deleted. */
+export const unreadError = ({ prefix, why }: EffectiveSettings["unread"][number]): OperationError =>
+  new OperationError(
+    why === "denied"
+      ? `permission denied: you may not read all of ${escapeText(prefix)}`
+      : `${escapeText(prefix)} has too many keys to read`,
   );
-}
 
 function sideOf(cell: Cell, other: Environment): Side | undefined {
   if (cell.state !== "set") return undefined;
@@ -74,6 +71,7 @@ export async function* compareSettings(
     await readEffective(reader, definition, source),
     await readEffective(reader, definition, target),
   ];
-  for (const side of sides) checkRead(side);
+  const [unread] = sides.flatMap((side) => side.unread);
+  if (unread !== undefined) throw unreadError(unread);
   for (const row of rowsOf(definition, sides)) yield comparisonOf(environments, row);
 }

@@ -11,11 +11,11 @@ import {
   readersOf,
   settingNameOf,
 } from "../applications/index.ts";
-import { checkRead } from "../environments/index.ts";
+import { unreadError } from "../environments/index.ts";
 import type { Change, WantedKey } from "../history/index.ts";
 import { looksSecret, type WriteOnlyRule } from "../secrets/index.ts";
 import type { Draft, Finding } from "./finding.ts";
-import { stemOf } from "./lists.ts";
+import { currentOf, stemOf, surplusItemFinding } from "./lists.ts";
 
 export interface Files {
   readonly application: Application;
@@ -30,27 +30,12 @@ interface Knowledge {
   readonly isWriteOnly: WriteOnlyRule;
 }
 
-const currentOf = ({ value, lease, modRevision, type }: PrefixKey): Change["current"] => ({
-  value,
-  lease,
-  modRevision,
-  type,
-});
-
 async function readStored(reader: PrefixReader, { environment }: Files) {
   const own = ownPrefixOf(environment);
-  const [settings, secrets = []] = await reader.read([
-    own,
-    ...(environment.secrets === undefined ? [] : [environment.secrets]),
-  ]);
-  if (typeof settings === "string") checkRead({ unread: [{ prefix: own, why: settings }] });
-  const keysOf = (content: typeof secrets) =>
-    typeof content === "string" ? [] : settingKeysOf(content);
-  return {
-    settings: keysOf(settings!),
-    secrets: keysOf(secrets),
-    hasUnreadSecrets: typeof secrets === "string",
-  };
+  const [settings = []] = await reader.read([own]);
+  if (typeof settings === "string") throw unreadError({ prefix: own, why: settings });
+  const secrets = await reader.read(environment.secrets === undefined ? [] : [environment.secrets]);
+  return { settings: settingKeysOf(settings), hasUnreadSecrets: typeof secrets[0] === "string" };
 }
 
 function whyProtected(
@@ -81,7 +66,7 @@ export async function draftOfFiles(
   };
   const prefixBytes = Buffer.byteLength(ownPrefixOf(files.environment));
   const wanted = files.keys.map((each) => namedBy(each, each.key.subarray(prefixBytes)));
-  const { settings, secrets, hasUnreadSecrets } = await readStored(reader, files);
+  const { settings, hasUnreadSecrets } = await readStored(reader, files);
   const stored = settings.map((each) => namedBy(each, each.name));
   // The files may spell a name in another way than its key does.
   const byName = new Map(stored.map(({ name, item }) => [name, item]));
@@ -100,7 +85,6 @@ export async function draftOfFiles(
     void findings.push({ kind, key, blocks: false, text: `${escapeBytes(key)} ${rest}` });
   const remove = (item: PrefixKey): void =>
     void changes.push({ key: item.key, current: currentOf(item), wanted: undefined });
-  const storedSecrets = secrets.map((each) => namedBy(each, each.name));
   const secretStems = new Set(
     wanted
       .filter(({ item: { key, value } }) => value && looksSecret(key, value, knowledge.isWriteOnly))
@@ -116,15 +100,11 @@ export async function draftOfFiles(
     // Files that have a list's secrets also say where it ends.
     if (surplus.has(each) && (protection === undefined || secretStems.has(stemOf(path)))) {
       remove(item);
-      note("surplus-item", item, "is deleted, because its list becomes shorter");
+      findings.push(surplusItemFinding(item.key));
     } else if (protection !== undefined)
       note("protected", item, `is not in the files, and is kept, because ${protection}`);
     else if (files.prunes) remove(item);
     else note("surplus", item, "is not in the files");
-  }
-  for (const { item } of surplusItems(storedSecrets, wanted)) {
-    remove(item);
-    note("surplus-item", item, "is deleted, because its list becomes shorter");
   }
   if (hasUnreadSecrets) {
     const text = `the secrets were not compared, because you may not read ${escapeText(files.environment.secrets!)}`;

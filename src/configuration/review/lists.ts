@@ -9,7 +9,12 @@ import {
   storedTypeOf,
 } from "../../settings/index.ts";
 import { escapeBytes, escapeText } from "../../values/index.ts";
-import { type EffectiveSetting, ownPrefixOf, settingNameOf } from "../applications/index.ts";
+import {
+  type EffectiveSetting,
+  ownPrefixOf,
+  type PrefixKey,
+  settingNameOf,
+} from "../applications/index.ts";
 import type { Change } from "../history/index.ts";
 import type { Draft, Finding } from "./finding.ts";
 import { keyNameIn, type WrittenEnvironment } from "./written-environments.ts";
@@ -32,6 +37,26 @@ function isInheritedList(members: readonly EffectiveSetting[]): boolean {
     [...numbers].every((number) => number < numbers.size)
   );
 }
+
+export const surplusItemFinding = (key: Uint8Array): Finding => ({
+  kind: "surplus-item",
+  key,
+  blocks: false,
+  text: `${escapeBytes(key)} is deleted, because its list becomes shorter`,
+});
+
+/** The stored state that a change of this setting replaces. */
+export const currentOf = ({
+  value,
+  lease,
+  modRevision,
+  type,
+}: Omit<PrefixKey, "name">): Change["current"] => ({
+  value,
+  lease,
+  modRevision,
+  type,
+});
 
 export const copyOf = (setting: EffectiveSetting, prefix: string): Change => ({
   key: Buffer.from(prefix + setting.keyName),

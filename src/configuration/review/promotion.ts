@@ -13,7 +13,7 @@ import { compare, type Comparison, type Route } from "../environments/index.ts";
 import type { Change } from "../history/index.ts";
 import { secrecyOfAll, type WriteOnlyRule } from "../secrets/index.ts";
 import type { Draft, Finding, FindingKind } from "./finding.ts";
-import { stemOf } from "./lists.ts";
+import { stemOf, surplusItemFinding } from "./lists.ts";
 
 export interface Promotion {
   /** The revision of the comparison. */
@@ -116,20 +116,15 @@ export function obstacleOf(compared: Comparison, knowledge: Knowledge): Obstacle
   return isTargetNewer(compared) ? "newer-target" : undefined;
 }
 
-const explanations: Record<Obstacle | "surplus-item", string> = {
+const explanations: Record<Obstacle, string> = {
   "target-only": "is kept, because only the target has it",
   "on-purpose": "is left out, because it differs on purpose",
   secret: "is left out, because it may be a secret",
   inherited: "is left out, because the source only inherits its value",
   "newer-target": "is newer than its source, so this may take back a change that should stay",
-  "surplus-item": "is deleted, because its list becomes shorter",
 };
 
-function findingOf(
-  kind: keyof typeof explanations,
-  { targetKey: key }: Comparison,
-  blocks = false,
-): Finding {
+function findingOf(kind: Obstacle, { targetKey: key }: Comparison, blocks = false): Finding {
   return { kind, key, blocks, text: `${escapeBytes(key)} ${explanations[kind]}` };
 }
 
@@ -206,7 +201,7 @@ export async function draftOfPromotion(
     const isInBulk = isBulk && isOwn && !list.some((each) => isOnPurpose(each, knowledge));
     if (!isInBulk && !list.some((each) => chosen.has(each) && each.source !== undefined)) continue;
     for (const item of surplusOf(list, chosen)) {
-      findings.set(item, findingOf("surplus-item", item));
+      findings.set(item, surplusItemFinding(item.targetKey));
       if (item.target!.isInherited === true) {
         dropped.add(latin1FromBytes(item.target!.keyBytes));
         for (const each of list) if (each.source !== undefined) chosen.add(each);

@@ -27,6 +27,7 @@ import { withCopiedItems } from "./lists.ts";
 import { draftOfPromotion, type Promotion } from "./promotion.ts";
 import {
   misplacedSecrets,
+  type Placement,
   requestedSecrets,
   type SecretAnswers,
   withSecretsPlaced,
@@ -109,19 +110,20 @@ async function withTypes(
   };
 }
 
-/** `dropped` is undefined if the draft gives whole lists. */
+interface Completion extends Pick<Placement, "ifUnread" | "givesWholeLists"> {
+  /** If it is set, the other items of an inherited list are copied, except for these keys. */
+  readonly dropped?: ReadonlySet<string> | undefined;
+}
+
 async function completed(
   start: Draft,
   { reader, known, rules, answers = () => undefined }: Reviewing,
-  {
-    dropped,
-    ifUnread,
-  }: { dropped: ReadonlySet<string> | undefined; ifUnread: "block" | "leave-out" },
+  { dropped, ...placement }: Completion,
 ): Promise<Draft> {
   let draft = start;
   for (const written of await readWrittenEnvironments(reader, known.applications, start.changes)) {
     if (dropped !== undefined) draft = withCopiedItems(draft, written, dropped);
-    draft = withSecretsPlaced(draft, written, { rules, answers, ifUnread });
+    draft = withSecretsPlaced(draft, written, { rules, answers, ...placement });
   }
   return draft;
 }
@@ -146,6 +148,7 @@ async function completedPlan(
   const draft = await completed({ changes: settings, findings: [] }, reviewing, {
     dropped,
     ifUnread: "block",
+    givesWholeLists: proposal.kind === "import" && proposal.ifAbsent !== true,
   });
   const planned = new Set(settings);
   const added = draft.changes.filter((each) => !planned.has(each));
@@ -174,8 +177,8 @@ async function draftOf(proposal: Proposal, reviewing: Reviewing): Promise<Draft>
         proposal.changes,
       );
       const placed = await completed(typed, reviewing, {
-        dropped: undefined,
         ifUnread: "leave-out",
+        givesWholeLists: true,
       });
       const draft = await withMarks(placed, reviewing, options.at);
       return { ...draft, changes: [...draft.changes, ...proposal.changes] };
@@ -183,7 +186,11 @@ async function draftOf(proposal: Proposal, reviewing: Reviewing): Promise<Draft>
     case "promotion": {
       const { dropped, ...chosen } = await draftOfPromotion(etcd, proposal.promotion, reviewing);
       const typed = await withTypes(chosen, reviewing, []);
-      const placed = await completed(typed, reviewing, { dropped, ifUnread: "block" });
+      const placed = await completed(typed, reviewing, {
+        dropped,
+        ifUnread: "block",
+        givesWholeLists: false,
+      });
       return withMarks(placed, reviewing, proposal.promotion.at);
     }
     case "edit":

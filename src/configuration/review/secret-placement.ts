@@ -1,7 +1,7 @@
 // Decides which names go to an environment's prefix for secrets. A guess never does: a name is a secret if a
 // schema says so, if it is already stored as one, or if the user says so.
 import { groupBy } from "../../base/index.ts";
-import { type Environment, isFolder } from "../../settings/index.ts";
+import { type Environment, isFolder, pathOf, surplusItems } from "../../settings/index.ts";
 import { escapeBytes, escapeText } from "../../values/index.ts";
 import {
   type EffectiveSetting,
@@ -14,7 +14,7 @@ import {
 import { type Change, foldMarkChanges } from "../history/index.ts";
 import { combinedRule, declaredRule, looksSecret, type Rules } from "../secrets/index.ts";
 import type { Draft, Finding, FindingKind } from "./finding.ts";
-import { copyOf, stemNameOf } from "./lists.ts";
+import { copyOf, currentOf, stemNameOf, surplusItemFinding } from "./lists.ts";
 import { keyNameIn, type WrittenEnvironment } from "./written-environments.ts";
 
 /** Returns what the user has said about a key without its prefix, if anything. */
@@ -66,13 +66,6 @@ function placeRuleOf(environment: Environment, rules: Rules, answers: SecretAnsw
   };
 }
 
-const currentOf = ({ value, lease, modRevision, type }: EffectiveSetting): Change["current"] => ({
-  value,
-  lease,
-  modRevision,
-  type,
-});
-
 /** Writes the group to the prefix for secrets, and deletes what the own prefix has of it. */
 function movedChanges(
   { puts, stored }: Group,
@@ -108,11 +101,30 @@ const whoCanSet = (application: string, { name, secrets }: Environment): string 
 const findingsOf = ({ puts }: Group, kind: FindingKind, blocks: boolean, rest: string): Finding[] =>
   puts.map(({ change: { key } }) => ({ kind, key, blocks, text: `${escapeBytes(key)} ${rest}` }));
 
+/** Deletes the stored secrets past the end of a list that the group gives. */
+function surplusDeletions(
+  { puts, stored }: Group,
+  { definition, before }: WrittenEnvironment,
+): Change[] {
+  const named = <Item extends { keyName: string }>(item: Item) => ({
+    item,
+    path: pathOf(item.keyName, definition.separator),
+  });
+  const secrets = stored.filter((setting) => isStoredAsSecret(before.environment, setting));
+  return surplusItems(secrets.map(named), puts.map(named)).map(({ item }) => ({
+    key: item.key,
+    current: currentOf(item),
+    wanted: undefined,
+  }));
+}
+
 export interface Placement {
   readonly rules: Rules;
   readonly answers: SecretAnswers;
   /** What happens to a secret if the user may not read the secrets. */
   readonly ifUnread: "block" | "leave-out";
+  /** The draft has all items of each list that it gives. */
+  readonly givesWholeLists: boolean;
 }
 
 /** The user has named secrets, but the environment keeps its secrets among its settings. */
@@ -163,7 +175,9 @@ export function withSecretsPlaced(
       findings.push(...findingsOf(group, "not-compared", false, rest));
       continue;
     }
-    added.push(...movedChanges(group, written, draft));
+    const surplus = placement.givesWholeLists ? surplusDeletions(group, written) : [];
+    added.push(...movedChanges(group, written, draft), ...surplus);
+    findings.push(...surplus.map(({ key }) => surplusItemFinding(key)));
     // Files name their secrets in every run, so only a new one is mentioned for them.
     const isKnown = group.stored.some((setting) => isStoredAsSecret(environment, setting));
     if (!isKnown || placement.ifUnread === "block")

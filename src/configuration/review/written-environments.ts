@@ -23,10 +23,7 @@ export function keyNameIn(prefix: string, key: Uint8Array): string | undefined {
 }
 
 /** A prefix with which several environments end is nobody's own. */
-export function ownersOf(
-  applications: readonly Application[],
-  keys: readonly { key: Uint8Array }[],
-) {
+function ownersOf(applications: readonly Application[], keys: readonly { key: Uint8Array }[]) {
   const texts = keys.map(({ key }) => Buffer.from(key).toString());
   const all = applications.flatMap(({ name, definition }) =>
     definition.environments

@@ -30,7 +30,7 @@ export const statementOf = async (
 });
 
 export const requestPrompt = (target: Uint8Array): string =>
-  "Nothing changes until somebody approves the request. It shows the new values, including secrets, to the " +
+  "Nothing changes until somebody approves the request. It shows all new values to the " +
   `readers of ${escapeBytes(target) || "all keys"} and to anybody else who may read ${escapeBytes(requestKeyOf(target))}. ` +
   "They stay in the history and in backups, even if it is rejected.";
 

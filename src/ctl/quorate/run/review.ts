@@ -22,8 +22,7 @@ import type { Change } from "../../../configuration/history/index.ts";
 const printedMaxOf = (kind: FindingKind): number => (kind === "unchecked" ? 10 : 100);
 
 /** Reads a flag that not every reviewing command has. */
-export const isSet = ({ flags }: Call, name: string): boolean =>
-  flags.isChanged(name) && flags.bool(name);
+const isSet = ({ flags }: Call, name: string): boolean => flags.isChanged(name) && flags.bool(name);
 
 /** An exact name counts before a pattern, and a pattern answers only for names that look secret. */
 function answersOf({ flags }: Call): SecretAnswers {
