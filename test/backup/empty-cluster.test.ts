@@ -82,7 +82,7 @@ for (const { restoredAt, writes, isLoss } of sampleOr(successors.slice(1, 3), su
     await put(next, writes, "new");
     const save = ["backup", "save", `--endpoints=${next.endpoint}`];
     await (isLoss
-      ? site.refuses(/is saved, but the cluster has lost data/, ...save)
+      ? site.refuses(/is saved, but the cluster has lost data.* its own backup folder/, ...save)
       : site.run(...save));
     assert.deepEqual(
       (await site.list()).map(({ dataLoss }) => dataLoss),

@@ -65,7 +65,8 @@ export const save = (call: Call): Promise<void> =>
     if (options.status.dataLosses > 0)
       throw new Error(
         "the snapshot is saved, but the cluster has lost data that the backup contains: " +
-          "restore or acknowledge the timeline that `quorate backup list` names",
+          "restore or acknowledge the timeline that `quorate backup list` names. " +
+          "If that timeline is another cluster's, do not restore it, but give each cluster its own backup folder",
       );
   });
 
