@@ -156,3 +156,4 @@ export {
 } from "./typed-values.ts";
 export { isList, isTextByAccident, whyText } from "./value-types.ts";
 export { surplusItems } from "./surplus-items.ts";
+export { type CachedKey, cacheVersion, parseCache } from "./cache-file.ts";

@@ -5,11 +5,14 @@ import { mkdir, open, readFile, rename, rm, stat } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { errorText, escapeForTerminal } from "../../base/index.ts";
 import { textOf } from "../../io/text/index.ts";
-import { type Layer, type StoredKey, valueTypes } from "../../settings/index.ts";
-import { isObject } from "../options.ts";
+import {
+  type CachedKey,
+  cacheVersion,
+  type Layer,
+  parseCache,
+  type StoredKey,
+} from "../../settings/index.ts";
 import { layersOf, type Layout, layoutOf, type Selection } from "./layout.ts";
-
-const version = 1;
 
 export interface CachedKeys {
   readonly revision: number;
@@ -38,28 +41,10 @@ function encodeKey({ name, value, type }: StoredKey): object {
   return { name: textOf(name), valueBase64: Buffer.from(value).toString("base64") };
 }
 
-const damaged = (): Error => new Error("it is damaged");
-
-function decodeKey(prefix: string, fields: unknown): StoredKey {
-  const { name, value, valueBase64, type } = isObject(fields)
-    ? fields
-    : ({} as Record<string, unknown>);
-  if (typeof name !== "string") throw damaged();
-  const names = { key: Buffer.from(prefix + name), name: Buffer.from(name) };
-  if (typeof value === "string")
-    return { ...names, value: Buffer.from(value), type: valueTypes.find((each) => each === type) };
-  if (typeof valueBase64 === "string")
-    return { ...names, value: Buffer.from(valueBase64, "base64") };
-  throw damaged();
-}
-
-function parse(bytes: Uint8Array): Record<string, unknown> {
-  try {
-    return Object(JSON.parse(textOf(bytes) ?? "")) as Record<string, unknown>;
-  } catch {
-    // The parser's message would quote the file.
-    throw damaged();
-  }
+function decodeKey(prefix: string, cached: CachedKey): StoredKey {
+  const names = { key: Buffer.from(prefix + cached.name), name: Buffer.from(cached.name) };
+  if ("value" in cached) return { ...names, value: Buffer.from(cached.value), type: cached.type };
+  return { ...names, value: Buffer.from(cached.valueBase64, "base64") };
 }
 
 export class SettingsCache {
@@ -96,30 +81,29 @@ export class SettingsCache {
   async read(): Promise<CachedKeys & { readonly ageMs: number }> {
     const stats = await stat(this.#path);
     if (!stats.isFile()) throw new Error("it is not a regular file");
-    const fields = parse(await readFile(this.#path));
+    const fields = parseCache(await readFile(this.#path));
+    if ("problem" in fields) throw new Error(fields.problem);
     const { namespaceBase64, prefixes, environment, definition, revision, layers } = fields;
-    if (fields["version"] !== version) throw new Error(`its format is not version ${version}`);
     if (JSON.stringify({ namespaceBase64, prefixes, environment }) !== JSON.stringify(this.#owner))
       throw new Error("it belongs to other prefixes, another environment or another namespace");
-    if (!Number.isSafeInteger(revision) || !Array.isArray(layers)) throw damaged();
-    const bytes = typeof definition === "string" ? Buffer.from(definition) : undefined;
+    const bytes = definition === undefined ? undefined : Buffer.from(definition);
     const layout = layoutOf(this.#options.selection, bytes);
     const decoded = layout.sources.map((source, index) => {
-      const keys: unknown = layers[index];
-      if (!Array.isArray(keys)) throw damaged();
+      const keys = layers[index];
+      if (keys === undefined) throw new Error("it is damaged");
       return keys.map((key) => decodeKey(source.key, key));
     });
     const { endpoints } = fields;
     // All endpoints of a cluster may change, so this is no reason to refuse the file.
     if (
-      Array.isArray(endpoints) &&
+      endpoints !== undefined &&
       !this.#options.endpoints.some((each) => endpoints.includes(each))
     )
       warnOfCache(
         `the cache ${this.name} may be from another cluster: it was written for ${escapeForTerminal(endpoints.join(", "))}`,
       );
     const ageMs = Math.max(0, Date.now() - stats.mtimeMs);
-    return { revision: Number(revision), layout, layers: layersOf(layout, decoded), ageMs };
+    return { revision, layout, layers: layersOf(layout, decoded), ageMs };
   }
 
   /** Writes in the background, so that a slow disk does not delay the settings. */
@@ -138,7 +122,14 @@ export class SettingsCache {
       const layers = keys.layers.map((layer) => layer.map(encodeKey));
       const { revision, layout } = keys;
       const definition = layout.application && textOf(layout.application.bytes);
-      const fields = { version, ...this.#owner, endpoints, definition, revision, layers };
+      const fields = {
+        version: cacheVersion,
+        ...this.#owner,
+        endpoints,
+        definition,
+        revision,
+        layers,
+      };
       await this.#replace(JSON.stringify(fields));
       this.#failure = undefined;
     } catch (error) {
