@@ -65,11 +65,7 @@ export function readCsv(file: ImportFile, isEscaped: boolean | undefined): "csv"
       continue;
     }
     const [key, value] = ["key", "value"].map((name) => cells[columns.indexOf(name)]);
-    if (
-      key === undefined ||
-      value === undefined ||
-      cells.some((cell, at) => cell !== "" && !columns[at])
-    )
+    if (key === undefined || value === undefined || hasStrayCell(cells, columns))
       file.refuse(
         line,
         `this row has ${cells.length} cells, which does not match the header. ` +
@@ -101,13 +97,23 @@ export function readCsv(file: ImportFile, isEscaped: boolean | undefined): "csv"
   return isOurs === true ? "csv" : "plain-csv";
 }
 
+/**
+ * Whether a separator without quotes may have split a value. Empty cells may follow the last column,
+ * unless a skipped column has text, which could be the rest of the value.
+ */
+function hasStrayCell(cells: readonly string[], columns: readonly string[]): boolean {
+  const filled = cells.flatMap((cell, at) => (cell === "" ? [] : (columns[at] ?? "")));
+  if (cells.length <= columns.length) return filled.includes("");
+  return filled.some((column) => column !== "key" && column !== "value");
+}
+
 interface Row {
   readonly line: number;
   readonly cells: readonly string[];
 }
 
 const quoteAdvice =
-  'a cell has unbalanced quotes, or text outside them. Write "" for a quote inside a cell';
+  'a cell has unbalanced quotes, or text or spaces outside them. Write "" for a quote inside a cell';
 
 function rowsOf(file: ImportFile, header: { line: number; separator: string }): Row[] {
   const lines = file.text.split("\n", header.line);

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { parseImport } from "./import.ts";
 import { imported } from "./imported.fixture.ts";
+import { isWarning, noteText } from "./notes.ts";
 
 const name = "app.properties";
 const lineOf = (hex: string): Buffer => Buffer.concat([Buffer.from("a="), Buffer.from(hex, "hex")]);
@@ -33,4 +35,18 @@ test("a file that does not fit its named encoding is refused", () => {
   const third = Buffer.from("a=1\rb=2\r\nc=\xe9", "latin1");
   assert.throws(() => imported(third, { name }), /properties:3: .*--encoding latin1/);
   assert.deepEqual(imported("\ufeffa=中文", { name, encoding: "gbk" }).keys, { a: "中文" });
+});
+
+test("an encoding that is named for several files does not garble one in UTF-8", () => {
+  const several = { name, encoding: "latin1", isOneOfSeveral: true };
+  assert.throws(() => imported("a=München", several), /looks like UTF-8.*every file/);
+  assert.deepEqual(imported("a=Munich", several).keys, { a: "Munich" });
+  assert.deepEqual(imported(lineOf("4bf66c6e"), several).keys, { a: "Köln" });
+  assert.deepEqual(imported("\ufeffa=München", several).keys, { a: "München" });
+});
+
+test("a single file is read in its named encoding, with a warning if it is also UTF-8", () => {
+  const { keys, notes } = parseImport(lineOf("c3a9"), { name, encoding: "gbk" });
+  assert.equal(Buffer.from(keys[0]!.value!).toString(), "茅");
+  assert.match(notes.filter(isWarning).map(noteText).join(), /looks like UTF-8/);
 });

@@ -1,9 +1,10 @@
 // Turns the bytes of a file into text. An encoding other than UTF-8 needs a byte order mark or a name.
-import { escapeForTerminal } from "../../base/index.ts";
+import { decodeUtf8, escapeForTerminal } from "../../base/index.ts";
 import { OperationError } from "../../connection/index.ts";
 
 export type Decoded =
-  | { readonly text: string }
+  /** `isAlsoUtf8` means that the bytes are valid UTF-8 too, and give another text in it. */
+  | { readonly text: string; readonly isAlsoUtf8: boolean }
   /** `line` has the first bytes that are not text. */
   | { readonly problem: string; readonly line: number };
 
@@ -28,7 +29,8 @@ export function decodeFile(bytes: Uint8Array, label = "utf-8"): Decoded {
   }
   if (text.includes("\0"))
     return { problem: "this line has a zero byte", line: lineOf("\0", text) };
-  return { text };
+  const isOtherThanUtf8 = encoding !== "utf-8" && bytes.some((byte) => byte > 0x7f);
+  return { text, isAlsoUtf8: isOtherThanUtf8 && decodeUtf8(bytes) !== undefined };
 }
 
 const lineOf = (character: string, text: string): number =>

@@ -120,6 +120,8 @@ test("a wrong or ambiguous file is refused with its line and the expected form",
     ['A=1\nB="2\nC=3\n', /^f:2: the quotes of "B"/],
     ['key,value\na,1\nb,"say "hi" now"', /^f:3: a cell has unbalanced quotes/],
     ["key,value\na,1,2", /^f:2: this row has 3 cells/],
+    ["key,value,remarks\nhosts,a:1,b:2,", /^f:2: this row has 4 cells/],
+    ["remarks,key,value\nsee a, b,host,", /^f:2: this row has 4 cells/],
     ['key,value\na,"1\nb,2', /^f:2: a cell has unbalanced quotes/],
     ["key,value\na,C:\\temp", /^f:2: .* may contain an escape/],
   ];
@@ -130,6 +132,7 @@ test("where readers disagree, a note names the line", () => {
   const cases: [string, string, RegExp][] = [
     ['A=1\nb="C:\\temp"', "C:\temp", /^f:2: .* in "b" are decoded/],
     ['key,value,Remarks\nb,5",why', '5"', /^f:1: these columns are skipped: "Remarks"/],
+    ["key,value,remarks\nb,1,,\nc,2,why", "1", /^f:1: these columns are skipped/],
     ["b=x#y", "x#y", /^f:1: the # in "b" is stored/],
     ["key,value,version,mod_revision\nb,D:\\new,,", "D:\new", /^f:2: .* in 1 of the cells/],
     ['key,value\r\nb,"1\r\n2\n3"\r\n', "1\r\n2\n3", /^f:2: CRLF/],
