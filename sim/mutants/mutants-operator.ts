@@ -1,4 +1,4 @@
-// Planted bugs in the commands that set up and recover a cluster. Most of them were in release 0.5.0.
+// Planted bugs in the commands that set up and recover a cluster.
 import { type Mutant, type MutantRow, mutantsOf } from "./mutant.ts";
 
 const violating = (invariant: string, rows: readonly MutantRow[]): Mutant[] =>
