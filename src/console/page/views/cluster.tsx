@@ -241,12 +241,14 @@ const withCode = (text: string) =>
 
 const Findings = ({ findings }: Pick<Answer<"cluster">, "findings">) => (
   <>
-    {findings.map(({ severity, member, what, advice }) => (
-      <div class={`notice finding ${tones[severity]}`}>
-        <b>
-          {member && `Member ${member} `}
-          {withCode(what)}
-        </b>
+    {[...Map.groupBy(findings, ({ advice }) => advice)].map(([advice, alike]) => (
+      <div class={`notice finding ${tones[alike[0]!.severity]}`}>
+        {alike.map(({ member, what }) => (
+          <b>
+            {member && `Member ${member} `}
+            {withCode(what)}
+          </b>
+        ))}
         <p>Advice: {withCode(advice)}</p>
         {/`(?:quorate|etcdctl) /.test(advice) && (
           <p>Add this cluster's --endpoints, TLS flags and --user to the command.</p>
