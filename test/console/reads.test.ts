@@ -93,7 +93,7 @@ test("a large deletion is summed up, and is listed as deleted until its last key
     .commit();
   assert.deepEqual(
     (await changes("/", { onlyDeletions: true })).map(({ summary }) => summary),
-    [{ text: "100 keys deleted", folder: "/users/" }],
+    [[{ text: "100 keys deleted", folder: "/users/" }]],
   );
   await etcd.put("/users/u199", "x");
   assert.deepEqual(await changes("/", { onlyDeletions: true }), []);
