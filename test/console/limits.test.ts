@@ -103,3 +103,24 @@ for (const kind of bothKinds)
     await root.auth.authenticate("dev", "new");
     await change("root");
   });
+
+test("a write that the cluster does not confirm is unknown, and its ticket never runs again", async (t) => {
+  await using server = await ServerProcess.start({ kind: "quorate", flags });
+  using testConsole = await startTestConsole([server.endpoint], {}, 3000);
+  const { url, etcd } = testConsole;
+  const { memberId } = await etcd.maintenance.status();
+  const removal = { action: "removeMember", args: { id: memberId.toString(16) } };
+  assert.match(JSON.stringify(await ask(url, "preview", removal)), /this page will stop working/);
+
+  const ticket = await ask<string>(url, "newTicket");
+  const run = () => ask(url, "run", { action: "addRole", args: { role: "once" }, ticket });
+  const prototype = Object.getPrototypeOf(etcd.auth) as Etcd["auth"];
+  const addRole = Reflect.get(prototype, "addRole");
+  const sent = t.mock.method(prototype, "addRole", function (this: Etcd["auth"], role: string) {
+    process.kill(server.pid, "SIGSTOP");
+    return addRole.call(this, role).finally(() => process.kill(server.pid, "SIGCONT"));
+  });
+  await assert.rejects(run(), { cause: "outcomeUnknown" });
+  await assert.rejects(run(), { cause: "outcomeUnknown" });
+  assert.equal(sent.mock.callCount(), 1);
+});

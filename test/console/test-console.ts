@@ -92,7 +92,7 @@ export async function* answers<Answer>(
     rest = lines.pop()!;
     for (const line of lines) {
       const { answer, failure } = JSON.parse(line) as { answer: Answer; failure?: Failure };
-      if (failure !== undefined) throw new Error(failure.message);
+      if (failure !== undefined) throw new Error(failure.message, { cause: failure.kind });
       yield answer;
     }
   }

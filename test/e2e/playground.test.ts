@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { after, afterEach, test } from "node:test";
 import { perform, scenes } from "../../src/playground/scenes/index.ts";
 import { assertAccessible, launchBrowser, openPage, screenshot } from "../browser.ts";
+import { confirm } from "../console/test-console.ts";
 import { untilTrue } from "../until.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-playground-"));
@@ -144,6 +145,23 @@ test("the console's editor checks a value's syntax", async () => {
   await untilTrue("it is formatted", async () => (await editor.inputValue()).includes("\n"));
   await editor.fill('{\n"a": 1 1}');
   await shows("dialog", "Line 2");
+  await page.goto("about:blank");
+});
+
+test("signing in to the console keeps the cluster that runs in the tab", async () => {
+  await page.goto(url);
+  await page.getByRole("link", { name: "Try the console" }).press("Enter");
+  await page.getByRole("link", { name: "Access", exact: true }).press("Enter");
+  await press("Add user");
+  await confirm(page, "Add", { Name: "root", Password: "secret" });
+  await press("Grant role");
+  await confirm(page, "Grant");
+  await press("Enable authentication");
+  await page.locator("dialog .primary:enabled").press("Enter");
+  await shows("dialog:last-of-type", "Sign in with your etcd user name");
+  await confirm(page, "Sign in", { User: "root", Password: "secret" });
+  await shows(".preferences", "Signed in as root");
+  await shows("main", "Disable authentication");
   await page.goto("about:blank");
 });
 

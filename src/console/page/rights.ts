@@ -7,7 +7,7 @@ import { identity, isReadOnly } from "./identity.ts";
 /**
  * Undefined if authentication is off or the user's roles are not known. Everything is offered then.
  */
-export const rights = computed(() => identity.value?.rights);
+const rights = computed(() => identity.value?.rights);
 
 export const readsEverything = computed(() => identity.value?.readsEverything ?? true);
 
