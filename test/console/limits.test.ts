@@ -112,6 +112,8 @@ test("a write that the cluster does not confirm is unknown, and its ticket never
   const removal = { action: "removeMember", args: { id: memberId.toString(16) } };
   assert.match(JSON.stringify(await ask(url, "preview", removal)), /this page will stop working/);
 
+  // The client sends a write only to a member that has just served one of its calls.
+  await ask(url, "run", { action: "addRole", args: { role: "first" } });
   const ticket = await ask<string>(url, "newTicket");
   const run = () => ask(url, "run", { action: "addRole", args: { role: "once" }, ticket });
   const prototype = Object.getPrototypeOf(etcd.auth) as Etcd["auth"];

@@ -1,6 +1,6 @@
 // Members, alarms and space.
 import { useState } from "preact/hooks";
-import { humanSize } from "../../../base/index.ts";
+import { groupBy, humanSize } from "../../../base/index.ts";
 import type { Answer } from "../api.ts";
 import { type Loaded, useCall } from "../loading.ts";
 import { Action } from "../components/action-dialog.tsx";
@@ -241,7 +241,7 @@ const withCode = (text: string) =>
 
 const Findings = ({ findings }: Pick<Answer<"cluster">, "findings">) => (
   <>
-    {[...Map.groupBy(findings, ({ advice }) => advice)].map(([advice, alike]) => (
+    {[...groupBy(findings, ({ advice }) => advice)].map(([advice, alike]) => (
       <div class={`notice finding ${tones[alike[0]!.severity]}`}>
         {alike.map(({ member, what }) => (
           <b>

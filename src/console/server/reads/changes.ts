@@ -24,7 +24,7 @@ import {
   unionOf,
 } from "../../../configuration/history/index.ts";
 import { markOf, typeNames, type ValueType } from "../../../settings/index.ts";
-import { equalBytes } from "../../../base/index.ts";
+import { equalBytes, groupBy } from "../../../base/index.ts";
 
 /** What one revision did to the keys that pass the filter. */
 export interface ChangeSet {
@@ -131,7 +131,7 @@ function summaryOf({ kinds, prefixes }: RevisionEvents): ChangeSet["summary"] {
       text: `${count.toLocaleString("en")} ${count === 1 ? "key" : "keys"} ${kind}`,
     };
   });
-  return [...Map.groupBy(folders, ({ folder }) => folder)].map(([folder, parts]) => ({
+  return [...groupBy(folders, ({ folder }) => folder)].map(([folder, parts]) => ({
     folder,
     text: parts.map(({ text }) => text).join(", "),
   }));
