@@ -43,7 +43,7 @@ export function RenderedFile({ prefix }: { prefix: string }) {
   const loaded = useCall(
     "renderedFile",
     { prefixes, format, separator, showsSecrets },
-    { pollsWhile: (file) => JSON.stringify(file).length < polledCharactersMax },
+    { pollsWhile: ({ text }) => text !== undefined && text.length < polledCharactersMax },
   );
   const file = loaded.data;
   return (
