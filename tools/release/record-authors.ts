@@ -28,7 +28,7 @@ export async function recordAuthors({
   const lease = ctl("--user=ann:pw", "lease", "grant", "600").split(" ")[1]!;
   ctl("--user=ann:pw", "put", "key", "leased", `--lease=${lease}`);
   ctl("--user=root:pw", "lease", "revoke", lease);
-  const history = ["history", "key", "--user=ann:pw", ...at];
+  const history = ["history", "key", "--show-secrets", "--user=ann:pw", ...at];
   writeFileSync(join(folder, "authors.history"), output(join(installed, "bin/quorate"), history));
   await server.end("SIGTERM");
   packFolder(server.dataDirectory, join(folder, "authors.tar.gz"));

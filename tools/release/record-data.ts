@@ -138,7 +138,7 @@ export async function recordData(folders: Folders): Promise<void> {
     "access.txt",
     ctl("user", "get", "ann") + ctl("role", "get", "reader") + ctl("lease", "list"),
   );
-  save("key-1.history", quorate("history", "key/1"));
+  save("key-1.history", quorate("history", "key/1", "--show-secrets"));
   for (const format of ["csv", "ndjson", "yaml"])
     save(`export.${format}`, quorate("export", `--format=${format}`));
   await server.end("SIGTERM");

@@ -71,12 +71,11 @@ function environmentOf(effect: EnvironmentEffect, masking: Masking, listedMax: n
   };
 }
 
-/** A text that begins with a key keeps its spelling. */
-const sentenceOf = ({ key, text }: Finding): string => {
-  const start =
-    key !== undefined && text.startsWith(escapeBytes(key)) ? text[0] : text[0]!.toUpperCase();
-  return start + text.slice(1).replace(/[^?]$/, "$&.");
-};
+/** A text that begins with a key or a setting's name keeps its spelling. */
+const sentenceOf = ({ text }: Finding): string =>
+  text
+    .replace(/^(?:the|in) /, (word) => word[0]!.toUpperCase() + word.slice(1))
+    .replace(/[^?]$/, "$&.");
 
 /** Groups the findings by their kind, with those that block first. */
 function shownFindings(findings: readonly Finding[]) {
