@@ -192,7 +192,7 @@ async function outlastsHistory(scene: Scene): Promise<void> {
     await releaser.goto(`${url}#requests?id=${key}`);
     await press(button(releaser, "Approve"));
     await confirm(releaser, "Approve");
-    await sees(releaser, "No running machine");
+    await sees(releaser, "Applied in revision");
     assert.equal(await button(releaser, "Undo").count(), 1);
   };
   await approve("prod/compacted");
