@@ -27,7 +27,7 @@ export async function emptyCluster(): Promise<Etcd> {
   return etcd;
 }
 
-export const environments = [
+const environments = [
   { name: "staging", prefixes: ["common/", "staging/"] },
   { name: "prod", prefixes: ["common/", "prod/"] },
 ];
