@@ -70,7 +70,7 @@ async function followsDefinition(t: TestContext, kind: Kind): Promise<void> {
     ),
   );
   assert.deepEqual(JSON.parse(space.read("settings")!), settings.value);
-  await shows(/It is unknown whether 2 running machines have/, "dev");
+  await shows(/2 of 2 running .*\(not checked on 2\).*secrets were not compared/s, "dev");
   const printed = await space.run(
     `${render.replace("render", "run")} --allow A,C -- sh -c 'echo $A$B$C'`,
   );

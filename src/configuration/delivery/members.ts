@@ -15,6 +15,7 @@ export interface KnownEnvironment extends EnvironmentName {
   readonly prefixes: readonly string[];
   /** Those that tell its machines from the machines of the application's other environments. */
   readonly own: readonly string[];
+  readonly secrets: string | undefined;
   readonly separator: string;
   readonly definitionRevision: number;
 }
@@ -29,6 +30,7 @@ export function environmentsOf({ name, definition, modRevision }: Application): 
       env: environment.name,
       prefixes: all[at]!,
       own: all[at]!.filter((prefix) => prefix === last || !shared.includes(prefix)),
+      secrets: environment.secrets,
       separator: definition.separator,
       definitionRevision: modRevision,
     };

@@ -132,13 +132,24 @@ const holderOf = (process: Process, facts: Facts): Finding => ({
   state: isLingering(process, facts) ? "lingering" : "canary",
 });
 
+/** A developer can compare everything except the secrets. */
+const lacksOnlySecrets = ({ status, environments }: Member, facts: Facts): boolean =>
+  status.keyHashes.length === 0 &&
+  status.prefixes.every(
+    (prefix) =>
+      facts.prefixes.has(prefix) || environments.some(({ secrets }) => secrets === prefix),
+  );
+
 export function currentStateOf(member: Member, facts: Facts): Finding {
   const failure = failureOf(member.status);
   if (failure !== undefined) return { state: failure };
   const lag = lagOf(member, facts);
   if (lag === "behind") return { state: "waiting" };
   if (holdsCanary(member)) return holderOf(member, facts);
-  return { state: lag === "none" ? "delivered" : "unknown" };
+  if (lag === "none") return { state: "delivered" };
+  return lacksOnlySecrets(member, facts)
+    ? { state: "unchecked", detail: "It has the settings, and its secrets were not compared." }
+    : { state: "unknown" };
 }
 
 /** Says whether the changed keys arrive. Only the sources after the first changed one can override them. */
