@@ -1,5 +1,11 @@
 // Who may read and write an environment, through made roles and through any other.
-import { type Environment, sourcesOf, statusesPrefixOf } from "../../settings/index.ts";
+import {
+  type Environment,
+  requestsPrefix,
+  sourcesOf,
+  statusesPrefixOf,
+} from "../../settings/index.ts";
+import { ownPrefixOf } from "../applications/index.ts";
 import {
   covers,
   intersect,
@@ -59,18 +65,25 @@ export function accessOf(accounts: Accounts, environment: Environment): PrefixAc
   });
 }
 
-/** The users as whom a machine could run: they read all of the environment, and write its statuses. */
+/**
+ * The users as whom a machine could run. They read all of the environment, and either write its statuses, or
+ * can neither change it nor request a change. A machine need not report, so the statuses alone cannot tell.
+ */
 export function machineUsersOf(
   accounts: Accounts,
   application: string,
   environment: Environment,
 ): string[] {
   const statuses = statusesPrefixOf({ app: application, env: environment.name });
-  const needs = [
-    ...sourcesOf(environment).map(({ key }) => ({ prefix: key, right: "read" as const })),
-    { prefix: statuses, right: "write" as const },
-  ];
-  return accounts.users
-    .filter((user) => needs.every((need) => holderOf(accounts, user, need)?.isPartial === false))
-    .map(({ name }) => name);
+  const own = ownPrefixOf(environment);
+  const isMachine = (user: User): boolean => {
+    const may = (right: Right, prefix: string): boolean =>
+      holderOf(accounts, user, { prefix, right })?.isPartial === false;
+    const isPerson = may("write", own) || may("write", requestsPrefix + own);
+    return (
+      sourcesOf(environment).every(({ key }) => may("read", key)) &&
+      (may("write", statuses) || !isPerson)
+    );
+  };
+  return accounts.users.filter(isMachine).map(({ name }) => name);
 }

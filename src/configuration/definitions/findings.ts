@@ -61,7 +61,7 @@ function* accessFindings(
   const cutOff = users.filter((user) => !remaining.includes(user));
   if (cutOff.length > 0)
     yield blocking(
-      `the machines of ${name} that log in as ${listOf(cutOff)} could not read all of its prefixes`,
+      `the machines of ${name} that log in as ${listOf(cutOff)} could not read all of its prefixes. Give those users the role "machine" first, or override the check if they are people`,
     );
 }
 
