@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { z } from "zod";
 import { type Etcd, isPermissionDenied } from "../../src/client/index.ts";
 import { kinds } from "../client/servers.ts";
+import { fileOf } from "./pipeline.ts";
 import { type Cluster, startCluster } from "./shop.ts";
 
 const definitionKey = "_quorate/applications/shop/definition";
@@ -131,6 +132,42 @@ for (const kind of kinds) {
     );
   });
 
+  test(`no secret gets among the settings unasked (${kind})`, async (t) => {
+    const cluster = await startCluster(t, kind, []);
+    const { root, admin } = cluster;
+    await admin("app", "create", "shop", "--env=staging,prod");
+    await putAll(root, {
+      "secrets/shop/staging/pay/live": "staging's",
+      "shop/prod/merchant": "old",
+      "_quorate/applications/shop/schema": '{"properties":{"licence":{"writeOnly":true}}}',
+    });
+    let files = 0;
+    const file = (yaml: string) => fileOf(`${files++}.yaml`, yaml);
+    const apply = (yaml: string) => ["apply", file(yaml), "--app=shop", "--env=prod"];
+    const share = (yaml: string) => ["import", file(yaml), "--prefix=shop/shared/"];
+    const refusals: [string[], RegExp][] = [
+      [[...apply("a: { b: x }"), "--secret=shop/prod/a/b"], /matches no setting/],
+      [[...apply("a: { b: x }"), "--secret=b"], /matches no setting/],
+      [[...apply("merchant: x"), "--secret=prod/merchant"], /matches no setting/],
+      [apply("pay: { live: x }"), /an environment has it as a secret/],
+      [["promote", "secrets/shop/staging/", "shop/prod/", "pay/live"], /has it as a secret/],
+      [share("licence: x"), /developers can read shop\/shared\//],
+      [[...share("a: x"), "--secret=a"], /developers can read/],
+      [share("password: x"), /may be a secret/],
+      [share("pay: { live: x }"), /has it as a secret/],
+    ];
+    for (const [words, refusal] of refusals)
+      assert.match(await refusalOf(cluster, "root", ...words), refusal);
+    assert.equal(await root.count({ prefix: "shop/" }), 1);
+
+    await admin(...apply("pay: { live: x }"), "--secret=pay/live");
+    assert.equal((await root.get("secrets/shop/prod/pay/live"))?.text, "x");
+    await admin(...apply("bank: { account: x }"), "--secret=bank/*");
+    assert.equal((await root.get("secrets/shop/prod/bank/account"))?.text, "x");
+    await admin(...share("saltRounds: 10"), "--not-secret=*");
+    await admin(...share("saltRounds: 12"));
+  });
+
   test(`secrets move in one revision, and machines get the same settings (${kind})`, async (t) => {
     const cluster = await startCluster(t, kind, ["ann", "web", "old"]);
     const { root, admin } = cluster;
@@ -161,8 +198,9 @@ for (const kind of kinds) {
     move.push("--secret=db/password", "--not-secret=*");
     await root.auth.addRole("old");
     for (const prefix of ["common/", "prod/"]) await root.auth.allow("old", "read", { prefix });
-    await root.auth.allow("old", "readwrite", { prefix: "_quorate/delivery/" });
     await root.auth.grantRole("old", "old");
+    assert.match(await refusalOf(cluster, "root", ...move), /log in as old could not read/);
+    await root.auth.allow("old", "readwrite", { prefix: "_quorate/" });
     assert.match(await refusalOf(cluster, "root", ...move), /log in as old could not read/);
     await root.auth.allow("old", "read", { prefix: "secrets/shop/prod/" });
 

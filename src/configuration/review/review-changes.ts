@@ -30,6 +30,7 @@ import {
   type Placement,
   requestedSecrets,
   type SecretAnswers,
+  sharedSecrets,
   withSecretsPlaced,
 } from "./secret-placement.ts";
 import { readWrittenEnvironments } from "./written-environments.ts";
@@ -125,7 +126,8 @@ async function completed(
     if (dropped !== undefined) draft = withCopiedItems(draft, written, dropped);
     draft = withSecretsPlaced(draft, written, { rules, answers, ...placement });
   }
-  return draft;
+  const shared = await sharedSecrets(reader, start.changes, { known, rules, answers });
+  return { ...draft, findings: [...draft.findings, ...shared] };
 }
 
 const withMarks = async (
@@ -200,6 +202,8 @@ async function draftOf(proposal: Proposal, reviewing: Reviewing): Promise<Draft>
       const draft = { changes: foldMarkChanges(proposal.changes), findings: [] };
       const written = await readWrittenEnvironments(reader, known.applications, draft.changes);
       const findings = written.flatMap((each) => misplacedSecrets(draft, each, rules));
+      const plain = { known, rules, answers: () => "plain" as const };
+      findings.push(...(await sharedSecrets(reader, draft.changes, plain)));
       return { changes: proposal.changes, findings };
     }
     case "restore":

@@ -1,13 +1,20 @@
 // Decides which names go to an environment's prefix for secrets. A guess never does: a name is a secret if a
 // schema says so, if it is already stored as one, or if the user says so.
 import { groupBy } from "../../base/index.ts";
-import { type Environment, isFolder, pathOf, surplusItems } from "../../settings/index.ts";
+import {
+  type Definition,
+  type Environment,
+  isFolder,
+  pathOf,
+  surplusItems,
+} from "../../settings/index.ts";
 import { escapeBytes, escapeText } from "../../values/index.ts";
 import {
   type EffectiveSetting,
   isStoredAsSecret,
   type KnownApplications,
   ownPrefixOf,
+  type PrefixReader,
   readersOf,
   settingNameOf,
 } from "../applications/index.ts";
@@ -15,7 +22,7 @@ import { type Change, foldMarkChanges } from "../history/index.ts";
 import { combinedRule, declaredRule, looksSecret, type Rules } from "../secrets/index.ts";
 import type { Draft, Finding, FindingKind } from "./finding.ts";
 import { copyOf, currentOf, stemNameOf, surplusItemFinding } from "./lists.ts";
-import { keyNameIn, type WrittenEnvironment } from "./written-environments.ts";
+import { keyNameIn, readSecretKeyNames, type WrittenEnvironment } from "./written-environments.ts";
 
 /** Returns what the user has said about a key without its prefix, if anything. */
 export type SecretAnswers = (
@@ -32,9 +39,16 @@ interface Put {
 interface Group {
   readonly puts: readonly Put[];
   readonly stored: readonly EffectiveSetting[];
+  /** Some environment of the application stores this name as a secret. */
+  readonly hasSecretName: boolean;
 }
 
-function groupsOf({ changes }: Draft, { definition, before }: WrittenEnvironment): Group[] {
+const stemsOf = (definition: Definition, keyNames: readonly string[]): Set<string> =>
+  new Set(keyNames.map((keyName) => stemNameOf(definition, keyName)));
+
+function groupsOf({ changes }: Draft, written: WrittenEnvironment): Group[] {
+  const { definition, before } = written;
+  const secretStems = stemsOf(definition, written.secretKeyNames);
   const own = ownPrefixOf(before.environment);
   const puts = changes.flatMap((change) => {
     const { key, wanted } = change;
@@ -47,18 +61,19 @@ function groupsOf({ changes }: Draft, { definition, before }: WrittenEnvironment
   return [...groupBy(puts, stem)].map(([name, each]) => ({
     puts: each,
     stored: stored.get(name) ?? [],
+    hasSecretName: secretStems.has(name),
   }));
 }
 
 function placeRuleOf(environment: Environment, rules: Rules, answers: SecretAnswers) {
   const isDeclared = declaredRule(rules);
   const mayBeDeclared = combinedRule(rules);
-  return ({ puts, stored }: Group): "secret" | "plain" | "unknown" => {
+  return ({ puts, stored, hasSecretName }: Group): "secret" | "plain" | "unknown" => {
     if (stored.some((setting) => isStoredAsSecret(environment, setting))) return "secret";
-    const places = puts.map(({ change: { key, wanted }, keyName }) => {
+    const places = puts.map(({ change: { key, current, wanted }, keyName }) => {
       if (isDeclared(key, wanted!.value)) return "secret";
-      const isNew = !stored.some((setting) => setting.keyName === keyName);
-      const isDoubtful = isNew && looksSecret(key, wanted!.value, mayBeDeclared);
+      const isNew = current === undefined && !stored.some((setting) => setting.keyName === keyName);
+      const isDoubtful = isNew && (hasSecretName || looksSecret(key, wanted!.value, mayBeDeclared));
       return answers(keyName, isDoubtful) ?? (isDoubtful ? "unknown" : "plain");
     });
     if (places.includes("secret")) return "secret";
@@ -100,6 +115,11 @@ const whoCanSet = (application: string, { name, secrets }: Environment): string 
 
 const findingsOf = ({ puts }: Group, kind: FindingKind, blocks: boolean, rest: string): Finding[] =>
   puts.map(({ change: { key } }) => ({ kind, key, blocks, text: `${escapeBytes(key)} ${rest}` }));
+
+function questionsOf(group: Group): Finding[] {
+  const why = group.hasSecretName ? "an environment has it as a secret" : "may be a secret";
+  return findingsOf(group, "looks-secret", true, `is new, and ${why}`);
+}
 
 /** Deletes the stored secrets past the end of a list that the group gives. */
 function surplusDeletions(
@@ -162,7 +182,7 @@ export function withSecretsPlaced(
     const place = placeOf(group);
     if (place === "plain") continue;
     if (place === "unknown") {
-      findings.push(...findingsOf(group, "looks-secret", true, "is new, and may be a secret"));
+      findings.push(...questionsOf(group));
       continue;
     }
     if (hasUnreadSecrets && placement.ifUnread === "block") {
@@ -206,6 +226,44 @@ export function misplacedSecrets(
   return groupsOf(draft, written)
     .filter((group) => placeOf(group) === "secret")
     .flatMap((group) => findingsOf(group, "misplaced-secret", true, rest));
+}
+
+/** A shared prefix has no prefix for secrets, so a secret that is written to it cannot be redirected. */
+export async function sharedSecrets(
+  reader: PrefixReader,
+  changes: readonly Change[],
+  { known, rules, answers }: Pick<Placement, "rules" | "answers"> & { known: KnownApplications },
+): Promise<Finding[]> {
+  const secretStems = new Map<Definition, Set<string>>();
+  const findings: Finding[] = [];
+  for (const change of changes) {
+    const { key, wanted } = change;
+    if (wanted === undefined || isFolder({ key, ...wanted })) continue;
+    const readers = readersOf(known.applications, key);
+    const inheriting = readers.find(
+      ({ environment, prefix }) =>
+        environment.secrets !== undefined &&
+        prefix !== environment.secrets &&
+        (prefix !== ownPrefixOf(environment) ||
+          readers.some((other) => other.environment !== environment && other.prefix === prefix)),
+    );
+    const keyName = inheriting && keyNameIn(inheriting.prefix, key);
+    if (inheriting === undefined || keyName === undefined) continue;
+    const { definition } = inheriting.application;
+    if (!secretStems.has(definition))
+      secretStems.set(
+        definition,
+        stemsOf(definition, await readSecretKeyNames(reader, definition)),
+      );
+    const hasSecretName = secretStems.get(definition)!.has(stemNameOf(definition, keyName));
+    const group = { puts: [{ change, keyName }], stored: [], hasSecretName };
+    const place = placeRuleOf(inheriting.environment, rules, answers)(group);
+    if (place === "unknown") findings.push(...questionsOf(group));
+    if (place !== "secret") continue;
+    const rest = `is a secret, but developers can read ${escapeText(inheriting.prefix)}. Set it in each environment instead`;
+    findings.push(...findingsOf(group, "misplaced-secret", true, rest));
+  }
+  return findings;
 }
 
 /** Developers may read requests, so none carries a secret. */

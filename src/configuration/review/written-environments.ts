@@ -1,6 +1,6 @@
 // The environments into whose own prefix a change writes.
 import { hasPrefix } from "../../base/index.ts";
-import type { Definition } from "../../settings/index.ts";
+import { type Definition, settingKeysOf } from "../../settings/index.ts";
 import { textOf } from "../../values/index.ts";
 import {
   type Application,
@@ -14,6 +14,18 @@ export interface WrittenEnvironment {
   readonly application: string;
   readonly definition: Definition;
   readonly before: EffectiveSettings;
+  /** The keys, without their prefix, that any environment stores as secrets, as far as the user may read them. */
+  readonly secretKeyNames: readonly string[];
+}
+
+export async function readSecretKeyNames(
+  reader: PrefixReader,
+  { environments }: Definition,
+): Promise<string[]> {
+  const contents = await reader.read(environments.flatMap(({ secrets }) => secrets ?? []));
+  return contents
+    .flatMap((content) => (typeof content === "string" ? [] : settingKeysOf(content)))
+    .flatMap(({ name }) => textOf(name) ?? []);
 }
 
 /** Returns the key without the prefix, or undefined if it is not a setting there. */
@@ -46,7 +58,8 @@ export async function readWrittenEnvironments(
   const written: WrittenEnvironment[] = [];
   for (const { application, definition, environment } of ownersOf(applications, keys)) {
     const before = await readEffective(reader, definition, environment);
-    written.push({ application, definition, before });
+    const secretKeyNames = await readSecretKeyNames(reader, definition);
+    written.push({ application, definition, before, secretKeyNames });
   }
   return written;
 }

@@ -21,7 +21,10 @@ export const overrideCheck = bool(
 export const reviewFlags = [
   overrideCheck,
   bool("validate", "write nothing unless a usable schema covers every changed setting"),
-  flags.strings("secret", "names to store as secrets; a trailing * matches those that look secret"),
+  flags.strings(
+    "secret",
+    "names to store as secrets; db/* matches a prefix, and * all that look secret",
+  ),
   flags.strings("not-secret", "names that only look secret; a trailing * matches a prefix"),
 ];
 

@@ -1,5 +1,6 @@
 // Presents the review of a change: prints its findings, and refuses the change if one of them blocks.
 import { counted, escapeForTerminal } from "../../../base/index.ts";
+import { readersOf } from "../../../configuration/applications/index.ts";
 import {
   blockersOf,
   type ChangeReview,
@@ -9,6 +10,7 @@ import {
   missingSchemaFindings,
   type Proposal,
   reviewChanges,
+  type ReviewContext,
   type SecretAnswers,
 } from "../../../configuration/review/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
@@ -24,11 +26,12 @@ const printedMaxOf = (kind: FindingKind): number => (kind === "unchecked" ? 10 :
 /** Reads a flag that not every reviewing command has. */
 const isSet = ({ flags }: Call, name: string): boolean => flags.isChanged(name) && flags.bool(name);
 
-/** An exact name counts before a pattern, and a pattern answers only for names that look secret. */
+/** An exact name counts before a pattern, and a bare `*` answers only for names that look secret. */
 function answersOf({ flags }: Call): SecretAnswers {
   const namesOf = (flag: string): readonly string[] =>
     flags.isChanged(flag) ? flags.strings(flag) : [];
   const secret = namesOf("secret");
+  const folders = secret.filter((each) => each !== "*");
   const plain = namesOf("not-secret");
   if (secret.some((name) => plain.includes(name)))
     throw new ExitError(128, "--secret and --not-secret cannot have the same name");
@@ -37,6 +40,7 @@ function answersOf({ flags }: Call): SecretAnswers {
   return (name, looksSecret) => {
     if (secret.includes(name)) return "secret";
     if (plain.includes(name)) return "plain";
+    if (covers(folders, name)) return "secret";
     if (!looksSecret) return undefined;
     if (covers(secret, name)) return "secret";
     return covers(plain, name) ? "plain" : undefined;
@@ -49,17 +53,25 @@ function keysOf(proposal: Proposal, targets: readonly Uint8Array[]): readonly Ui
   return proposal.promotion.comparisons.map(({ targetKey }) => targetKey);
 }
 
-/** After a typing mistake in --secret, the secret would become a new setting, which developers can read. */
+/** After a typing mistake in --secret, the secret would become a setting, which developers can read. */
 function checkSecretNames(
   { flags }: Call,
   keys: readonly Uint8Array[],
-  { changes }: ChangeReview,
+  { changes, known }: Pick<ChangeReview, "changes"> & Pick<ReviewContext, "known">,
 ): void {
-  if (!flags.isChanged("secret") || changes.every(({ current }) => current !== undefined)) return;
-  const texts = keys.map((key) => Buffer.from(key).toString());
-  const unknown = flags
-    .strings("secret")
-    .find((name) => !name.endsWith("*") && !texts.some((text) => text.endsWith(name)));
+  if (!flags.isChanged("secret")) return;
+  const addsKeys = changes.some(({ current }) => current === undefined);
+  const isMistaken = (name: string): boolean => {
+    const similar = keys.filter((key) => Buffer.from(key).toString().endsWith(name));
+    if (similar.length === 0) return addsKeys;
+    const names = similar.flatMap((key) =>
+      readersOf(known.applications, key).map(({ prefix }) =>
+        Buffer.from(key).toString().slice(prefix.length),
+      ),
+    );
+    return names.length > 0 && !names.includes(name);
+  };
+  const unknown = flags.strings("secret").find((name) => !name.endsWith("*") && isMistaken(name));
   if (unknown !== undefined)
     throw new Refusal(
       `nothing was written, because --secret ${escapeForTerminal(unknown)} matches no setting`,
@@ -76,7 +88,7 @@ export async function reviewOf(
   const context = await call.reviewContext();
   const options = { isRequest: isSet(call, "request"), answers: answersOf(call) };
   const review = await reviewChanges(context, proposal, options);
-  checkSecretNames(call, keysOf(proposal, targets), review);
+  checkSecretNames(call, keysOf(proposal, targets), { ...review, known: context.known });
   if (!isSet(call, "validate")) return review;
   const missing = await missingSchemaFindings(context, review, targets);
   return { ...review, findings: [...missing, ...review.findings] };
