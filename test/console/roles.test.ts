@@ -202,6 +202,12 @@ for (const kind of kinds)
       const place = role === "shared" ? [] : ["--env=prod"];
       await admin("app", "grant", "shop", ...place, `--as=${role}`, role, "--yes");
     }
+    const { visitor } = await office.signIn("releaser");
+    const suggested = JSON.stringify(
+      await visitor.ask("prefixSuggestions", { typed: ["shop/prod/", "secrets/shop/prod/"] }),
+    );
+    assert.match(suggested, /"shop\/prod\/"/);
+    assert.doesNotMatch(suggested, /secrets/);
     for (const role of roles)
       await t.test(role, async () => {
         const actor = await actorOf(office, role);

@@ -13,6 +13,12 @@ test("the usual names of secrets are recognized in every spelling", () => {
   for (const name of names.split(/\s+/)) assert.ok(isHidden(name), name);
 });
 
+test("a definition is shown, although it names the prefixes for secrets", () => {
+  const definition = '{"environments":[{"name":"prod","secrets":"secrets/shop/prod/"}]}';
+  assert.ok(!isHidden("_quorate/applications/shop/definition", definition));
+  assert.ok(isHidden("shop/definition", definition));
+});
+
 test("ordinary settings are shown", () => {
   const names = `prod/db/host token-service/port auth/url cache/key-prefix keyboard bypass tokenizer author
     passport/country monkey compass 42`;

@@ -1,6 +1,7 @@
 // Guesses which values are secrets, so that no page or log shows them to everyone who sees it.
 // This is not access control: whoever may read a key can ask for its value.
 import { latin1FromBytes } from "../../base/index.ts";
+import { definitionKeyOf } from "../../settings/index.ts";
 import type { WriteOnlyRule } from "../applications/index.ts";
 import { isRecordKey, requestsPrefix } from "../history/index.ts";
 import { parseRequest } from "../requests/index.ts";
@@ -128,6 +129,9 @@ const limitValue = /^(?:\d{1,12}(?:ms|[smhd])?|true|false)$/;
 const isLimit = (key: string, text: string): boolean =>
   limitValue.test(text) && limitWord.test(wordsOf(key).at(-1) ?? "");
 
+/** It only names the prefixes for secrets, and a change of it must be readable. */
+const isDefinition = (key: string): boolean => key === definitionKeyOf(key.split("/").at(-2) ?? "");
+
 /** For a user who sees no application. A rule only ever hides more than the guesses of this file do. */
 export const noWriteOnlyRule: WriteOnlyRule = () => false;
 
@@ -153,7 +157,7 @@ export function secrecyOf(
   // An empty map must stay as it is in a rendered file, where a later prefix may fill it.
   if (text === "" || text === "{}") return "none";
   if (isWriteOnly(keyBytes, value)) return "whole";
-  if (isLimit(key, text) || isExempt(key, text)) return "none";
+  if (isLimit(key, text) || isExempt(key, text) || isDefinition(key)) return "none";
   if (key.startsWith(requestsPrefix) && requestsSecret(value, isWriteOnly)) return "whole";
   if (isSecretKey(key) || (isWebhookName(key) && /^https?:\/\//.test(text))) return "whole";
   return containsSecret(text) ? "part" : "none";

@@ -4,6 +4,7 @@ import { isPermissionDenied } from "../../../client/index.ts";
 import { ownPrefix } from "../../../settings/index.ts";
 import { arg, checked } from "../arguments.ts";
 import { tree } from "../reads/key-tree.ts";
+import { knownApplications } from "./known.ts";
 
 const suggestionsMax = 500;
 const depthMax = 3;
@@ -39,7 +40,14 @@ export const prefixSuggestions = checked(
         if (depth < depthMax) open.push({ prefix: path, depth: depth + 1 });
       }
     }
-    return [...found].slice(0, suggestionsMax).toSorted();
+    // Developers read every prefix that the form lists.
+    const secrets = (await knownApplications(context)).applications.flatMap(({ definition }) =>
+      definition.environments.flatMap((environment) => environment.secrets ?? []),
+    );
+    return [...found]
+      .filter((path) => !secrets.some((each) => each.startsWith(path) || path.startsWith(each)))
+      .slice(0, suggestionsMax)
+      .toSorted();
   },
 );
 
