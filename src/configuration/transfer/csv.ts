@@ -36,21 +36,14 @@ export function readCsv(file: ImportFile, isEscaped: boolean | undefined): "csv"
     file.refuse(1, "expected a header with the columns key and value, such as key,value");
   const [first, ...rows] = rowsOf(file, header);
   const columns = first!.cells.map(columnName);
-  for (const name of knownColumns)
-    if (columns.indexOf(name) !== columns.lastIndexOf(name))
-      file.refuse(header.line, `the column ${name} appears twice`);
-  const further = first!.cells.filter(
-    (_, at) => columns[at] && !knownColumns.includes(columns[at]),
-  );
-  if (further.length > 0)
-    file.note(
-      header.line,
-      "reading",
-      `these columns are skipped: ${further.map(quoted).join(", ")}`,
-    );
+  checkColumns(file, first!, columns);
   const isOurs = isEscaped ?? (columns.includes("mod_revision") || undefined);
+  const shortRow = rows.find(
+    ({ cells }) => cells.length < columns.length && cells.some((cell) => cell.trim() !== ""),
+  );
   const escapedLines: number[] = [];
-  for (const { line, cells } of rows) {
+  for (const row of rows) {
+    const { line, cells } = row;
     if (cells.every((cell) => cell === "")) continue;
     // Files that were joined repeat the header.
     const isHeader =
@@ -69,8 +62,11 @@ export function readCsv(file: ImportFile, isEscaped: boolean | undefined): "csv"
       file.refuse(
         line,
         `this row has ${cells.length} cells, which does not match the header. ` +
-          "A cell that contains a separator needs double quotes",
+          "A cell that contains a separator needs double quotes, and a column with text needs a name",
       );
+    const advice = adviceIfCut(row, columns, shortRow);
+    if (advice !== undefined)
+      file.refuse(line, `the cell after the value may be the rest of it. ${advice}`);
     const read = (cell: string): Uint8Array => {
       const [literal, decoded] = [Buffer.from(cell), unescaped(cell.replace(formulaGuard, ""))];
       if (isOurs === undefined && !literal.equals(decoded))
@@ -97,6 +93,20 @@ export function readCsv(file: ImportFile, isEscaped: boolean | undefined): "csv"
   return isOurs === true ? "csv" : "plain-csv";
 }
 
+function checkColumns(file: ImportFile, header: Row, columns: readonly string[]): void {
+  for (const name of knownColumns)
+    if (columns.indexOf(name) !== columns.lastIndexOf(name))
+      file.refuse(header.line, `the column ${name} appears twice`);
+  const expected = columns.includes("mod_revision") ? knownColumns : ["key", "value"];
+  const further = header.cells.filter((_, at) => columns[at] && !expected.includes(columns[at]));
+  if (further.length > 0)
+    file.note(
+      header.line,
+      "reading",
+      `these columns are skipped: ${further.map(quoted).join(", ")}`,
+    );
+}
+
 /**
  * Whether a separator without quotes may have split a value. Empty cells may follow the last column,
  * unless a skipped column has text, which could be the rest of the value.
@@ -107,8 +117,34 @@ function hasStrayCell(cells: readonly string[], columns: readonly string[]): boo
   return filled.some((column) => column !== "key" && column !== "value");
 }
 
+/** Undefined unless a separator without quotes may have moved the value's end into the next column. */
+function adviceIfCut(
+  { cells, raw }: Row,
+  columns: readonly string[],
+  shortRow: Row | undefined,
+): string | undefined {
+  const at = columns.indexOf("value");
+  const next = cells[at + 1] ?? "";
+  if (next === "" || columns[at + 1] === "key" || isQuotedIn(raw, cells[at]!)) return undefined;
+  const advice = "Put the whole value in double quotes";
+  // People add short rows to an export, whose own rows are complete and have a number here.
+  if (columns[at + 1] === "version" && columns.includes("mod_revision")) {
+    const isExported = cells.length > columns.indexOf("mod_revision") && Number(next) >= 0;
+    return isExported ? undefined : `${advice}, or remove the version`;
+  }
+  // Where empty cells are left out, the number of cells does not reveal a split value.
+  return (
+    shortRow &&
+    `${advice}, or give all rows ${columns.length} cells, starting at line ${shortRow.line}`
+  );
+}
+
+const isQuotedIn = (raw: string, cell: string): boolean =>
+  raw.includes(`"${cell.replaceAll('"', '""').replaceAll(/\r\n?/g, "\n")}"`);
+
 interface Row {
   readonly line: number;
+  readonly raw: string;
   readonly cells: readonly string[];
 }
 
@@ -150,13 +186,12 @@ function rowsOf(file: ImportFile, header: { line: number; separator: string }): 
 
 function rowOf(file: ImportFile, line: number, record: readonly string[], raw: string): Row {
   // The library returns a cell whose quotes do not enclose it together with these quotes.
-  const isMisquoted = (cell: string): boolean =>
-    /^ *"/.test(cell) && !raw.includes(`"${cell.replaceAll('"', '""')}"`);
+  const isMisquoted = (cell: string): boolean => /^ *"/.test(cell) && !isQuotedIn(raw, cell);
   if (record.some(isMisquoted)) file.refuse(line, quoteAdvice);
   // A line break inside quotes is a part of the value, so it stays as the file has it.
   let ending = line - 1;
   const cells = record.map((cell) => cell.replaceAll("\n", () => file.lineEndings[ending++]!));
   if (cells.some((cell) => cell.includes("\r\n")))
     file.note(line, "reading", "CRLF inside a cell is stored as CRLF");
-  return { line, cells };
+  return { line, raw, cells };
 }
