@@ -1,8 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { parseImport } from "./import.ts";
 import { imported } from "./imported.fixture.ts";
-import { isWarning, noteText } from "./notes.ts";
 
 const name = "app.properties";
 const lineOf = (hex: string): Buffer => Buffer.concat([Buffer.from("a="), Buffer.from(hex, "hex")]);
@@ -37,16 +35,40 @@ test("a file that does not fit its named encoding is refused", () => {
   assert.deepEqual(imported("\ufeffa=中文", { name, encoding: "gbk" }).keys, { a: "中文" });
 });
 
-test("an encoding that is named for several files does not garble one in UTF-8", () => {
-  const several = { name, encoding: "latin1", isOneOfSeveral: true };
-  assert.throws(() => imported("a=München", several), /looks like UTF-8.*every file/);
-  assert.deepEqual(imported("a=Munich", several).keys, { a: "Munich" });
-  assert.deepEqual(imported(lineOf("4bf66c6e"), several).keys, { a: "Köln" });
-  assert.deepEqual(imported("\ufeffa=München", several).keys, { a: "München" });
+test("a named encoding does not garble a file or a line in UTF-8", () => {
+  const mixed = (hex: string, text: string): Buffer =>
+    Buffer.concat([lineOf(hex), Buffer.from(`\r\nb=${text}`)]);
+  const cases: [string, string | Buffer, number][] = [
+    ["latin1", "a=1\nb=München", 2],
+    ["latin1", mixed("4bf66c6e", "München"), 2],
+    ["gbk", "a=München", 1],
+    ["gbk", "a=中", 1],
+    ["gbk", mixed("d6d0cec4", "中文"), 2],
+    ["utf-16le", "a=1\n", 1],
+  ];
+  for (const [encoding, content, line] of cases)
+    assert.throws(
+      () => imported(content, { name, encoding }),
+      new RegExp(`:${line}: this line looks like UTF-8`),
+    );
 });
 
-test("a single file is read in its named encoding, with a warning if it is also UTF-8", () => {
-  const { keys, notes } = parseImport(lineOf("c3a9"), { name, encoding: "gbk" });
-  assert.equal(Buffer.from(keys[0]!.value!).toString(), "茅");
-  assert.match(notes.filter(isWarning).map(noteText).join(), /looks like UTF-8/);
+test("a file in its named encoding is read, even if parts of it are valid UTF-8", () => {
+  const cases: [string, string | Buffer, string][] = [
+    ["latin1", "a=Munich", "Munich"],
+    ["latin1", "\ufeffa=München", "München"],
+    ["latin1", lineOf("84477275df93"), "„Gruß“"],
+    ["gbk", lineOf("c3a90a23d6d0cec4"), "茅"],
+    ["utf-16le", Buffer.from("a=1", "utf16le"), "1"],
+    ["iso-2022-jp", lineOf("1b244224221b2842"), "あ"],
+  ];
+  for (const [encoding, content, a] of cases)
+    assert.deepEqual(imported(content, { name, encoding }).keys, { a });
+});
+
+test("a valid replacement character is not taken for the wrong bytes", () => {
+  for (const end of ["f6", "f60a0a", "e4b8"]) {
+    const content = Buffer.concat([Buffer.from("b=\ufffd\n"), lineOf(end)]);
+    assert.throws(() => imported(content, { name }), /properties:2: this is not utf-8/);
+  }
 });

@@ -6,13 +6,6 @@ import { decodeFile } from "./encodings.ts";
 import type { Note, NoteKind } from "./notes.ts";
 import type { OmissionReason, OmittedKey } from "./omitted-keys.ts";
 
-export interface DecodingOptions {
-  /** Such as `gbk`. Default: UTF-8, or what a byte order mark says. */
-  readonly encoding?: string | undefined;
-  /** Other files are read with the same `encoding`, so it may be meant only for them. */
-  readonly isOneOfSeveral?: boolean | undefined;
-}
-
 /** One file while it is read: its text, and the keys and notes found so far. */
 export class ImportFile {
   /** Without byte order marks, and with LF as the only line ending. */
@@ -28,12 +21,14 @@ export class ImportFile {
   readonly #prefix: Uint8Array;
   readonly #noted = new Set<string>();
 
-  constructor(bytes: Uint8Array, name: string, prefix: Uint8Array, decoding: DecodingOptions) {
+  constructor(bytes: Uint8Array, name: string, prefix: Uint8Array, encoding: string | undefined) {
     this.#name = escapeForTerminal(name);
     this.#prefix = prefix;
     // Files that were joined have a byte order mark in the middle.
     const ending = /(?:\r\n?|\n)\uFEFF*/g;
-    const text = this.#decode(bytes, decoding).replace(/^\uFEFF+/, "");
+    const decoded = decodeFile(bytes, encoding);
+    if ("problem" in decoded) this.refuse(decoded.line, decoded.problem);
+    const text = decoded.text.replace(/^\uFEFF+/, "");
     this.lineEndings = text.match(ending) ?? [];
     this.text = text.replaceAll(ending, "\n");
   }
@@ -82,29 +77,6 @@ export class ImportFile {
 
   #originOf(line: number): string {
     return `${this.#name}:${line}`;
-  }
-
-  #decode(bytes: Uint8Array, { encoding, isOneOfSeveral }: DecodingOptions): string {
-    const decoded = decodeFile(bytes, encoding);
-    if ("problem" in decoded)
-      this.refuse(
-        decoded.line,
-        `${decoded.problem}. Save the file as UTF-8 text, or specify its encoding, ` +
-          "for example with --encoding gbk or --encoding latin1",
-      );
-    if (!decoded.isAlsoUtf8) return decoded.text;
-    if (isOneOfSeveral === true)
-      this.refuse(
-        1,
-        "this file looks like UTF-8, but --encoding applies to every file. " +
-          "Save all of them as UTF-8 text, and remove the flag",
-      );
-    this.note(
-      1,
-      "syntax",
-      "this file looks like UTF-8, but is read in the encoding that you named",
-    );
-    return decoded.text;
   }
 }
 

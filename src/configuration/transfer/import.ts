@@ -3,7 +3,7 @@ import { OperationError } from "../../connection/index.ts";
 import { defaultLimit, keyCount, keyList, type WantedKey } from "../history/index.ts";
 import { findHeader, readCsv } from "./csv.ts";
 import { assignment, readEnv } from "./env.ts";
-import { type DecodingOptions, ImportFile } from "./import-file.ts";
+import { ImportFile } from "./import-file.ts";
 import { readRecords, recordFormatOf } from "./records.ts";
 import { jsonTrees, yamlTrees } from "./syntax-tree.ts";
 import { readNested, type TypeOptions } from "./nested.ts";
@@ -29,11 +29,13 @@ export const importFormats = [
 ] as const;
 export type ImportFormat = (typeof importFormats)[number];
 
-export interface ImportOptions extends TypeOptions, DecodingOptions {
+export interface ImportOptions extends TypeOptions {
   /** The file's name, for messages. An ending such as `.env` or `.csv` also says what it holds. */
   readonly name: string;
   /** Default: what the name and the content show. */
   readonly format?: ImportFormat | undefined;
+  /** Such as `gbk`. Default: UTF-8, or what a byte order mark says. */
+  readonly encoding?: string | undefined;
   /** Goes before every key. */
   readonly prefix?: Uint8Array | undefined;
   /** Joins the names of nested maps. Default: a slash. */
@@ -90,7 +92,7 @@ function parseFile(bytes: Uint8Array, options: ImportOptions): Imported {
   const { name, prefix = emptyBytes, profiles = [] } = options;
   const isProperties =
     options.format === undefined ? /\.properties$/i.test(name) : options.format === "properties";
-  const file = new ImportFile(bytes, name, prefix, options);
+  const file = new ImportFile(bytes, name, prefix, options.encoding);
   const isJson = options.format === undefined && /^[\s[]*\{\s*"/.test(file.text);
   const format = read(
     file,

@@ -180,7 +180,6 @@ export async function readImport(
     ...shared,
     name,
     encoding: call.flags.string("encoding") || undefined,
-    isOneOfSeveral: call.arguments.length > 1,
     format: choiceOf(call, "format", importFormats),
     yamlVersion: choiceOf(call, "yaml-version", yamlVersions),
     allowedTypes,
