@@ -57,7 +57,7 @@ const settingsOf = (flags: Values, environment: Values): Settings => ({
 });
 
 async function startMock(
-  answer: (seen: Seen) => Answer | undefined = () => undefined,
+  answer: (seen: Seen) => Answer | "silence" | undefined = () => undefined,
   { isSecure = false } = {},
 ) {
   const home = mkdtempSync(join(tmpdir(), "quorate-aws-"));
@@ -66,7 +66,9 @@ async function startMock(
     void request.toArray().then((chunks) => {
       const { method, url, headers } = request;
       seen.push({ line: `${method} ${url}`, headers, body: Buffer.concat(chunks).toString() });
-      const [status, body, extra] = answer(seen.at(-1)!) ?? [200, ""];
+      const given = answer(seen.at(-1)!);
+      if (given === "silence") return;
+      const [status, body, extra] = given ?? [200, ""];
       response.writeHead(status, extra).end(body);
     });
   };
@@ -250,6 +252,12 @@ test("the instance's role is used only when the flag asks for it", async () => {
   assert.equal(mock.seen.length, 0);
   await put(mock.open(flag, {}));
   assert.equal(signerOf(mock.seen.at(-1)!), "instance in us-east-1");
+});
+
+test("a token that never arrives gets advice about the hop limit", async () => {
+  using mock = await startMock(() => "silence");
+  const flags = { "s3-instance-role": "true", "s3-timeout": "100ms" };
+  await assert.rejects(put(mock.open(flags, {})), /no progress.*hop limit of 2/);
 });
 
 test("a role's credentials are renewed early, and stay in use after a failed renewal", async () => {

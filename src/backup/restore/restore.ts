@@ -1,6 +1,13 @@
 // Creates the data directories of a new cluster from a backup.
-import { errorText, humanSize } from "../../base/index.ts";
-import { type Disk, existsOn, parentDirectory, silentLog } from "../../io/host/index.ts";
+import { humanSize } from "../../base/index.ts";
+import {
+  type Disk,
+  DiskError,
+  existsOn,
+  isOutOfSpace,
+  parentDirectory,
+  silentLog,
+} from "../../io/host/index.ts";
 import { checkRestore, defragmentFile, openBackend, restoreSnapshot } from "../../offline/index.ts";
 import { Scratch } from "../scratch.ts";
 import type { Plan } from "./plan.ts";
@@ -83,8 +90,9 @@ export async function inScratch<Result>(
     return await work(folder, { ...context, expect });
   } catch (error) {
     // If the scratch disk has filled up, report how much space is needed instead.
-    const isFull = /no space left on device|disk quota exceeded/.test(errorText(error));
-    throw isFull && errorText(error).includes(folder) ? (spaceError ?? error) : error;
+    const isFull =
+      error instanceof DiskError && isOutOfSpace(error) && error.path.startsWith(folder);
+    throw isFull ? (spaceError ?? error) : error;
   } finally {
     scratch.clear();
   }

@@ -28,6 +28,9 @@ export interface HttpAnswer {
   readonly body: Buffer;
 }
 
+/** A request has made no progress within its timeout. */
+export class StalledError extends Error {}
+
 const sliceBytes = 128 * 1024;
 
 /** Rejects unless a complete response arrives. */
@@ -43,7 +46,7 @@ export function sendRequest(url: string, options: HttpRequest): Promise<HttpAnsw
       : http.request(url, plain);
     request.on("error", reject);
     request.on("timeout", () =>
-      request.destroy(new Error(`no progress for ${formatDuration(timeout)}`)),
+      request.destroy(new StalledError(`no progress for ${formatDuration(timeout)}`)),
     );
     request.on(
       "response",
@@ -78,7 +81,7 @@ function writeBody(request: http.ClientRequest, body: readonly Uint8Array[]): vo
  */
 export function requestFailure(what: string, error: NodeJS.ErrnoException): Error {
   const Failure = /CERT|UNABLE_TO_VERIFY|EPROTO/.test(error.code ?? "") ? Error : TransientError;
-  return new Failure(`${what}: ${errorText(error) || error.code}`);
+  return new Failure(`${what}: ${errorText(error) || error.code}`, { cause: error });
 }
 
 async function readAnswer(response: http.IncomingMessage, bytesMax: number): Promise<HttpAnswer> {

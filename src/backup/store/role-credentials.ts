@@ -2,7 +2,7 @@
 // EC2 instance.
 import { quoteText } from "../../base/index.ts";
 import type { Clock } from "../../io/host/index.ts";
-import { type HttpRequest, requestFailure, sendRequest } from "./http.ts";
+import { type HttpRequest, requestFailure, sendRequest, StalledError } from "./http.ts";
 import { TransientError } from "./object-store.ts";
 import type { AwsEnvironment, S3Credentials } from "./s3-credentials.ts";
 import { textOf, xmlOf } from "./xml.ts";
@@ -120,7 +120,7 @@ export function instanceRole(options: RoleOptions): RoleSource {
       method: "PUT",
       headers: lifetime,
     }).catch((error: Error) => {
-      if (error.message.includes("no progress"))
+      if (error.cause instanceof StalledError)
         error.message += "; in a container, the instance needs a metadata hop limit of 2";
       throw error;
     });
