@@ -18,6 +18,16 @@ export async function readMetrics(
   endpoint: string,
   access: ClusterAccess,
 ): Promise<MemberMetrics | string> {
+  const page = await tryMetrics(member, endpoint, access);
+  return "problem" in page ? page.problem : page;
+}
+
+/** `isClosed` means that the port refuses connections. */
+export async function tryMetrics(
+  member: Pick<MemberMetrics, "name" | "isLeader">,
+  endpoint: string,
+  access: ClusterAccess,
+): Promise<MemberMetrics | { readonly problem: string; readonly isClosed: boolean }> {
   const askedMs = Date.now();
   try {
     return {
@@ -27,7 +37,14 @@ export async function readMetrics(
       answeredMs: Date.now(),
     };
   } catch (error) {
-    return errorText(error);
+    // If a name has several addresses, Node gives an error for each, and no message.
+    const errors = (
+      error instanceof AggregateError ? error.errors : [error]
+    ) as NodeJS.ErrnoException[];
+    return {
+      problem: errors.map(errorText).join(", "),
+      isClosed: errors.some(({ code }) => code === "ECONNREFUSED"),
+    };
   }
 }
 

@@ -9,7 +9,7 @@ import { freeSpaceOf } from "./member-findings.ts";
 import { repairUnderWay } from "./repair-findings.ts";
 import { limitsFileFindings } from "./traffic-findings.ts";
 import { answering } from "./observation.ts";
-import { type MemberMetrics, readMetrics } from "./pages.ts";
+import { type MemberMetrics, readMetrics, tryMetrics } from "./pages.ts";
 import { fileFindings, refusedPeer } from "./restart-findings.ts";
 
 export async function readMembers(
@@ -84,15 +84,13 @@ async function readSilentMetrics(
   ];
   const pages = named.flatMap(({ name, endpoint, status }) =>
     status === undefined && endpoint !== undefined
-      ? readMetrics({ name, isLeader: false }, endpoint, access).then((page) => ({ name, page }))
+      ? tryMetrics({ name, isLeader: false }, endpoint, access).then((page) => ({ name, page }))
       : [],
   );
   const answers = await Promise.all(pages);
   return {
-    silent: answers.flatMap(({ page }) => (typeof page === "string" ? [] : page)),
-    closed: answers.flatMap(({ name, page }) =>
-      typeof page === "string" && page.includes("ECONNREFUSED") ? name : [],
-    ),
+    silent: answers.flatMap(({ page }) => ("problem" in page ? [] : page)),
+    closed: answers.flatMap(({ name, page }) => ("problem" in page && page.isClosed ? name : [])),
   };
 }
 
