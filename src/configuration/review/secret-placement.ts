@@ -200,15 +200,13 @@ export function withSecretsPlaced(
     findings.push(...surplus.map(({ key }) => surplusItemFinding(key)));
     // Files name their secrets in every run, so only a new one is mentioned for them.
     const isKnown = group.stored.some((setting) => isStoredAsSecret(environment, setting));
+    const exposure =
+      !isKnown && group.stored.length > 0
+        ? ". Developers can still read its earlier values, so make sure that it has a new one"
+        : "";
+    const rest = `is a secret, so it is stored in ${secrets}${exposure}`;
     if (!isKnown || placement.ifUnread === "block")
-      findings.push(
-        ...findingsOf(
-          group,
-          "stored-as-secret",
-          false,
-          `is a secret, so it is stored in ${secrets}`,
-        ),
-      );
+      findings.push(...findingsOf(group, "stored-as-secret", false, rest));
   }
   return { changes: [...draft.changes.filter((each) => !replaced.has(each)), ...added], findings };
 }

@@ -12,6 +12,7 @@ import {
   mask,
   maskedDifference,
   maskedDocument,
+  readMovedRule,
   secrecyOfAll,
   type WriteOnlyRule,
 } from "../../configuration/secrets/index.ts";
@@ -48,15 +49,20 @@ async function valueCallOf(call: Call, etcd: Etcd, settings: Settings): Promise<
   const renewed = (): Promise<ValueCall> => valueCallOf(call, etcd, settings);
   if (call.flags.isChanged("show-secrets") && call.flags.bool("show-secrets"))
     return { ...call, user, reviewContext, renewed, secrets: "shown" };
-  const isWriteOnly = combinedRule((await reviewContext()).rules);
+  const { rules, known, permissions } = await reviewContext();
+  const isDeclared = combinedRule(rules);
+  const isMoved = await readMovedRule(etcd, known.applications, permissions);
+  const isWriteOnly: WriteOnlyRule = (key, value) => isDeclared(key, value) || isMoved(key, value);
   return { ...call, user, reviewContext, renewed, secrets: { isWriteOnly } };
 }
 
 /** A change may publish a schema that declares more secrets, and the user may name some. */
 export function hidingFor(call: ValueCall, review: ChangeReview): ValueCall {
-  if (call.secrets === "shown") return call;
+  const { secrets } = call;
+  if (secrets === "shown") return call;
   const names = call.flags.isChanged("secret") ? call.flags.strings("secret") : [];
   const isWriteOnly: WriteOnlyRule = (key, value) =>
+    secrets.isWriteOnly(key, value) ||
     review.isWriteOnly(key, value) ||
     names.some((name) => Buffer.from(key).toString().endsWith(name));
   return { ...call, secrets: { isWriteOnly } };
