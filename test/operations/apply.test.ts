@@ -12,6 +12,7 @@ import {
   serverWith,
 } from "./pipeline.ts";
 import { outputOf, quorate } from "./quorate.ts";
+import { startCluster } from "./shop.ts";
 
 async function shopOn(t: TestContext, keys: Record<string, string> = {}): Promise<Etcd> {
   const etcd = await serverWith(t, keys);
@@ -163,4 +164,76 @@ test("publishing a schema lists the values that no longer fit, and they block no
   await outputOf(etcd, ...applying("pool: 51", schemaFlag(99)));
   const broken = `--schema=${fileOf("broken.json", "{")}`;
   assert.equal((await quorate(etcd, ...applying("pool: 1", broken))).status, 2);
+});
+
+test("a setting that only looks secret is pruned once the user names it, and a declared one never", async (t) => {
+  const etcd = await shopOn(t, {
+    "shop/prod/auth": "basic",
+    "shop/prod/db/password": "hush",
+    "shop/prod/licence": "hush",
+    [schemaKey]: schemaOf(10),
+  });
+  const yaml = "auth: {mode: basic}";
+  const refused = await quorate(etcd, ...applying(yaml, "--prune", "--not-secret=*"));
+  assert.equal(refused.status, 1);
+  assert.match(refused.err, /prod\/auth is not in the files.*name it in --not-secret/);
+  await outputOf(etcd, ...applying(yaml, "--prune", "--not-secret=*,auth,licence"));
+  assert.deepEqual(Object.keys(await keysBelow(etcd, "shop/prod/")), [
+    "auth/mode",
+    "db/password",
+    "licence",
+  ]);
+});
+
+test("pruning says if it cannot know who else reads a key", async (t) => {
+  const { admin, root, run } = await startCluster(t, "quorate", ["rel"]);
+  await admin("app", "create", "shop", "--env=prod", "--yes");
+  await admin("app", "grant", "shop", "--env=prod", "--as=releaser", "rel", "--yes");
+  await root.put("shop/prod/queue", "jobs");
+  const words = ["app", "create", "cron", "--env=prod", "--prefixes=shop/{env}/,cron/{env}/"];
+  const created = await run("root", ...words, "--yes");
+  assert.match(created.out + created.err, /run quorate app update-roles shop/);
+  const planned = await run("rel", ...applying("pool: 5", "--prune", "--dry-run"));
+  assert.match(planned.err, /warning: it is unknown whether another application reads/);
+  await admin("app", "update-roles", "shop", "--yes");
+  assert.equal((await run("rel", ...applying("pool: 5", "--prune"))).status, 2);
+  assert.ok(await root.get("shop/prod/queue"));
+});
+
+test("a setting that has become a secret is hidden under its earlier key too", async (t) => {
+  const etcd = await shopOn(t, { "shop/prod/stripe": "hush", "shop/staging/stripe": "test" });
+  const moved = await quorate(etcd, ...applying("stripe: hush", "--secret=stripe"));
+  assert.match(moved.err, /Developers can still read its earlier values/);
+  const revision = await revisionOf(etcd);
+  for (const words of [
+    ["history", "shop/prod/stripe"],
+    ["history", "shop/prod/stripe", "--json"],
+    ["undo", revision, "--readable", "--dry-run"],
+  ]) {
+    const out = await outputOf(etcd, ...words);
+    assert.match(out, /••|"isSecret":true/);
+    assert.doesNotMatch(out, /hush/);
+  }
+  assert.match(await outputOf(etcd, "history", "shop/staging/stripe"), /test/);
+  assert.match(await outputOf(etcd, "history", "shop/prod/stripe", "--show-secrets"), /hush/);
+});
+
+test("a file that the definition lists is stored whole, next to the settings of others", async (t) => {
+  const etcd = await serverWith(t, {
+    "_quorate/applications/shop/definition":
+      '{"version":1,"files":["app.yaml"],"environments":[{"name":"prod","prefixes":["prod/"]}]}',
+    "prod/app.yaml": "a: 0\n",
+  });
+  const words = applying("pool: 5", fileOf("app.yaml", "a: 1 # kept\n"), "--prune");
+  await outputOf(etcd, ...words);
+  assert.deepEqual(await keysBelow(etcd, "prod/"), { "app.yaml": "a: 1 # kept\n", pool: "5" });
+  assert.equal((await quorate(etcd, ...words, "--check")).status, 0);
+});
+
+test("publishing a schema lists what it newly requires and is missing", async (t) => {
+  const etcd = await shopOn(t, { "shop/prod/pool": "5" });
+  const schema = fileOf("required.json", '{"type":"object","required":["pool","host","port"]}');
+  const { status, err } = await quorate(etcd, ...applying("host: a", `--schema=${schema}`));
+  assert.equal(status, 0, err);
+  assert.deepEqual(err.match(/requires \w+/g), ["requires port"]);
 });

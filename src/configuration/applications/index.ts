@@ -2,7 +2,7 @@
 // keys on any etcd. Both keys are untrusted input. This module only
 // reads, under the user's own login, and reports what the user may not read as unknown. Its messages never
 // contain a stored value.
-export type { KeyChange } from "./changed-environments.ts";
+export { type KeyChange, readTransition } from "./changed-environments.ts";
 export { type Check, checkChanges } from "./check/changes.ts";
 export type { Verdict } from "./check/verdict.ts";
 export {
@@ -45,7 +45,7 @@ export {
 } from "./list.ts";
 export { markRuleOf } from "./marks.ts";
 export { declaredApplicationOf } from "./named.ts";
-export { settingNameOf } from "./naming.ts";
+export { fileRuleOf, settingNameOf } from "./naming.ts";
 export { type PrefixKey, PrefixReader } from "./prefixes.ts";
 export type { ReadAtOptions, ReadOptions } from "./read-options.ts";
 export { differsOnPurpose, type Reader, readersOf } from "./readers.ts";

@@ -7,6 +7,7 @@ import {
   type Application,
   type DefinitionEffect,
   type DefinitionVersions,
+  ownPrefixOf,
   type ReadAtOptions,
   readersOf,
 } from "../applications/index.ts";
@@ -90,7 +91,7 @@ function* environmentFindings(
   yield* accessFindings(facts, before.environment, after.environment);
 }
 
-function* overlapFindings({ versions, others }: Facts): Generator<DefinitionFinding> {
+function* overlapFindings({ versions, others, access }: Facts): Generator<DefinitionFinding> {
   const earlier = versions.before === undefined ? [] : prefixesOf(versions.before);
   const added = (versions.after === undefined ? [] : prefixesOf(versions.after)).filter(
     (prefix) => !earlier.includes(prefix),
@@ -107,6 +108,11 @@ function* overlapFindings({ versions, others }: Facts): Generator<DefinitionFind
         definition.environments.some((each) => used.includes(each.secrets ?? ""));
       const text = `${listOf([prefix])} overlaps ${listOf(used)} of the application ${listOf([name])}`;
       yield hasSecrets ? blocking(`${text}, so they would share secrets`) : note(text);
+      const isOwn = definition.environments.some((each) => used.includes(ownPrefixOf(each)));
+      if (isOwn && !hasSecrets && access?.before.isEnabled === true)
+        yield note(
+          `the releasers of ${listOf([name])} cannot see this application, and may prune the keys that it reads. To share the prefix, run quorate app update-roles ${listOf([name])} afterwards`,
+        );
     }
   }
   const foreign = versions.changes.filter(({ key }) => readersOf(others, key).length > 0);

@@ -3,15 +3,18 @@ import { escapeForTerminal, latin1FromBytes } from "../../base/index.ts";
 import { applicationsPrefix } from "../../settings/index.ts";
 import { escapeBytes, escapeText } from "../../values/index.ts";
 import {
+  type Application,
   type Check,
   checkChanges,
   type EnvironmentEffect,
+  type EffectiveSettings,
   type KeyChange,
   type KnownApplications,
+  missingSettings,
   type PrefixReader,
   type ReadAtOptions,
-  readEffective,
   readersOf,
+  readTransition,
   SchemaReader,
 } from "../applications/index.ts";
 import type { ReviewContext } from "./context.ts";
@@ -96,7 +99,18 @@ export function unknownReaderFindings(
   return [unchecked(`the change was not checked for any application, because ${cause}`)];
 }
 
-/** Publishing a schema changes no value, so the values that do not fit it are only listed. */
+async function missingNames(
+  schemas: SchemaReader,
+  application: Application,
+  settings: EffectiveSettings,
+): Promise<string[]> {
+  const stored = await schemas.read(application, settings.environment);
+  if (stored.state !== "fine") return [];
+  const missing = missingSettings(stored.schema, application.definition, settings);
+  return (missing ?? []).map(({ keyName }) => keyName);
+}
+
+/** Publishing a schema changes no value, so what does not fit it or is missing is only listed. */
 export async function storedMisfits(
   { etcd, known }: ReviewContext,
   reader: PrefixReader,
@@ -113,8 +127,17 @@ export async function storedMisfits(
     for (const environment of application.definition.environments) {
       const keys = [before, after].map((schemas) => schemas.keyOf(application, environment));
       if (!keys.some((key) => changed.has(idOf(key)))) continue;
-      const { settings } = await readEffective(reader, application.definition, environment);
-      const stored = [...settings.values()]
+      const transition = await readTransition(reader, { application, environment, changes });
+      // The check of the changes reports those that they remove.
+      const absent = new Set(await missingNames(after, application, transition.before));
+      const earlier = new Set(await missingNames(before, application, transition.before));
+      const doubt = transition.before.hasUnreadSecrets ? ", unless it is among the secrets" : "";
+      for (const name of await missingNames(after, application, transition.after)) {
+        if (!absent.has(name) || earlier.has(name)) continue;
+        const text = `the new schema requires ${escapeForTerminal(name)}, which is missing in ${environment.name}${doubt}`;
+        findings.push({ kind: "missing", blocks: false, text });
+      }
+      const stored = [...transition.before.settings.values()]
         .filter(({ key }) => !changed.has(latin1FromBytes(key)))
         .map(({ key, value }) => ({ key, wanted: { value } }));
       const check = await checkChanges(etcd, known, [...stored, ...changes], options);

@@ -16,6 +16,7 @@ import type { Change, WantedKey } from "../history/index.ts";
 import { looksSecret, type WriteOnlyRule } from "../secrets/index.ts";
 import type { Draft, Finding } from "./finding.ts";
 import { currentOf, stemOf, surplusItemFinding } from "./lists.ts";
+import type { SecretAnswers } from "./secret-placement.ts";
 
 export interface Files {
   readonly application: Application;
@@ -28,6 +29,7 @@ export interface Files {
 interface Knowledge {
   readonly known: KnownApplications;
   readonly isWriteOnly: WriteOnlyRule;
+  readonly answers?: SecretAnswers | undefined;
 }
 
 async function readStored(reader: PrefixReader, { environment }: Files) {
@@ -39,11 +41,15 @@ async function readStored(reader: PrefixReader, { environment }: Files) {
 }
 
 function whyProtected(
-  { key, value }: PrefixKey,
+  { key, name, value }: PrefixKey,
   { environment }: Files,
   knowledge: Knowledge,
 ): string | undefined {
-  if (looksSecret(key, value, knowledge.isWriteOnly)) return "it may be a secret";
+  if (knowledge.isWriteOnly(key, value)) return "it may be a secret";
+  // Only an exact name answers here, because a pattern was written with the files' names in mind.
+  const isPlain = knowledge.answers?.(textOf(name) ?? "", false) === "plain";
+  if (!isPlain && looksSecret(key, value, knowledge.isWriteOnly))
+    return "it may be a secret. If it is none, name it in --not-secret";
   const other = readersOf(knowledge.known.applications, key).find(
     (each) => each.environment !== environment,
   );
@@ -92,6 +98,7 @@ export async function draftOfFiles(
   );
   const surplus = new Set(surplusItems(stored, wanted));
   const written = new Set(changes.map(({ key }) => latin1FromBytes(key)));
+  let hasPruned = false;
   for (const each of stored) {
     const { item, path } = each;
     // A key with a lease belongs to a running process.
@@ -103,8 +110,15 @@ export async function draftOfFiles(
       findings.push(surplusItemFinding(item.key));
     } else if (protection !== undefined)
       note("protected", item, `is not in the files, and is kept, because ${protection}`);
-    else if (files.prunes) remove(item);
-    else note("surplus", item, "is not in the files");
+    else if (files.prunes) {
+      remove(item);
+      hasPruned = true;
+    } else note("surplus", item, "is not in the files");
+  }
+  if (hasPruned && !knowledge.known.isComplete) {
+    const text =
+      "it is unknown whether another application reads the pruned keys, because you cannot see every definition";
+    findings.push({ kind: "unchecked", blocks: false, text });
   }
   if (hasUnreadSecrets) {
     const text = `the secrets were not compared, because you may not read ${escapeText(files.environment.secrets!)}`;

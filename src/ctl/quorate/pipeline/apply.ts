@@ -1,12 +1,16 @@
 // quorate apply.
+import { stat } from "node:fs/promises";
+import { basename } from "node:path";
 import { equalBytes, errorText, escapeForTerminal, latin1FromBytes } from "../../../base/index.ts";
 import type { Etcd } from "../../../client/index.ts";
 import {
   declaredApplicationOf,
   environmentSchemaKeyOf,
+  fileRuleOf,
   ownPrefixOf,
   parseSchema,
   readAllowedTypes,
+  settingNameOf,
 } from "../../../configuration/applications/index.ts";
 import { environmentOf } from "../../../configuration/environments/index.ts";
 import {
@@ -48,6 +52,11 @@ function checkFlags(call: Call): void {
   checkReasonFlags(call);
 }
 
+const contentOf = (path: string): Promise<Uint8Array> =>
+  readPath(path).catch((error: unknown) => {
+    throw new ExitError(2, escapeForTerminal(`${path}: ${errorText(error)}`));
+  });
+
 /** Returns no change if there is no --schema, or it is already published. */
 async function schemaChangesOf(
   call: Call,
@@ -56,9 +65,7 @@ async function schemaChangesOf(
 ): Promise<Change[]> {
   const path = call.flags.string("schema");
   if (path === "") return [];
-  const value = await readPath(path).catch((error: unknown) => {
-    throw new ExitError(2, escapeForTerminal(`${path}: ${errorText(error)}`));
-  });
+  const value = await contentOf(path);
   const schema = parseSchema(value);
   if ("problem" in schema)
     throw new ExitError(
@@ -69,6 +76,23 @@ async function schemaChangesOf(
   const current = currentOf(await etcd.get(key));
   if (current !== undefined && equalBytes(current.value, value)) return [];
   return [{ key, current, wanted: { value, lease: 0n } }];
+}
+
+/** Returns undefined unless the definition says that a key with this file's name holds a whole file. */
+async function readWholeFile(
+  call: Call,
+  path: string,
+  { application: { definition }, environment }: Place,
+): Promise<Imported | undefined> {
+  const name = basename(path);
+  if (path === "-" || call.flags.isChanged("format")) return undefined;
+  if (!fileRuleOf(definition)(settingNameOf(definition, name))) return undefined;
+  if ((await stat(path).catch(() => undefined))?.isFile() !== true) return undefined;
+  const origin = escapeForTerminal(path);
+  call.err(`reading ${origin} as a whole file, as the definition says\n`);
+  const key = Buffer.from(ownPrefixOf(environment) + name);
+  const keys = [{ key, value: await contentOf(path), origin }];
+  return { name: path, format: "list", keys, omitted: [], notes: [], profiles: [] };
 }
 
 async function readSettings(
@@ -89,7 +113,10 @@ async function readSettings(
   });
   const files: Imported[] = [];
   for (const path of call.arguments)
-    files.push(await readImport(call, path, allowedTypes, options));
+    files.push(
+      (await readWholeFile(call, path, place)) ??
+        (await readImport(call, path, allowedTypes, options)),
+    );
   const combined = combineFiles(files, options);
   printInformation(call, combined.notes);
   for (const { notes } of [...files, combined]) printWarnings(call, notes);
