@@ -67,7 +67,7 @@ export function accessOf(accounts: Accounts, environment: Environment): PrefixAc
 
 /**
  * The users as whom a machine could run. They read all of the environment, and either write its statuses, or
- * can neither change it nor request a change. A machine need not report, so the statuses alone cannot tell.
+ * cannot request a change. A machine need not report, and a role that was made by hand may let it write.
  */
 export function machineUsersOf(
   accounts: Accounts,
@@ -79,7 +79,7 @@ export function machineUsersOf(
   const isMachine = (user: User): boolean => {
     const may = (right: Right, prefix: string): boolean =>
       holderOf(accounts, user, { prefix, right })?.isPartial === false;
-    const isPerson = may("write", own) || may("write", requestsPrefix + own);
+    const isPerson = may("write", requestsPrefix + own);
     return (
       sourcesOf(environment).every(({ key }) => may("read", key)) &&
       (may("write", statuses) || !isPerson)
