@@ -149,6 +149,8 @@ for (const kind of kinds) {
       [[...apply("a: { b: x }"), "--secret=shop/prod/a/b"], /matches no setting/],
       [[...apply("a: { b: x }"), "--secret=b"], /matches no setting/],
       [[...apply("merchant: x"), "--secret=prod/merchant"], /matches no setting/],
+      [[...apply("a: { b: x }"), "--secret=shop/prod/a/*"], /matches no setting/],
+      [[...apply("a: { b: x }"), "--secret=a.*"], /matches no setting/],
       [apply("pay: { live: x }"), /an environment has it as a secret/],
       [["promote", "secrets/shop/staging/", "shop/prod/", "pay/live"], /has it as a secret/],
       [share("licence: x"), /developers can read shop\/shared\//],
@@ -159,6 +161,8 @@ for (const kind of kinds) {
     for (const [words, refusal] of refusals)
       assert.match(await refusalOf(cluster, "root", ...words), refusal);
     assert.equal(await root.count({ prefix: "shop/" }), 1);
+    const checked = await cluster.run("root", ...apply("pay: { live: hunter2 }"), "--check");
+    assert.doesNotMatch(checked.out, /hunter2/);
 
     await admin(...apply("pay: { live: x }"), "--secret=pay/live");
     assert.equal((await root.get("secrets/shop/prod/pay/live"))?.text, "x");
@@ -166,6 +170,31 @@ for (const kind of kinds) {
     assert.equal((await root.get("secrets/shop/prod/bank/account"))?.text, "x");
     await admin(...share("saltRounds: 10"), "--not-secret=*");
     await admin(...share("saltRounds: 12"));
+
+    await admin(...share("password: changeme"), "--not-secret=*");
+    assert.match(await refusalOf(cluster, "root", ...apply("password: x")), /may be a secret/);
+    await admin(...apply("password: x"), "--secret=*");
+    assert.equal((await root.get("secrets/shop/prod/password"))?.text, "x");
+    await admin(...apply("saltRounds: 14"), "--not-secret=*");
+    await admin(...apply("saltRounds: 16"));
+  });
+
+  test(`an environment that another inherits can have secrets (${kind})`, async (t) => {
+    const cluster = await startCluster(t, kind, []);
+    const { root, admin } = cluster;
+    const environments = [
+      { name: "prod", prefixes: ["prod/"], secrets: "secrets/prod/" },
+      { name: "eu", prefixes: ["prod/", "eu/"], secrets: "secrets/eu/" },
+    ];
+    await putAll(root, { "prod/account": "1", "eu/a": "1" });
+    await root.put(definitionKey, JSON.stringify({ version: 1, environments }));
+    const apply = (yaml: string) => ["apply", fileOf("own.yaml", yaml), "--app=shop", "--env=prod"];
+    assert.match(await refusalOf(cluster, "root", ...apply("password: x")), /the problem above/);
+    await admin(...apply("password: x"), "--secret=password");
+    await admin(...apply("password: new"));
+    assert.equal((await root.get("secrets/prod/password"))?.text, "new");
+    await refusalOf(cluster, "root", ...apply("account: 2"), "--secret=account");
+    assert.equal((await root.get("prod/account"))?.text, "1");
   });
 
   test(`secrets move in one revision, and machines get the same settings (${kind})`, async (t) => {
@@ -199,6 +228,8 @@ for (const kind of kinds) {
     await root.auth.addRole("old");
     for (const prefix of ["common/", "prod/"]) await root.auth.allow("old", "read", { prefix });
     await root.auth.grantRole("old", "old");
+    assert.match(await refusalOf(cluster, "root", ...move), /log in as old could not read/);
+    await root.auth.allow("old", "readwrite", { prefix: "prod/" });
     assert.match(await refusalOf(cluster, "root", ...move), /log in as old could not read/);
     await root.auth.allow("old", "readwrite", { prefix: "_quorate/" });
     assert.match(await refusalOf(cluster, "root", ...move), /log in as old could not read/);

@@ -22,7 +22,7 @@ import {
 import { effectFindings, schemaFindings, storedMisfits, unknownReaderFindings } from "./checks.ts";
 import type { ReviewContext } from "./context.ts";
 import { draftOfFiles, type Files } from "./files.ts";
-import type { Draft, Finding } from "./finding.ts";
+import type { Draft, Finding, FindingKind } from "./finding.ts";
 import { withCopiedItems } from "./lists.ts";
 import { draftOfPromotion, type Promotion } from "./promotion.ts";
 import {
@@ -116,6 +116,23 @@ interface Completion extends Pick<Placement, "ifUnread" | "givesWholeLists"> {
   readonly dropped?: ReadonlySet<string> | undefined;
 }
 
+const keysOfKinds = (findings: readonly Finding[], kinds: readonly FindingKind[]): Set<string> =>
+  new Set(
+    findings.filter(({ kind }) => kinds.includes(kind)).map(({ key }) => latin1FromBytes(key!)),
+  );
+
+/**
+ * One environment's own prefix may be inherited by another. A new secret then needs no second verdict, but
+ * the move of a stored key does, because it takes the key from the other environment.
+ */
+function unsettled(start: Draft, placed: Draft): Change[] {
+  const kept = new Set(placed.changes);
+  const refused = keysOfKinds(placed.findings, ["looks-secret", "forbidden-secret"]);
+  return start.changes.filter((change) =>
+    kept.has(change) ? !refused.has(latin1FromBytes(change.key)) : change.current !== undefined,
+  );
+}
+
 async function completed(
   start: Draft,
   { reader, known, rules, answers = () => undefined }: Reviewing,
@@ -126,7 +143,7 @@ async function completed(
     if (dropped !== undefined) draft = withCopiedItems(draft, written, dropped);
     draft = withSecretsPlaced(draft, written, { rules, answers, ...placement });
   }
-  const shared = await sharedSecrets(reader, start.changes, { known, rules, answers });
+  const shared = await sharedSecrets(reader, unsettled(start, draft), { known, rules, answers });
   return { ...draft, findings: [...draft.findings, ...shared] };
 }
 
@@ -257,13 +274,9 @@ export async function reviewChanges(
   ]
     .map((each) => (proposal.kind === "restore" ? { ...each, blocks: false } : each))
     .sort((a, b) => Number(b.blocks) - Number(a.blocks));
-  // A key that moves to the secrets is deleted under its old name.
-  const moved = new Set(
-    findings
-      .filter(({ kind }) => kind === "stored-as-secret")
-      .map(({ key }) => latin1FromBytes(key!)),
-  );
+  // A key that moves to the secrets is deleted under its old name, and a refused one is still previewed.
+  const hidden = keysOfKinds(findings, ["stored-as-secret", "looks-secret", "misplaced-secret"]);
   const hides: WriteOnlyRule = (key, value) =>
-    isWriteOnly(key, value) || moved.has(latin1FromBytes(key));
+    isWriteOnly(key, value) || hidden.has(latin1FromBytes(key));
   return { changes, findings, effects, check, isWriteOnly: hides };
 }

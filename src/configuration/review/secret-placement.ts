@@ -68,11 +68,15 @@ function groupsOf({ changes }: Draft, written: WrittenEnvironment): Group[] {
 function placeRuleOf(environment: Environment, rules: Rules, answers: SecretAnswers) {
   const isDeclared = declaredRule(rules);
   const mayBeDeclared = combinedRule(rules);
+  const own = ownPrefixOf(environment);
   return ({ puts, stored, hasSecretName }: Group): "secret" | "plain" | "unknown" => {
     if (stored.some((setting) => isStoredAsSecret(environment, setting))) return "secret";
     const places = puts.map(({ change: { key, current, wanted }, keyName }) => {
       if (isDeclared(key, wanted!.value)) return "secret";
-      const isNew = current === undefined && !stored.some((setting) => setting.keyName === keyName);
+      // An inherited value may be a placeholder, which says nothing about the one that overrides it.
+      const isNew =
+        current === undefined &&
+        !stored.some((setting) => setting.prefix === own && setting.keyName === keyName);
       const isDoubtful = isNew && (hasSecretName || looksSecret(key, wanted!.value, mayBeDeclared));
       return answers(keyName, isDoubtful) ?? (isDoubtful ? "unknown" : "plain");
     });

@@ -62,16 +62,22 @@ function checkSecretNames(
   if (!flags.isChanged("secret")) return;
   const addsKeys = changes.some(({ current }) => current === undefined);
   const isMistaken = (name: string): boolean => {
-    const similar = keys.filter((key) => Buffer.from(key).toString().endsWith(name));
+    const start = name.endsWith("*") ? name.slice(0, -1) : undefined;
+    const similar = keys.filter((key) => {
+      const text = Buffer.from(key).toString();
+      return start === undefined ? text.endsWith(name) : text.includes(start);
+    });
     if (similar.length === 0) return addsKeys;
     const names = similar.flatMap((key) =>
       readersOf(known.applications, key).map(({ prefix }) =>
         Buffer.from(key).toString().slice(prefix.length),
       ),
     );
-    return names.length > 0 && !names.includes(name);
+    const matches = (each: string): boolean =>
+      start === undefined ? each === name : each.startsWith(start);
+    return names.length > 0 && !names.some(matches);
   };
-  const unknown = flags.strings("secret").find((name) => !name.endsWith("*") && isMistaken(name));
+  const unknown = flags.strings("secret").find((name) => name !== "*" && isMistaken(name));
   if (unknown !== undefined)
     throw new Refusal(
       `nothing was written, because --secret ${escapeForTerminal(unknown)} matches no setting`,
