@@ -58,6 +58,11 @@ export interface Failure extends RenderFailure {
   readonly version?: KeysVersion | undefined;
 }
 
+type Step<Value> =
+  | { readonly kind: "read" }
+  | ({ readonly kind: "loaded" } & Loaded<Value>)
+  | { readonly kind: "finished"; readonly result: RenderSuccess | Failure };
+
 const isRefusedChange = ({ outcome }: Failure): boolean =>
   outcome !== "unreachable" && outcome !== "read-refused";
 
@@ -111,7 +116,7 @@ export class SettingsLoader<Value> implements Destination {
     const result = await this.#load(progress);
     this.#readingSinceMs = Infinity;
     if (signal.aborted) return result;
-    this.failure = "error" in result ? result : undefined;
+    this.#record({ kind: "finished", result });
     endRead(reader.watched);
     // A start that fails closes at once, and its last status must have the reason.
     progress.stepIsDone({ stale: this.failure?.outcome, reload: "done" });
@@ -138,12 +143,21 @@ export class SettingsLoader<Value> implements Destination {
       const document = this.#documentOf(layout, layers);
       const value = await this.#valueOf(document);
       if (this.loaded !== undefined || this.failure?.outcome === "read-refused") return;
-      this.loaded = { value, json: document.json, revision, origin: "cache" };
+      this.#record({ kind: "loaded", value, json: document.json, revision, origin: "cache" });
       const age = formatDuration(Math.round(ageMs / 1000) * 1000);
       warnOfCache(`${this.name} come from the cache ${cache.name}, which is ${age} old: ${why}`);
     } catch (error) {
       warnOfCache(`cannot use the cache ${cache.name}: ${escapeForTerminal(errorText(error))}`);
     }
+  }
+
+  /** Only this changes `loaded`, `failure` and `hasRead`. A failure leaves the last valid object. */
+  #record(step: Step<Value>): void {
+    if (step.kind === "read") {
+      this.hasRead = true;
+      this.#retries.succeeded();
+    } else if (step.kind === "loaded") this.loaded = step;
+    else this.failure = "error" in step.result ? step.result : undefined;
   }
 
   #readingOf({ sources, application }: Layout): Reading {
@@ -162,8 +176,7 @@ export class SettingsLoader<Value> implements Destination {
     try {
       const read = await reader.read(signal);
       version = read.version;
-      this.hasRead = true;
-      this.#retries.succeeded();
+      this.#record({ kind: "read" });
       const receiver: Receiver = {
         reading: this.#readingOf(read.layout),
         contentOf: (layers) => Buffer.from(this.#documentOf(read.layout, layers).json),
@@ -186,7 +199,7 @@ export class SettingsLoader<Value> implements Destination {
     const { json } = document;
     try {
       const value = this.loaded?.json === json ? this.loaded.value : await this.#valueOf(document);
-      this.loaded = { value, json, revision, origin };
+      this.#record({ kind: "loaded", value, json, revision, origin });
     } catch (error) {
       if (this.#deps.signal.aborted || !(error instanceof CallError)) throw error;
       const retryMs = error.isRetryable ? pollMs : undefined;
