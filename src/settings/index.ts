@@ -155,5 +155,6 @@ export {
   valueTypes,
 } from "./typed-values.ts";
 export { isList, isTextByAccident, whyText } from "./value-types.ts";
+export { checkWholeMaps, fitsInKey, isWholeMap, wholeMapError } from "./whole-maps.ts";
 export { surplusItems } from "./surplus-items.ts";
 export { type CachedKey, cacheVersion, parseCache } from "./cache-file.ts";

@@ -1,6 +1,6 @@
 // Arranges settings as one JSON object, and refuses those that do not fit into one.
 import { textOf } from "../io/text/index.ts";
-import { quotedKey } from "./names.ts";
+import { depthMax, quotedKey } from "./names.ts";
 import { refuse, type Setting, typedTextOf } from "./settings.ts";
 import { type Tree, treeOf } from "./tree.ts";
 import type { TypedBytes } from "./type-marks.ts";
@@ -10,9 +10,6 @@ import { jsonTokens } from "./value-types.ts";
 export interface NestedOptions {
   readonly isAllStrings: boolean;
 }
-
-/** The limit of an import. */
-const depthMax = 100;
 
 export function checkedTreeOf(settings: readonly Setting[]): Tree<Setting> {
   for (const setting of settings) {

@@ -10,6 +10,9 @@ export interface Entry {
   readonly path: readonly string[];
 }
 
+/** The levels of a setting, which is also the limit of an import. */
+export const depthMax = 100;
+
 /** Maps a name with dots, such as `db.hosts[0]`, to the name in a format. */
 export type NameOf = (property: string) => string;
 

@@ -6,6 +6,7 @@ import type { Layer, StoredKey } from "./layers.ts";
 import { type NameOf, pathOf, propertyOf, quotedKey, variableNameOf } from "./names.ts";
 import type { TypedBytes } from "./type-marks.ts";
 import type { TypedText } from "./typed-values.ts";
+import { checkWholeMaps } from "./whole-maps.ts";
 
 interface StoredEntry extends TypedBytes {
   readonly key: Uint8Array;
@@ -74,6 +75,7 @@ export interface Settings {
 
 export function settingsOf(layers: readonly Layer[], naming: Naming): Settings {
   const entries = layers.map((layer) => entriesOf(layer, naming));
+  checkWholeMaps(entries, naming.separator);
   const { settings, removals, warnings } = combineLayers(entries, naming.nameOf);
   return {
     settings: settings

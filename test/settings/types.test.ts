@@ -103,10 +103,47 @@ test("types survive a request, a canary, a promotion, an undo, a copy and an exp
     space.write(`export.${format}`, await outputOf(etcd, "export", target, `--format=${format}`));
     await machine.close();
     await etcd.delete({ prefix: target });
+    // The export must also replace the types that are stored.
+    await importing(target, retyped(next) as Data, "a.json");
     await outputOf(etcd, "import", space.path(`export.${format}`));
     await assertArrives(target, next, `export as ${format}`);
   });
   await fc.assert(property, { numRuns: scaled(12), endOnFailure: true });
+});
+
+test("an export gives no type to a key that its import leaves out", async () => {
+  await importing("kept/", { port: "80", name: null }, "a.json");
+  space.write("kept.ndjson", await outputOf(etcd, "export", "kept/"));
+  const data = { port: 80, name: "" };
+  await importing("kept/", data, "a.json");
+  for (const flag of ["--if-absent", "--exclude=kept/port,kept/name"]) {
+    await outputOf(etcd, "import", space.path("kept.ndjson"), flag);
+    await assertArrives("kept/", data, flag);
+  }
+  const { err } = await quorate(etcd, "import", space.path("kept.ndjson"));
+  assert.match(err, /overwrote 2 stored values/);
+});
+
+test("a map that is one value is never mixed with separate keys, or partly overridden", async () => {
+  const data = { pod: { "prometheus.io/port": "80" } };
+  const errorOf = async (each: Data, ...flags: string[]): Promise<string> => {
+    space.write("a.json", JSON.stringify(each));
+    return (await quorate(etcd, "import", space.path("a.json"), "--prefix=helm/", ...flags)).err;
+  };
+  await errorOf(data, "--as-written");
+  assert.match(await errorOf(data), /Delete the stored keys below "helm\/pod\/" first/);
+  await assertArrives("helm/", { pod: { "prometheus.io": { port: 80 } } }, "refusal");
+  await etcd.delete({ prefix: "helm/pod/" });
+  assert.doesNotMatch(await errorOf(data), /warning|Error/);
+  assert.match(await errorOf({ pod: { a: 1 } }), /Delete the stored map first/);
+  await assertArrives("helm/", data, "import");
+
+  const render = ["render", "helm/", "helm-prod/", "--format=json"];
+  await importing("helm-prod/", { pod: { "a/b": 1 } }, "a.json");
+  assert.match((await quorate(etcd, ...render)).err, /Repeat the earlier entries/);
+  const all = { pod: { ...data.pod, "a/b": 1 } };
+  await importing("helm-prod/", all, "a.json");
+  assert.deepEqual(JSON.parse(await outputOf(etcd, ...render)), all);
 });
 
 test("an import and a promotion take the schema's type, and the check refuses what has none that fits", async () => {

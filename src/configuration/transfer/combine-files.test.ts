@@ -159,6 +159,27 @@ test("the .env files of several modes are refused", () => {
   assert.equal(Object.keys(combined(all, [], { asWritten: true }).keys).length, 3);
 });
 
+test("the appsettings files of several modes are refused", () => {
+  const files = { "appsettings.Production.json": '{"a":1}', "appsettings.json": '{"a":2}' };
+  assert.deepEqual(combined(files).keys, { "p/a": "1" });
+  const all = { ...files, "appsettings.Staging.json": '{"a":3}' };
+  assert.throws(() => combined(all), /several modes: "Production", "Staging"/);
+});
+
+test("a later file may replace a map that is one value, but not add to it", () => {
+  const overriding = (earlier: string, later: string) =>
+    combined({ "a.yaml": `m: ${earlier}`, "b.yaml": `m: ${later}` }).keys;
+  assert.deepEqual(overriding("{}", "{x/y: 1}"), { "p/m": '{"x/y":1}' });
+  assert.deepEqual(overriding("{x/y: 1}", "{x/y: 2, z: 3}"), { "p/m": '{"x/y":2,"z":3}' });
+  for (const [earlier, later] of [
+    ["{x/y: 1}", "{z: 1}"],
+    ["{z: 1}", "{x/y: 1}"],
+    ["{x/y: 1}", "{x/z: 1}"],
+    ["{x/y: {a: 1}}", "{x/y: {b: 1}}"],
+  ] as const)
+    assert.throws(() => overriding(earlier, later), /"p\/m" is one value.*another --separator/);
+});
+
 test("a name that doubles the prefix's separator is reported", () => {
   assert.match(combined({ "a.yml": "/api: {a: 1}" }).notes, /separator.*: "p\/\/api\/a"$/);
 });

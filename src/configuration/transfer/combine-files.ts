@@ -9,6 +9,7 @@ import {
 import type { WantedKey } from "../history/index.ts";
 import {
   type AllowedTypes,
+  checkWholeMaps,
   combineLayers,
   type Entry,
   isPlaceholder,
@@ -18,6 +19,7 @@ import {
   quotedKey,
   referencesIn,
   treeOf,
+  type TypedBytes,
   variableNameOf,
 } from "../../settings/index.ts";
 import { textOf } from "../../values/index.ts";
@@ -35,6 +37,13 @@ export interface FileEntry extends Entry {
   readonly wanted: WantedKey;
   readonly file: Imported;
 }
+
+export const typedEntryOf = ({ key, path, wanted }: FileEntry): Entry & TypedBytes => ({
+  key,
+  path,
+  value: wanted.value!,
+  type: wanted.type,
+});
 
 export interface CombinedFiles {
   /** Ready for `planState`. A key may appear several times, and then its last value counts. */
@@ -149,6 +158,10 @@ function combinationOf(files: readonly Imported[], options: CombineOptions): Com
     }),
   );
   if (asWritten) return { keys, settings: layers.flat(), dropped: [], notes: [] };
+  checkWholeMaps(
+    layers.map((layer) => layer.map(typedEntryOf)),
+    separator,
+  );
   return applyOverrides(keys, layers);
 }
 

@@ -67,7 +67,7 @@ const defaultFileNotes = (files: readonly Imported[]): string[] =>
   });
 
 const mergeAdvice = "To merge them in the order of the command line, pass --as-written";
-const envMode = /(?<=^\.env\.)(?:dev|development|test|staging|prod|production)\b/;
+const envMode = /(?<=^(?:\.env|appsettings)\.)(?:dev|development|test|staging|prod|production)\b/i;
 
 /** Patterns such as `.env*` and `application*.yml` match the files of all environments, but a program reads those of one. */
 export function checkOneMode(files: readonly Imported[], chosen: readonly string[]): void {
@@ -75,7 +75,7 @@ export function checkOneMode(files: readonly Imported[], chosen: readonly string
   const modes = [...new Set(names.flatMap(({ stem }) => envMode.exec(stem)?.[0] ?? []))];
   if (modes.length > 1)
     throw new OperationError(
-      `these .env files are for several modes: ${modes.map(quoted).join(", ")}. Name the files of one. ${mergeAdvice}`,
+      `these files are for several modes: ${modes.map(quoted).join(", ")}. Name the files of one. ${mergeAdvice}`,
     );
   const profiles = [...new Set(names.flatMap(({ profile }) => profile ?? []))];
   if (chosen.length === 0 && profiles.length > 1)

@@ -1,5 +1,12 @@
 import { emptyBytes, latin1FromBytes } from "../../base/index.ts";
 import { OperationError } from "../../connection/index.ts";
+import {
+  isMark,
+  markChangesOf,
+  markedTypeOf,
+  marksIn,
+  storedTypeOf,
+} from "../../settings/index.ts";
 import { defaultLimit, keyCount, keyList, type WantedKey } from "../history/index.ts";
 import { findHeader, readCsv } from "./csv.ts";
 import { assignment, readEnv } from "./env.ts";
@@ -109,11 +116,29 @@ function parseFile(bytes: Uint8Array, options: ImportOptions): Imported {
   return {
     name,
     format,
-    keys: file.keys,
+    keys: formatsWithMarks.has(format) ? withExportedTypes(file.keys) : file.keys,
     omitted: file.omitted,
     notes,
     profiles: [...file.profiles],
   };
+}
+
+/** A dump of keys has their marks too, so a key without one has the type of its spelling. */
+const formatsWithMarks = new Set<ImportFormat>(["list", "csv", "etcdctl"]);
+
+/** Gives each key its type, from which the plan writes its mark. A mark that has no effect stays a record. */
+function withExportedTypes(keys: readonly WantedKey[]): WantedKey[] {
+  const marksOf = marksIn(keys);
+  const implied = new Set<string>();
+  const typed = keys.map((wanted) => {
+    if (isMark(wanted)) return wanted;
+    const value = wanted.value!;
+    const type = storedTypeOf({ value, type: markedTypeOf(value, marksOf(wanted.key)) });
+    for (const mark of markChangesOf({ key: wanted.key, value, type }, []))
+      implied.add(latin1FromBytes(mark.key));
+    return { ...wanted, type };
+  });
+  return typed.filter(({ key }) => !implied.has(latin1FromBytes(key)));
 }
 
 /**

@@ -1,9 +1,9 @@
 // JSON and YAML whose names are the keys. The names of nested maps are joined by a separator.
-import { type AllowedTypes, readAs, valueTypes } from "../../settings/index.ts";
+import { type AllowedTypes, fitsInKey, readAs, valueTypes } from "../../settings/index.ts";
 import { type ImportFile, quoted } from "./import-file.ts";
 import { isRecord } from "./records.ts";
 import { decideScalar, type Reading, type Scalar, type YamlVersion } from "./scalars.ts";
-import type { Tree } from "./syntax-tree.ts";
+import type { Mapping, Tree } from "./syntax-tree.ts";
 import { type ChoiceOptions, chooseSettings, type Setting } from "./profiles.ts";
 import { noteRenderLosses, noteSeparator } from "./render-warnings.ts";
 
@@ -58,22 +58,38 @@ function checkUnique(file: ImportFile, settings: readonly Setting[], hint: strin
   }
 }
 
-function settingsOf(
-  file: ImportFile,
-  document: Tree,
-  { separator, isGuessed }: NestedOptions,
-): Setting[] {
+/**
+ * A map is one value if keys cannot hold its names. Programs that read keys, variables or properties get no
+ * maps, and for Spring a name with dots is a path.
+ */
+function staysWhole(file: ImportFile, key: string, map: Mapping, options: NestedOptions): boolean {
+  const { separator, asWritten, allowedTypes = () => valueTypes } = options;
+  const fits = (name: string): boolean =>
+    fitsInKey(name, separator) || (separator === "." && name !== "");
+  if (asWritten || map.entries.every(([name]) => fits(name))) return false;
+  return allowedTypes(file.keyOf(key), []) !== undefined;
+}
+
+function settingsOf(file: ImportFile, document: Tree, options: NestedOptions): Setting[] {
+  const { separator, isGuessed } = options;
   const settings: Setting[] = [];
   const join = (parent: string, name: string): string =>
     parent.endsWith(separator) || name.startsWith(separator)
       ? parent + name
       : parent + separator + name;
-  const read = (key: string, property: string, tree: Tree): void => {
-    if (tree.kind === "map" && tree.entries.length > 0) {
+  const read = (key: string, property: string, tree: Tree, hasPaths: boolean): void => {
+    const isWhole = tree.kind === "map" && !hasPaths && staysWhole(file, key, tree, options);
+    if (isWhole)
+      file.note(
+        tree.line,
+        "reading",
+        `a map with an empty name, or with ${quoted(separator)} in a name, is stored as one value, in JSON`,
+      );
+    else if (tree.kind === "map" && tree.entries.length > 0) {
       for (const [name, inner] of tree.entries) {
         if (name === "") noteEmptyName(file, inner.line);
         noteSeparator(file, { line: inner.line, name }, separator);
-        read(join(key, name), `${property}.${name}`, inner);
+        read(join(key, name), `${property}.${name}`, inner, hasPaths);
       }
       return;
     }
@@ -96,7 +112,8 @@ function settingsOf(
           "Import that list separately, or choose the format nested to store it as one value",
       );
     if (name === "") noteEmptyName(file, inner.line);
-    read(name, name, inner);
+    // Below a name such as `/app`, the names continue its path.
+    read(name, name, inner, separator !== "." && name.includes(separator));
   }
   return settings;
 }
@@ -123,6 +140,8 @@ function jsonOf(
   if (tree.kind === "map") {
     const names = new Set<string>();
     const members = tree.entries.map(([name, inner]) => {
+      if (names.has(name) && path.every((part) => typeof part === "string"))
+        file.refuse(inner.line, `this map has ${quoted(name)} twice`);
       if (names.has(name))
         file.note(
           inner.line,

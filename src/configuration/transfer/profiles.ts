@@ -1,5 +1,6 @@
 // Chooses among the documents of a Spring file, of which some apply only under a profile.
 import {
+  checkWholeMaps,
   combineLayers,
   conditionKindOf,
   configImportNotes,
@@ -148,6 +149,16 @@ function combineDocuments(
 ): Setting[] {
   const layers = documents.map((document) =>
     document.map((setting) => ({ ...setting, path: pathOf(setting.key, separator) })),
+  );
+  const typedOf = ({ key, path, value, tree }: Setting & Entry) => ({
+    key,
+    path,
+    value: Buffer.from(value),
+    type: tree?.kind === "map" ? ("object" as const) : undefined,
+  });
+  checkWholeMaps(
+    layers.map((layer) => layer.map(typedOf)),
+    separator,
   );
   const { settings, warnings } = combineLayers(layers);
   for (const { entry, text } of warnings) file.note(entry.line, "override", text);

@@ -1,6 +1,6 @@
 // Warns if a file relies on the order of names, on a name that contains the separator, or on a property
 // that looks like a list. The keys do not show that, so only an import can notice it.
-import { typeOf } from "../../settings/index.ts";
+import { pathOf, typeOf } from "../../settings/index.ts";
 import { type ImportFile, quoted } from "./import-file.ts";
 import type { Setting } from "./profiles.ts";
 
@@ -29,8 +29,7 @@ export function noteSeparator(
   { line, name }: { readonly line: number; readonly name: string },
   separator: string,
 ): void {
-  // Rendering does not split text in square brackets.
-  if (!name.replaceAll(/\[[^[\]]*\]/g, "").includes(separator)) return;
+  if (pathOf(name, separator).length === 1) return;
   file.note(
     line,
     "name",

@@ -1,6 +1,6 @@
 // Compares an import with the keys that are already stored. It deletes only the surplus items of a list that
 // has become shorter. Other keys that a program would get together with the new ones are reported.
-import { counted, emptyBytes, equalBytes, latin1FromBytes } from "../../base/index.ts";
+import { counted, emptyBytes, latin1FromBytes } from "../../base/index.ts";
 import { type Etcd, isPermissionDenied } from "../../client/index.ts";
 import {
   foldMarkChanges,
@@ -16,15 +16,24 @@ import {
   type Entry,
   isMark,
   isPlaceholder,
+  isSameValue,
+  isWholeMap,
   pathOf,
   propertyOf,
+  quotedKey,
   quotedKeys,
   surplusItems,
   type Tree,
   treeOf,
+  wholeMapError,
 } from "../../settings/index.ts";
 import { textOf } from "../../values/index.ts";
-import type { CombinedFiles, CombineOptions, FileEntry } from "./combine-files.ts";
+import {
+  type CombinedFiles,
+  type CombineOptions,
+  type FileEntry,
+  typedEntryOf,
+} from "./combine-files.ts";
 import { listNote, type Note } from "./notes.ts";
 import { keyNames } from "./omitted-keys.ts";
 
@@ -49,7 +58,11 @@ interface StoredComparison {
   readonly notes: readonly Note[];
 }
 
-/** Call this before the import writes. */
+/**
+ * Call this before the import writes.
+ *
+ * @throws OperationError if a map would be both one value and separate keys.
+ */
 export async function compareWithStored(
   etcd: Etcd,
   combined: CombinedFiles,
@@ -68,6 +81,7 @@ export async function compareWithStored(
   const items = options.ifAbsent === true ? [] : surplusItems(stored, settings);
   const surplus = new Set(items.filter(({ key }) => !written.has(latin1FromBytes(key))));
   const others = stored.filter((entry) => !surplus.has(entry));
+  checkNothingBelowMaps(others, settings, options);
   const filled = await filledPlaceholders(etcd, others, settings, options);
   return {
     deletions: [...surplus].map(({ key }) => ({ key, value: undefined })),
@@ -83,7 +97,7 @@ export async function compareWithStored(
 export function overwriteNotes(plan: Plan, { done, uncertain, revisions }: Report): string[] {
   const changes = foldMarkChanges([...done, ...uncertain]);
   const overwritten = changes.filter(
-    ({ current, wanted }) => current && wanted && !equalBytes(current.value, wanted.value),
+    ({ current, wanted }) => current && wanted && !isSameValue(current, wanted),
   );
   const deleted = changes.filter(({ wanted }) => wanted === undefined);
   const revision = revisions.length > 0 ? revisions[0]! - 1 : plan.revision;
@@ -124,20 +138,41 @@ async function readStored(
   }
 }
 
+function checkNothingBelowMaps(
+  stored: readonly KeyEntry[],
+  imported: readonly FileEntry[],
+  { separator = "/" }: StoredOptions,
+): void {
+  const maps = imported.filter((entry) => isWholeMap(typedEntryOf(entry), separator));
+  const tree = treeOf(maps, () => {});
+  const below = stored.filter(({ path }) => collisionOf(path, tree) === "below-value");
+  if (below.length === 0) return;
+  const map = maps.find(({ path }) => path.every((part, at) => part === below[0]!.path[at]))!;
+  const folder = quotedKey({ key: textOf(map.key)! + separator });
+  const remedy = `Delete the stored keys below ${folder} first, keep them separate with quorate import --as-written`;
+  throw wholeMapError(map, below[0]!, remedy);
+}
+
 /** Returns the stored empty maps and nulls that give way to imported keys below them. */
 async function filledPlaceholders(
   etcd: Etcd,
   stored: readonly KeyEntry[],
   imported: readonly FileEntry[],
-  { revision, signal }: StoredOptions,
+  { separator = "/", revision, signal }: StoredOptions,
 ): Promise<Set<KeyEntry>> {
   const tree = treeOf(imported, () => {});
   const above = stored.filter(({ path }) => collisionOf(path, tree) === "above");
   const marks = await readMarks(etcd, above, { revision, signal });
   const filled = new Set<KeyEntry>();
-  for await (const [entry, pair] of withPairs(etcd, above, { revision, signal }))
-    if (pair && isPlaceholder({ value: pair.bytes, type: marks.typeOf(entry.key, pair.bytes) }))
-      filled.add(entry);
+  for await (const [entry, pair] of withPairs(etcd, above, { revision, signal })) {
+    if (pair === undefined) continue;
+    const typed = { value: pair.bytes, type: marks.typeOf(entry.key, pair.bytes) };
+    if (isPlaceholder(typed)) filled.add(entry);
+    else if (isWholeMap(typed, separator)) {
+      const below = imported.find(({ path }) => entry.path.every((part, at) => part === path[at]))!;
+      throw wholeMapError(entry, below, "Delete the stored map first");
+    }
+  }
   return filled;
 }
 
@@ -203,7 +238,7 @@ function compare(
     ...deletionNote(
       "these keys are left over from a list or setting that this import replaces, " +
         "so quorate render would mix them with the new ones or refuse them. " +
-        "If your programs still read them, use quorate import --as-written. If they are obsolete, delete them",
+        "If your programs still read them, use quorate import --as-written, or --format env for TOML without tables. If they are obsolete, delete them",
       keepsStored ? [] : surplus.filter(mayDelete),
     ),
     ...deletionNote(

@@ -70,15 +70,3 @@ test("a file in another format is refused with that format's name", () => {
   const apollo = '[{"key":"a","value":"1","dataChangeCreatedBy":"me"}]';
   assert.throws(() => imported(apollo, { name: "a.json" }), /Apollo/);
 });
-
-test("a nested name that contains the separator is reported", () => {
-  const text = '[proxy]\n"/api" = "x"';
-  assert.deepEqual(toml(text).keys, { "proxy/api": "x" });
-  assert.match(toml(text).notes, /a.toml:2: .*a different --separator/);
-  assert.deepEqual(imported(text, { name: "a.toml", separator: "|" }), {
-    keys: { "proxy|/api": "x" },
-    notes: "",
-  });
-  assert.match(imported("a:\n  b/c: 1", { name: "a.yaml" }).notes, /a different --separator/);
-  assert.equal(imported('a/b:\n  "[/c]": 1', { name: "a.yaml" }).notes, "");
-});

@@ -16,21 +16,23 @@ const number = fc.oneof(
   fc.double({ min: -1e9, max: 1e9, noNaN: true }).map((each) => each || 0),
 );
 const name = fc.constantFrom("a", "b", "c", "on", "404", "a-b", "é", "a~string");
+/** At the top level, a name with a slash is a path. */
+const innerName = fc.oneof(name, name, name, fc.constantFrom("k8s.io/os", "/api", ""));
 
 /** TOML has no null. */
 export function dataOf({ hasNull } = { hasNull: true }): fc.Arbitrary<Data> {
   const scalars = [text, text, number, fc.boolean(), ...(hasNull ? [fc.constant(null)] : [])];
-  const mapOf = (value: fc.Arbitrary<unknown>, minKeys: number) =>
-    fc.dictionary(name, value, { minKeys, maxKeys: 4, noNullPrototype: true });
+  const mapOf = (value: fc.Arbitrary<unknown>, names: typeof innerName, minKeys: number) =>
+    fc.dictionary(names, value, { minKeys, maxKeys: 4, noNullPrototype: true });
   const { value } = fc.letrec((tie) => ({
     value: fc.oneof(
       { maxDepth: 3 },
       ...scalars,
       fc.array(tie("value"), { maxLength: 3 }),
-      mapOf(tie("value"), 0),
+      mapOf(tie("value"), innerName, 0),
     ),
   }));
-  return mapOf(value, 1);
+  return mapOf(value, name, 1);
 }
 
 function tomlValue(value: unknown): string {
