@@ -9,7 +9,7 @@ import { untilTrue } from "../until.ts";
 import { waitMsMax } from "../wait-limit.ts";
 import { UserProject } from "./user-project.ts";
 
-test("two replicas follow their settings, hand over the leadership, and leave nothing behind", async (t) => {
+test("two replicas follow their settings, hand over the leadership, and leave only their statuses", async (t) => {
   using project = new UserProject();
   project.paste("client.md", "service.mjs");
   project.link("zod");
@@ -57,7 +57,9 @@ test("two replicas follow their settings, hand over the leadership, and leave no
   await second.prints("reminders");
   await second.stop();
   assert.deepEqual(
-    (await etcd.list({ prefix: "" }).all()).map(({ key }) => key),
-    ["shop/greeting"],
+    (await etcd.list({ prefix: "" }).all()).map(({ key }) =>
+      key.replace(/^_quorate\/delivery\/.*\/~status\/.*/, "a status"),
+    ),
+    ["a status", "a status", "shop/greeting"],
   );
 });
