@@ -104,7 +104,24 @@ async function marksUndone({ write, request, approve, list, open, releaser, revi
   assert.deepEqual(await marks(), [true, true, true, false], "a later change is not an undo");
 }
 
+async function requestsOnce({ write, request, list }: Team) {
+  await write({ "prod/a": "old" });
+  const first = await request("prod/a", "new");
+  assert.equal(await request("prod/a", "new"), first);
+  assert.notEqual(await request("prod/a", "other"), first);
+  assert.equal((await list("open")).length, 2);
+}
+
+async function renewsNoDeletion({ root, write, request, review }: Team) {
+  await write({ "prod/a": "old" });
+  const id = await request("prod/a", null);
+  await root.delete("prod/a");
+  assert.partialDeepStrictEqual(await review("renewRequest", id), { count: 0 });
+}
+
 const cases = {
+  "the same change is requested only once": requestsOnce,
+  "the renewal of a deletion whose key is gone has nothing to change": renewsNoDeletion,
   "a renewal keeps a colleague's lines, and names the first requester": merges,
   "after a conflict or a compaction, a renewal has the same values and a warning": keepsValues,
   "an undone approval is marked, also after later changes": marksUndone,

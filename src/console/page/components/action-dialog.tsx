@@ -96,7 +96,8 @@ function finish(
   lastChange.value =
     revision === undefined ? undefined : { revision, keys: areAll ? keys : undefined };
   if (stepResult === undefined) closeAction();
-  announce(`${request === undefined ? "Done" : "Requested"}: ${title}`);
+  if (last.wasOpen === true) announce("This change was already requested.");
+  else announce(`${request === undefined ? "Done" : "Requested"}: ${title}`);
   onDone?.(args, last);
   if (request !== undefined) location.hash = linkTo("requests", { id: request });
 }

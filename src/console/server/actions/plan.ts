@@ -137,6 +137,8 @@ export interface Progress {
   readonly revision?: number;
   /** The ID of the change request that the action made. */
   readonly request?: string;
+  /** That request was open already, so the action made none. */
+  readonly wasOpen?: boolean;
   /** The ID of the lease that the action granted. */
   readonly lease?: string;
   /** A link for the page to download. */

@@ -3,6 +3,7 @@ import { randomUUID } from "node:crypto";
 import { commit, unwritable } from "../../../configuration/history/index.ts";
 import {
   commonTarget,
+  findEqualRequest,
   missingGrants,
   newId,
   planReasonedChange,
@@ -106,6 +107,8 @@ export function withReason(
     if (plan.conflict !== undefined)
       throw new Error(`Nothing was written. ${plan.conflict.message}`);
     if (plan.isRefused === true) throw new Error(plan.warnings?.join(" "));
+    const open = isRequest ? await findEqualRequest(context.etcd, target, changes) : undefined;
+    if (open !== undefined) return yield { request: escapeBytes(open.id), wasOpen: true };
     const statement = await statementOf(context, reason, confirmation);
     const id = newId([{ key: target }], { time: statement.time, uuid: randomUUID() });
     const planWrites = isRequest ? planRequest : planReasonedChange;
