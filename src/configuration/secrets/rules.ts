@@ -3,7 +3,9 @@ import type { Etcd } from "../../client/index.ts";
 import { applicationsPrefix, type Definition, parseObject } from "../../settings/index.ts";
 import {
   type Application,
+  hasLostMark,
   type KeyChange,
+  parseSchema,
   prefixesOf,
   type WriteOnlyRule,
   writeOnlyRuleOf,
@@ -11,17 +13,22 @@ import {
 
 interface Rule {
   readonly prefixes: readonly string[];
-  /** It is unknown which settings a schema marks if it is not JSON. */
-  readonly rule: WriteOnlyRule | "unknown";
+  /** It is unknown which settings a schema marks if it is not JSON, or has lost a mark. */
+  readonly isUnknown?: boolean;
+  readonly rule: WriteOnlyRule;
 }
 
 /** The rules of the schemas and of the prefixes for secrets, by their keys and revisions. */
 export type Rules = ReadonlyMap<string, Rule>;
 
 function ruleOf(definition: Definition, schema: Uint8Array): Rule {
-  const isJson = !("problem" in parseObject(schema));
-  const rule = isJson ? writeOnlyRuleOf(definition, schema) : "unknown";
-  return { prefixes: prefixesOf(definition), rule };
+  const parsed = parseObject(schema);
+  const isBroken = "problem" in parseSchema(schema);
+  return {
+    prefixes: prefixesOf(definition),
+    isUnknown: "problem" in parsed || hasLostMark(parsed.fields, { isBroken }),
+    rule: writeOnlyRuleOf(definition, schema),
+  };
 }
 
 /**
@@ -57,9 +64,9 @@ function anyOf(rules: readonly Rule[]): WriteOnlyRule {
     // A table asks about thousands of keys, so it must be cheap to pass over hundreds of applications.
     const text = Buffer.from(key).toString();
     return rules.some(
-      ({ prefixes, rule }) =>
+      ({ prefixes, isUnknown, rule }) =>
         prefixes.some((prefix) => text.startsWith(prefix)) &&
-        (rule === "unknown" || rule(key, value)),
+        (isUnknown === true || rule(key, value)),
     );
   };
 }
@@ -69,7 +76,7 @@ export const combinedRule = (rules: Rules): WriteOnlyRule => anyOf([...rules.val
 
 /** The rule for storing: it is true only for a key that is known to be declared as a secret. */
 export const declaredRule = (rules: Rules): WriteOnlyRule =>
-  anyOf([...rules.values()].filter(({ rule }) => rule !== "unknown"));
+  anyOf([...rules.values()].map((each) => ({ ...each, isUnknown: false })));
 
 /** Adds the schemas that these changes publish. */
 export function withWrittenSchemas(

@@ -49,8 +49,8 @@ function edgesOf(bases: readonly Fields[], subschema: Fields): Edge[] {
 
 const isWriteOnly = (subschema: Fields): boolean => Boolean(subschema["writeOnly"]);
 
-/** Returns the subschemas that are or contain a secret, each with the edges that lead to one. */
-function secretGraphOf(root: Fields): Map<Fields, Edge[]> {
+/** Returns the subschemas that the root leads to, each with the edges that end there. */
+function incomingEdgesOf(root: Fields) {
   const incoming = new Map<Fields, { from: Fields; edge: Edge }[]>([[root, []]]);
   const bases = new Map<Fields, Fields>();
   for (const from of incoming.keys()) {
@@ -61,6 +61,30 @@ function secretGraphOf(root: Fields): Map<Fields, Edge[]> {
       incoming.get(edge.to)!.push({ from, edge });
     }
   }
+  return incoming;
+}
+
+/**
+ * Whether the schema has a `writeOnly` that belongs to no setting, and a defect that may be the reason. A
+ * definition that is merely unused is no such defect.
+ */
+export function hasLostMark(root: Fields, { isBroken }: { readonly isBroken: boolean }): boolean {
+  const reached = incomingEdgesOf(root);
+  const isDangling = ({ $ref }: Fields): boolean =>
+    typeof $ref === "string" && resolveReference(root, $ref) === undefined;
+  if (!isBroken && ![...reached.keys()].some(isDangling)) return false;
+  const values: unknown[] = [root];
+  for (const value of values) {
+    if (isObject(value) && value["writeOnly"] === true && !reached.has(value)) return true;
+    if (typeof value === "object" && value !== null)
+      for (const member of Object.values(value)) values.push(member);
+  }
+  return false;
+}
+
+/** Returns the subschemas that are or contain a secret, each with the edges that lead to one. */
+function secretGraphOf(root: Fields): Map<Fields, Edge[]> {
+  const incoming = incomingEdgesOf(root);
   const secrets = [...incoming.keys()].filter(isWriteOnly);
   const graph = new Map(secrets.map((secret) => [secret, [] as Edge[]]));
   for (const to of graph.keys()) {
