@@ -65,6 +65,8 @@ test("a table leaves out the prefix that would take it beyond its limit", async 
   assert.partialDeepStrictEqual(await ask(url, "application", { name: "big" }), {
     table: { rowCount: 1, environments: [{}, { unread: [{ prefix: "prod/", why: "too-large" }] }] },
   });
+  const route = { application: "big", source: "staging", target: "prod", start: 0 };
+  await assert.rejects(ask(url, "environments", route), /prod\/ has too many keys/);
 });
 
 for (const kind of bothKinds)

@@ -81,6 +81,9 @@ function Frame() {
   const identityCall = useIdentity(cluster.error === undefined && cluster.isStale !== true);
   const { scopes = [], hasApplications = false } = identity.value ?? {};
   const readable = [...new Set(scopes.map(({ label }) => label))].join(", ");
+  // The roles of an application have a dozen grants on Quorate's own records.
+  const settings = scopes.filter(({ from }) => !from.startsWith("_quorate/"));
+  const listed = [...new Set(settings.map(({ label }) => label))].join(", ");
   const offered = views.filter((view) => isOfferedView(view.name));
   const { name, title, View } = offered.find((view) => view.name === viewName.value) ?? changesView;
   useEffect(() => void (document.title = `${title} · Quorate console`), [title]);
@@ -111,7 +114,7 @@ function Frame() {
         ) : (
           <View key={readsEverything.value || readable} cluster={cluster} />
         )}
-        {readable !== "" && <small class="aside">Your roles let you read: {readable}</small>}
+        {listed !== "" && <small class="aside">Your roles let you read: {listed}</small>}
       </main>
     </div>
   );

@@ -3,16 +3,19 @@ import * as v from "valibot";
 import {
   applicationsPrefix,
   definitionKeyOf,
+  differsOnPurpose,
   encodeDefinition,
   markRuleOf,
   parseDefinition,
   parseSchema,
+  prefixesOf,
   schemaKeyOf,
   settingNameOf,
 } from "../../../configuration/applications/index.ts";
 import { definitionChanges } from "../../../configuration/definitions/index.ts";
 import { commit, keysWrittenSince, writeOf } from "../../../configuration/history/index.ts";
 import { escapeText, textOf, unescaped } from "../../../values/index.ts";
+import { knownApplications } from "../applications/known.ts";
 import { arg, checked, type Parsed } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { readDefinition } from "./definitions.ts";
@@ -43,10 +46,14 @@ async function markDifference(context: Context, args: Marking): Promise<Plan> {
   const isMarked = others.length < definition.differ.length;
   const marked = isMarked ? definition.differ : [...others, setting];
   const differ = args.differs ? marked : others;
-  if (!args.differs && !isMarked)
-    throw new Error(
-      `${args.name} has no such mark. Another application that reads this key may have one: remove it there.`,
-    );
+  if (!args.differs && !isMarked) {
+    const keys = prefixesOf(definition).map((prefix) => Buffer.from(prefix + setting));
+    const owners = (await knownApplications(context)).applications
+      .filter((other) => keys.some((key) => differsOnPurpose([other], key)))
+      .map(({ name }) => name);
+    const advice = owners.length === 0 ? "" : ` Remove it in ${owners.join(" and ")}.`;
+    throw new Error(`${args.name} has no such mark.${advice}`);
+  }
   const name = settingNameOf(definition, setting);
   const wider = definition.differ.filter(
     (mark) => !differ.includes(mark) && settingNameOf(definition, mark) !== name,

@@ -31,7 +31,7 @@ const settingsMax = 10_000;
 const polledCellsMax = 2000;
 const polledBytesMax = 1024 * 1024;
 /** A member's console shares that member's memory. */
-const limit = { keys: 40_000, bytes: 32 * 1024 * 1024 };
+export const limit = { keys: 40_000, bytes: 32 * 1024 * 1024 };
 const askedKeysMax = 20;
 
 /** Undefined if the application does not exist, or the user may not read its definition. */

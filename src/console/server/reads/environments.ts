@@ -16,6 +16,7 @@ import { obstacleOf } from "../../../configuration/review/index.ts";
 import { explainDenied } from "../../../connection/index.ts";
 import { escapeBytes, escapeText, unescaped } from "../../../values/index.ts";
 import { type Known, knownApplications } from "../applications/known.ts";
+import { limit } from "../applications/table.ts";
 import { arg, checked, type Parsed } from "../arguments.ts";
 import { type Context, currentRevision } from "../context.ts";
 import { type Edit, editOf } from "./edit.ts";
@@ -68,7 +69,7 @@ export async function readRoute(context: Context, asked: AskedRoute) {
     (await currentRevision(context, rangeOf({ prefix: source })).catch(
       explainDenied(`read all of ${escapeBytes(source)}`),
     ));
-  return { route, options: { at, permissions: known.permissions, signal: context.signal } };
+  return { route, options: { at, limit, permissions: known.permissions, signal: context.signal } };
 }
 
 function itemOf(compared: Comparison, known: Known, revision: number): ComparedKey {
