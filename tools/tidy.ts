@@ -8,6 +8,7 @@ const found: string[] = [];
 const timerFiles: Readonly<Record<string, string>> = {
   "src/playground/page/clock.ts": "it is the browser's Clock",
   "src/console/page/loading.ts": "constants, in a browser",
+  "src/console/page/host.ts": "a browser, which waits for minutes at most",
   "src/operations/members/poll.ts": "a constant",
   "src/io/node-internals/bad-certificate.ts": "a constant",
   "src/io/timer/": "splits long delays",

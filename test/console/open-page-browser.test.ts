@@ -6,6 +6,7 @@ import { op } from "../../src/client/index.ts";
 import { assertAccessible, launchBrowser } from "../browser.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import {
+  ask,
   button,
   card,
   confirm,
@@ -135,6 +136,65 @@ test("an action whose response is lost is done once, or said to be unknown", asy
     await confirm(page, "Save");
     assert.equal(await textOf("lost/a"), "4");
   });
+});
+
+test("a connection that goes silent counts as lost, and a lost call is made again", async () => {
+  await write({ "silent/a": "1" });
+  await inTab(browser, url, async (page) => {
+    const silence = (name: string) =>
+      new Promise<void>((resolve) => {
+        void page.route(`**/api/${name}`, () => resolve(), { times: 1 });
+      });
+    const watched = silence("watch");
+    await page.clock.install();
+    await page.goto(`${url}#keys?key=silent/a`);
+    await page.reload();
+    await watched;
+    await sees(page, "Version 1");
+    await write({ "silent/a": "2" });
+    await page.clock.fastForward(31_000);
+    await sees(page, "Version 2");
+
+    await page.route("**/api/preview", (route) => route.abort(), { times: 1 });
+    await press(button(page, "Delete"));
+    await sees(dialog(page), "not responding");
+    await page.clock.fastForward(5000);
+    await sees(dialog(page), "This will delete 1 key");
+    const sent = silence("run");
+    await press(button(dialog(page), "Delete"));
+    await sent;
+    await page.clock.fastForward(31_000);
+    await dialog(page).waitFor({ state: "detached" });
+    assert.equal(await textOf("silent/a"), undefined);
+  });
+});
+
+test("a mark that another application holds is named", async () => {
+  await declare("own", ["staging", "prod"]);
+  const environments = ["staging", "prod"].map((name) => ({ name, prefixes: [`${name}/own/`] }));
+  const definition = JSON.stringify({ version: 1, environments, differ: ["db/host"] });
+  await write({ "_quorate/applications/twin/definition": definition });
+  const args = { name: "own", setting: "db/host", differs: false };
+  await assert.rejects(ask(url, "preview", { action: "markDifference", args }), /in twin\./);
+});
+
+test("a schema that has lost a mark hides its application's values", async () => {
+  await declare("marks", ["prod"]);
+  const secret = { type: "string", writeOnly: true };
+  const $defs = { Secret: secret };
+  const schemas = [
+    [{ properties: { host: { $ref: "#/$defs/Secrt" } }, $defs }, true],
+    [{ properties: [{ host: secret }] }, true],
+    [{ properties: { other: secret, pool: { type: "int" } } }, false],
+    [{ properties: { other: { $ref: "https://example.com/k8s.json" } } }, false],
+    [{ properties: {}, $defs }, false],
+  ] as const;
+  for (const [schema, isHidden] of schemas) {
+    const text = JSON.stringify({ type: "object", ...schema });
+    await write({ "_quorate/applications/marks/schema": text });
+    const table = JSON.stringify(await ask(url, "application", { name: "marks" }));
+    assert.equal(!table.includes('"8080"'), isHidden, text);
+  }
 });
 
 test("an action in an application does what its place suggests", async () => {

@@ -39,7 +39,9 @@ async function follow(url: string, prefix: string, signal: AbortSignal) {
   });
   let shown: string[] = [];
   createInterface(Readable.from(response.body!))
-    .on("line", (line) => (shown = linesOf((JSON.parse(line) as { answer: Overview }).answer)))
+    .on("line", (line) => {
+      if (line !== "") shown = linesOf((JSON.parse(line) as { answer: Overview }).answer);
+    })
     .on("error", () => {});
   return async (...expected: string[]): Promise<void> => {
     await until("the view", async () => isDeepStrictEqual(shown, expected) || undefined).catch(

@@ -90,7 +90,7 @@ export async function* answers<Answer>(
   for await (const text of response.body!.pipeThrough(new TextDecoderStream())) {
     const lines = (rest + text).split("\n");
     rest = lines.pop()!;
-    for (const line of lines) {
+    for (const line of lines.filter((each) => each !== "")) {
       const { answer, failure } = JSON.parse(line) as { answer: Answer; failure?: Failure };
       if (failure !== undefined) throw new Error(failure.message, { cause: failure.kind });
       yield answer;

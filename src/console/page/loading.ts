@@ -2,7 +2,14 @@
 import { signal } from "@preact/signals";
 import { useLayoutEffect, useState } from "preact/hooks";
 import { errorText } from "../../base/index.ts";
-import { type Answer, type Arguments, call, type CallName, isOutage } from "./api.ts";
+import {
+  type Answer,
+  type Arguments,
+  call,
+  type CallName,
+  failureKindOf,
+  isOutage,
+} from "./api.ts";
 import { type Age, ageFromNow, type Freshness, freshnessOf, useAge } from "./freshness.ts";
 import { signIns } from "./session.ts";
 
@@ -90,26 +97,27 @@ export function useCall<Name extends CallName>(
   const question = JSON.stringify([name, args]);
   const asked = JSON.stringify(isEnabled && [question, version, refreshes.value]);
   const ids = { question, asked };
-  /** Returns whether to poll. */
+  /** Returns whether to call again. */
   async function load(abort: AbortSignal, isPoll: boolean): Promise<boolean> {
     try {
       const data = await call(name, args, abort, { isPoll });
       const age = ageFromNow(everyMs);
       if (!abort.aborted)
         setState((before) => ({ data: unlessEqual(data, before.data), age, ...ids }));
-      return pollsWhile?.(data) ?? true;
+      return freshness === "polled" && (pollsWhile?.(data) ?? true);
     } catch (error) {
       const keeps = (before: typeof state) => freshness !== "fixed" && before.question === question;
       if (!abort.aborted)
         setState((before) => ({ ...afterFailure(keeps(before) ? before : {}, error), ...ids }));
-      return true;
+      // A call that is not polled may be what the cluster is too slow for, so only a lost one is repeated.
+      return freshness === "polled" || failureKindOf(error) === "disconnected";
     }
   }
   useTask(
     async (abort) => {
       if (!isEnabled) return setState({ asked });
       for (let isPoll = false; !abort.aborted; isPoll = true) {
-        if (!(await load(abort, isPoll)) || freshness !== "polled") return;
+        if (!(await load(abort, isPoll))) return;
         await nextPoll(everyMs);
       }
     },

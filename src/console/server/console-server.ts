@@ -24,7 +24,7 @@ const connectionsMax = 128;
 const sharedConnectionsMax = 2048;
 /** A load balancer must close an idle connection first, or it may send a request as the console closes it. */
 const idleConnectionMs = 620_000;
-const keepAliveMs = 20_000;
+const keepAliveMs = 10_000;
 const callBytesMax = 16 * 1024 * 1024;
 const signInBytesMax = 16 * 1024;
 
@@ -149,7 +149,8 @@ async function respondToCall(
     if (error instanceof NotJsonError) return sendText(response, 400, error.message);
     return void response.end(failureLine(error));
   }
-  if (state.sharing !== undefined) sendKeepAlives(markEnd(response), state.clock);
+  if (state.sharing !== undefined) markEnd(response);
+  sendKeepAlives(response, state.clock);
   await pipeline(lines, response);
 }
 
@@ -164,8 +165,8 @@ const markEnd = (response: ServerResponse): ServerResponse =>
   response.setHeader("transfer-encoding", "chunked");
 
 /**
- * Sends empty lines, which the page skips. A proxy closes a response that is silent for a minute,
- * as a live view may be.
+ * Sends empty lines, which the page skips. Both the page and a proxy give up on a response that
+ * stays silent, as a live view may.
  */
 function sendKeepAlives(response: ServerResponse, clock: Clock): void {
   const send = (): void => {
