@@ -1,6 +1,7 @@
 // Keeps a destination up to date with its sources, and reports how far it has come.
 import type { Reading, Source } from "../../settings/index.ts";
 import type { Kv } from "../kv.ts";
+import type { Batch } from "../watch/watch.ts";
 import { keepCurrent, type RenderHost } from "./keep-current.ts";
 import { DeliveryProgress } from "./progress.ts";
 import { targetOfSource, watchTarget } from "./read-layers.ts";
@@ -117,9 +118,13 @@ export class Follower {
 
   async #watch(source: Source, signal: AbortSignal): Promise<void> {
     const { etcd, host, watchRetryMs = watchRetryMsDefault } = this.#options;
-    const onChange = (revision?: number): void => {
-      if (revision === undefined) this.#reporter?.doubtCluster();
-      else this.#progress.keysChanged(revision);
+    const onChange = (batch?: Batch): void => {
+      if (batch === undefined) this.#reporter?.doubtCluster();
+      else {
+        const deletes = batch.events.some(({ type }) => type === "delete");
+        this.#progress.keysChanged(batch.revision, { deletes });
+        if (deletes) this.#reporter?.notify();
+      }
       this.requestRender();
     };
     while (!signal.aborted) {

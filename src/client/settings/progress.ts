@@ -55,7 +55,12 @@ export class DeliveryProgress {
    * Records a change that a watch has reported. Only a watch sees a key that is created and deleted
    * between two reads.
    */
-  keysChanged(revision: number): void {
+  keysChanged(revision: number, { deletes } = { deletes: false }): void {
+    // If it deletes a key that is still being delivered, the old status would match the keys again.
+    const isBehind =
+      this.#delivered.revision < this.#eventRevision && this.#eventRevision < revision;
+    const showsFailure = this.#status?.stale !== undefined || this.#status?.reload === "failed";
+    if (deletes && isBehind && !showsFailure) this.#delivered = nothing;
     this.#eventRevision = Math.max(this.#eventRevision, revision);
   }
 

@@ -3,6 +3,7 @@ import { escapeForTerminal, OperationError } from "../../base/index.ts";
 import type { Target } from "../keys.ts";
 import type { Kv } from "../kv.ts";
 import type { Pair } from "../pair.ts";
+import type { Batch } from "../watch/watch.ts";
 import { Code, errors } from "../../core/errors/index.ts";
 import {
   type KeysVersion,
@@ -152,14 +153,14 @@ export function readFailureOf(error: unknown, endpoints: readonly string[]): Ren
 }
 
 /**
- * Calls `onChange` whenever the target may have changed, with the revision if it is known to have changed.
+ * Calls `onChange` whenever the target may have changed, with the events if it is known to have changed.
  * Returns when the watch has failed or was aborted.
  * The failure is not reported, because only a read can tell whether the file is stale.
  */
 export async function watchTarget(
   etcd: Pick<Kv, "watch">,
   target: Target,
-  onChange: (revision?: number) => void,
+  onChange: (batch?: Batch) => void,
   signal: AbortSignal,
 ): Promise<void> {
   try {
@@ -167,7 +168,7 @@ export async function watchTarget(
     await watch.ready;
     // A write may have come between the last read and the start of this watch.
     onChange();
-    for await (const { revision } of watch.batches()) onChange(revision);
+    for await (const batch of watch.batches()) onChange(batch);
   } catch (error) {
     if (!(error instanceof EtcdError)) throw error;
   }
