@@ -66,6 +66,7 @@ export { hasInexactInteger, otherReadingOf } from "./readings.ts";
 export { orderedByReferences, referencesIn } from "./references.ts";
 export {
   aliveKeysIn,
+  aliveTtlSeconds,
   endedProcessesMax,
   holdsCanary,
   type Process,

@@ -12,6 +12,9 @@ import {
   type Status,
 } from "./status.ts";
 
+/** A process that dies shows as silent after this time. */
+export const aliveTtlSeconds = 15;
+
 /** How many statuses of ended processes a folder keeps. */
 export const endedProcessesMax = 100;
 

@@ -4,6 +4,7 @@ import { errorText, escapeForTerminal, id64Hex } from "../../base/index.ts";
 import type { Lease } from "../lease/lease.ts";
 import {
   aliveKeysIn,
+  aliveTtlSeconds,
   type DeliveryState,
   encodeStatus,
   type EnvironmentName,
@@ -15,8 +16,6 @@ import {
 import { isLeaseNotFound, isPermissionDenied, op, type ReportClient } from "./client.ts";
 import { removeOldStatuses } from "./old-statuses.ts";
 
-/** A process that dies shows as silent after this time. */
-const aliveTtlSeconds = 15;
 const statusTtlSeconds = 3 * 24 * 60 * 60;
 /** How often the stored status is verified, and a failed write is retried. */
 const verifyMs = 5000;

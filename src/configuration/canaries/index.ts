@@ -13,6 +13,7 @@ export {
 export {
   type CanaryRun,
   canaryWarnings,
+  greenMsOf,
   readCanaries,
   type RequestCanaries,
   watchCanaries,

@@ -2,6 +2,7 @@
 import { equalBytes, groupBy } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
 import {
+  aliveTtlSeconds,
   canaryStatusOf,
   holdsCanary,
   type Process,
@@ -164,7 +165,11 @@ interface WatchResult {
   readonly runs: readonly CanaryRun[];
 }
 
-/** Follows the canaries of a request until all have been green for `holdMs`, or one fails. It leaves them running. */
+/** How long a canary must be green. A process that dies at the end of the hold shows only later. */
+export const greenMsOf = (holdMs: number): number =>
+  holdMs > 0 ? holdMs + aliveTtlSeconds * 1000 : 0;
+
+/** Follows the canaries of a request until all have lasted for `holdMs`, or one fails. It leaves them running. */
 export async function watchCanaries(
   etcd: Etcd,
   id: Uint8Array,
@@ -190,7 +195,7 @@ export async function watchCanaries(
     // A machine that skips or overrides a key will go on doing so.
     if (tones.includes("bad") || tones.includes("accent")) return { outcome: "failed", runs };
     greenSinceMs = tones.every((tone) => tone === "good") ? (greenSinceMs ?? nowMs()) : undefined;
-    if (greenSinceMs !== undefined && nowMs() - greenSinceMs >= holdMs)
+    if (greenSinceMs !== undefined && nowMs() - greenSinceMs >= greenMsOf(holdMs))
       return { outcome: "passed", runs };
   }
   return { outcome: "timeout", runs: last };

@@ -4,6 +4,7 @@ import {
   type CanaryRun,
   type Choice,
   choose,
+  greenMsOf,
   planStart,
   planStop,
   readCanaries,
@@ -98,7 +99,7 @@ async function runCanary(call: ValueCall, etcd: Etcd, request: Review): Promise<
   const startedAt = await start(call, etcd, request);
   using trap = call.trapSignals?.();
   const holdMs = flags.durationMs("hold");
-  const timeout = AbortSignal.timeout(holdMs + flags.durationMs("timeout"));
+  const timeout = AbortSignal.timeout(greenMsOf(holdMs) + flags.durationMs("timeout"));
   const { outcome, runs } = await watchCanaries(etcd, request.id, {
     permissions,
     holdMs,
