@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { hostname } from "node:os";
 import { describe, test, type TestContext } from "node:test";
-import { connect, op } from "../../src/client/index.ts";
+import { connect, type Etcd, op } from "../../src/client/index.ts";
 import {
   choose,
   planStart,
@@ -19,6 +19,7 @@ import { becomes, putRequest } from "../console/canary-fleet.ts";
 import { freePorts } from "../e2e/server-process.ts";
 import { untilTrue } from "../until.ts";
 import { waitMsMax } from "../wait-limit.ts";
+import { applying } from "./pipeline.ts";
 import { Workspace } from "./render-workspace.ts";
 import { startCluster } from "./shop.ts";
 
@@ -184,6 +185,20 @@ async function waitsForPods(t: TestContext): Promise<void> {
   );
 }
 
+/** The exit shows 14 seconds after the end of the hold. */
+function watchLateExit(etcd: Etcd, id: Uint8Array, exit: () => Promise<void>) {
+  let nowMs = 0;
+  return watchCanaries(etcd, id, {
+    holdMs: 1000,
+    nowMs: () => nowMs,
+    pause: async () => {
+      nowMs += 7500;
+      if (nowMs === 15_000) await exit();
+    },
+    signal: AbortSignal.timeout(waitMsMax),
+  });
+}
+
 async function picksMachines(t: TestContext, kind: Kind): Promise<void> {
   const { root, web, clientOf, shows } = await start(t, kind);
   const ann = clientOf("ann");
@@ -244,9 +259,47 @@ async function picksMachines(t: TestContext, kind: Kind): Promise<void> {
   await begin({ group: "first" });
   assert.equal((await watch()).outcome, "passed");
   assert.deepEqual([one.hasCanary, two.hasCanary], [false, true]);
-  await two.close();
-  const { outcome, runs } = await watch();
+  const { outcome, runs } = await watchLateExit(root, id, () => two.close());
   assert.deepEqual([outcome, runs[0]!.verdict.exited], ["failed", ["two"]]);
+}
+
+async function noticesUndoneKey(t: TestContext): Promise<void> {
+  const { root, endpoint, shows } = await start(t, "quorate");
+  await using space = new Workspace(endpoint);
+  const reload =
+    "if grep -q bad out.json; then touch busy; until [ -e done ]; do sleep 0.1; done; fi";
+  space.start(`exec ${render} -o out.json --watch --reload '${reload}'`);
+  await shows(/1 of 1/);
+  await root.put("shop/prod/bad", "1");
+  await space.becomes("busy", "");
+  await root.delete("shop/prod/bad");
+  await shows(/0 of 1.*waiting/s);
+  space.write("done", "");
+  await shows(/1 of 1/);
+  assert.doesNotMatch(space.read("out.json")!, /bad/);
+}
+
+async function judgesAddedPrefixes(t: TestContext): Promise<void> {
+  const { root, run, endpoint, status, shows } = await start(t, "quorate");
+  await using space = new Workspace(endpoint);
+  await root.put("hosts/one/b", "7");
+  await root.put("shop/staging/b", "localhost");
+  await using _one = await root.settings({ ...prod, prefixes: ["hosts/one/"], report: "one" });
+  await shows(/1 of 1 .*\(not checked on 1\)/);
+  assert.equal((await status("ann", "--wait")).status, 0);
+  const applied = await run("root", ...applying("b: 3", "--wait"));
+  assert.match(applied.err, /1 of 1 .*\(overridden on 1\).*one: overridden.* hosts\/one\/b/s);
+
+  await putRequest(root, "shop/shared/1", { "shop/shared/z": "9" });
+  const { modRevision } = (await root.get("_quorate/requests/shop/shared/1"))!;
+  for (const _ of ["first", "repeated"]) {
+    const words = ["request", "approve", "shop/shared/1", `--revision=${modRevision}`, "--wait"];
+    const approved = await run("root", ...words, "--timeout=20s");
+    assert.match(approved.err, /1 of 1 running machine has this change/);
+  }
+
+  space.start(`exec ${render.replace("web", "root")} shop/staging/ -o a.json --watch --report two`);
+  await shows(/two: other prefixes.*also reads shop\/staging\/ of another environment/);
 }
 
 async function takesLargeCanary(t: TestContext): Promise<void> {
@@ -270,6 +323,8 @@ describe("machines of an application", { concurrency: 2 }, () => {
       picksMachines(t, kind));
   }
   test("a canary may have more keys than a transaction has operations", takesLargeCanary);
+  test("a key that is deleted during its reload is not gone yet", noticesUndoneKey);
+  test("waits name overrides, and another environment's prefix is wrong", judgesAddedPrefixes);
   test("mistakes in the arguments are named", refusesMistakes);
   test("a machine with other prefixes is never up to date", namesWrongArguments);
   test("a wait demands a number of machines, and fails at an exit", waitsForPods);

@@ -6,6 +6,7 @@ import {
   holdsCanary,
   type Process,
   type Reach,
+  readsPatch,
   reportsPrefix,
   type UnknownProcess,
 } from "../../settings/index.ts";
@@ -41,18 +42,24 @@ export const baselineOf = (revision: number, processes: readonly Process[]): Bas
   ),
 });
 
-export type Question = { readonly since?: Baseline | undefined } & (
-  | { readonly kind: "current"; readonly environment: EnvironmentName }
-  /** Without an environment, it is about all machines that should have the changed keys. */
-  | (Change & { readonly kind: "change"; readonly environment?: EnvironmentName | undefined })
-  | {
-      readonly kind: "canary";
-      readonly slot: string;
-      readonly pointer: CanaryPointer;
-      readonly status: CanaryStatus;
-      readonly changes: Changes;
-    }
-);
+export type Question = { readonly since?: Baseline | undefined } &
+  /** With the `change` that led to these settings, it also says who skips or overrides that. */
+  (
+    | {
+        readonly kind: "current";
+        readonly environment: EnvironmentName;
+        readonly change?: Change | undefined;
+      }
+    /** Without an environment, it is about all machines that should have the changed keys. */
+    | (Change & { readonly kind: "change"; readonly environment?: EnvironmentName | undefined })
+    | {
+        readonly kind: "canary";
+        readonly slot: string;
+        readonly pointer: CanaryPointer;
+        readonly status: CanaryStatus;
+        readonly changes: Changes;
+      }
+  );
 
 /** The processes that a question is about. */
 export interface Selected {
@@ -114,12 +121,8 @@ function lastOf(process: Process, had: string): string {
 
 function finderOf(question: Question, facts: Facts): (member: Member) => Finding {
   const reaches = new Map<string, Reach | undefined>();
-  return (member) => {
-    const obstacle = obstacleOf(member, facts);
-    if (obstacle !== undefined) return obstacle;
-    if (question.kind === "current") return currentStateOf(member, facts);
-    if (question.kind === "canary") return canaryStateOf(member, facts, question);
-    return changeStateOf(member, facts, question, (changes) => {
+  const findChange = (member: Member, change: Change): Finding =>
+    changeStateOf(member, facts, change, (changes) => {
       const { prefixes, keyHashes, keyCounts, revision, format, separator, keepsCase } =
         member.status;
       const isNewer = prefixes.map(
@@ -140,6 +143,17 @@ function finderOf(question: Question, facts: Facts): (member: Member) => Finding
       if (!reaches.has(id)) reaches.set(id, reachOf(member, facts, changes));
       return reaches.get(id);
     });
+  return (member) => {
+    const obstacle = obstacleOf(member, facts);
+    if (obstacle !== undefined) return obstacle;
+    if (question.kind === "canary") return canaryStateOf(member, facts, question);
+    if (question.kind === "change") return findChange(member, question);
+    const { change } = question;
+    const current = currentStateOf(member, facts);
+    const isRead = change?.changes !== undefined && readsPatch(member.status, change.changes);
+    if (!isRead || !words[current.state].has) return current;
+    const found = findChange(member, change);
+    return found.state === "delivered" ? current : found;
   };
 }
 

@@ -15,6 +15,8 @@ export interface KnownEnvironment extends EnvironmentName {
   readonly prefixes: readonly string[];
   /** Those that tell its machines from the machines of the application's other environments. */
   readonly own: readonly string[];
+  /** Those that only the application's other environments have as their own. */
+  readonly foreign: readonly string[];
   readonly secrets: string | undefined;
   readonly separator: string;
   readonly definitionRevision: number;
@@ -22,19 +24,20 @@ export interface KnownEnvironment extends EnvironmentName {
 
 export function environmentsOf({ name, definition, modRevision }: Application): KnownEnvironment[] {
   const all = definition.environments.map((each) => sourcesOf(each).map(({ key }) => key));
-  return definition.environments.map((environment, at) => {
+  const own = definition.environments.map(({ prefixes }, at) => {
     const shared = all.toSpliced(at, 1).flat();
-    const last = environment.prefixes.at(-1);
-    return {
-      app: name,
-      env: environment.name,
-      prefixes: all[at]!,
-      own: all[at]!.filter((prefix) => prefix === last || !shared.includes(prefix)),
-      secrets: environment.secrets,
-      separator: definition.separator,
-      definitionRevision: modRevision,
-    };
+    return all[at]!.filter((prefix) => prefix === prefixes.at(-1) || !shared.includes(prefix));
   });
+  return definition.environments.map((environment, at) => ({
+    app: name,
+    env: environment.name,
+    prefixes: all[at]!,
+    own: own[at]!,
+    foreign: own.flat().filter((prefix) => !all[at]!.includes(prefix)),
+    secrets: environment.secrets,
+    separator: definition.separator,
+    definitionRevision: modRevision,
+  }));
 }
 
 export const isSameEnvironment = (a: EnvironmentName, b: EnvironmentName): boolean =>
@@ -55,6 +58,12 @@ export function differenceOf(reading: Reading, environment: KnownEnvironment): s
     return `It reads ${listed(order)}, and the definition has ${listed(prefixes)}.`;
   if (reading.separator === separator) return undefined;
   return `Its separator is "${escapeText(reading.separator)}", and the definition's is "${escapeText(separator)}".`;
+}
+
+/** Names the prefixes that a machine has added from another environment. */
+export function mixtureOf(reading: Reading, { foreign }: KnownEnvironment): string | undefined {
+  const added = reading.prefixes.filter((prefix) => foreign.includes(prefix));
+  return added.length > 0 ? `It also reads ${listed(added)} of another environment.` : undefined;
 }
 
 /** A machine with plain prefixes belongs to the environments that explain most of them. */

@@ -19,6 +19,7 @@ import {
   findHashed,
   type HashedKey,
   type KnownEnvironment,
+  mixtureOf,
   type PrefixKeys,
   slotOfProcess,
 } from "./members.ts";
@@ -83,6 +84,9 @@ export function obstacleOf(member: Member, facts: Facts): Finding | undefined {
       ? rawDifferenceOf(member, facts)
       : environments.map((each) => differenceOf(status, each)).find(Boolean);
   if (detail !== undefined && environment === undefined) return { state: "other-prefixes", detail };
+  const mixture = environments.map((each) => mixtureOf(status, each)).find(Boolean);
+  if (detail === undefined && mixture !== undefined)
+    return { state: "other-prefixes", detail: mixture };
   if (detail === undefined && status.cluster === facts.cluster) return undefined;
   return { state: failureOf(status) ?? "waiting" };
 }
@@ -132,12 +136,12 @@ const holderOf = (process: Process, facts: Facts): Finding => ({
   state: isLingering(process, facts) ? "lingering" : "canary",
 });
 
-/** A developer can compare everything except the secrets. */
-const lacksOnlySecrets = ({ status, environments }: Member, facts: Facts): boolean =>
+/** A developer may not read the secrets, and no made role may read the prefix of a host. */
+const canCompareSettings = ({ status, environments }: Member, facts: Facts): boolean =>
   status.keyHashes.length === 0 &&
-  status.prefixes.every(
-    (prefix) =>
-      facts.prefixes.has(prefix) || environments.some(({ secrets }) => secrets === prefix),
+  environments.length > 0 &&
+  environments.every(({ prefixes, secrets }) =>
+    prefixes.every((prefix) => prefix === secrets || facts.prefixes.has(prefix)),
   );
 
 export function currentStateOf(member: Member, facts: Facts): Finding {
@@ -147,8 +151,11 @@ export function currentStateOf(member: Member, facts: Facts): Finding {
   if (lag === "behind") return { state: "waiting" };
   if (holdsCanary(member)) return holderOf(member, facts);
   if (lag === "none") return { state: "delivered" };
-  return lacksOnlySecrets(member, facts)
-    ? { state: "unchecked", detail: "It has the settings, and its secrets were not compared." }
+  return canCompareSettings(member, facts)
+    ? {
+        state: "unchecked",
+        detail: "It has the settings, and its added prefixes or secrets were not compared.",
+      }
     : { state: "unknown" };
 }
 

@@ -176,7 +176,9 @@ async function runApply(given: ValueCall, etcd: Etcd): Promise<number> {
   call.err(outcomeText(call, outcome, { verb: "applied", changes: review.changes, prefix }));
   // A job that was interrupted has nothing to write when it runs again, but must still wait.
   const environment = { app: application.name, env: place.environment.name };
-  const delivery = await waitForDelivery(call, { kind: "current", environment });
+  const changes = review.changes.map(({ key, wanted }) => ({ key, value: wanted?.value }));
+  const change = outcome.kind === "written" ? { revision: outcome.revision, changes } : undefined;
+  const delivery = await waitForDelivery(call, { kind: "current", environment, change });
   if (isJson(call)) printChanges(call, review, { ...outcomeJson(outcome), delivery });
   checkDelivery(call, delivery);
   return 0;

@@ -26,7 +26,7 @@ import {
 import { checkDelivery, checkWaitFlags, waitForDelivery } from "./wait.ts";
 import { ownPrefixOf, readersOf } from "../../../configuration/applications/index.ts";
 import { canaryWarnings, readCanaries } from "../../../configuration/canaries/index.ts";
-import type { Question } from "../../../configuration/delivery/index.ts";
+import type { Change, Question } from "../../../configuration/delivery/index.ts";
 import { unescaped } from "../../../values/index.ts";
 
 /** Returns the revision of a decision that already has the wanted outcome. */
@@ -108,17 +108,24 @@ async function checkCanaries(call: ValueCall, etcd: Etcd, request: Review): Prom
 }
 
 /** A request for one environment may change only its schema, which no machine reads. */
-async function questionOf(call: ValueCall, revision: number): Promise<Question> {
+async function questionOf(call: ValueCall, change: Change): Promise<Question> {
   const target = Buffer.from(targetOf(unescaped(call.arguments[0]!))).toString();
   const { known } = await call.reviewContext();
   const readers = readersOf(known.applications, Buffer.from(target));
   const [only] = readers;
   if (readers.length !== 1 || ownPrefixOf(only!.environment) !== target)
-    return { kind: "change", revision };
+    return { kind: "change", ...change };
   return {
     kind: "current",
     environment: { app: only!.application.name, env: only!.environment.name },
+    change,
   };
+}
+
+/** A decision has no values, so its keys count as written. */
+function changesOf(stored: Awaited<ReturnType<typeof namedRequest>>): Change["changes"] {
+  const record = stored.state === "decided" ? stored.decided.decision : stored.request.request;
+  return "problem" in record ? [] : record.changes.map((change) => ({ value: true, ...change }));
 }
 
 async function runApprove(call: ValueCall, etcd: Etcd): Promise<number> {
@@ -137,7 +144,8 @@ async function runApprove(call: ValueCall, etcd: Etcd): Promise<number> {
     });
     call.err(`approved in revision ${revision}; to undo this, run: ${undo}\n`);
   }
-  const delivery = await waitForDelivery(call, await questionOf(call, revision));
+  const changes = changesOf(stored);
+  const delivery = await waitForDelivery(call, await questionOf(call, { revision, changes }));
   printDecision(call, "applied", revision, { delivery });
   checkDelivery(call, delivery);
   return 0;

@@ -44,10 +44,12 @@ export async function waitForDelivery(
 
 /** @throws Refusal if the machines do not have the change, and ExitError if that is unknown. */
 export function checkDelivery(call: Call, result: WaitResult | undefined): void {
-  if (result === undefined || result.outcome === "delivered") return;
+  if (result === undefined) return;
   const { outcome, verdict } = result;
-  for (const line of verdict === undefined ? [] : verdictLines(verdict).slice(1))
-    call.err(`${line}\n`);
+  // After a success, only a machine that skips or overrides something needs a line.
+  const shown = outcome === "delivered" ? verdict && { ...verdict, ended: [] } : verdict;
+  for (const line of shown === undefined ? [] : verdictLines(shown).slice(1)) call.err(`${line}\n`);
+  if (outcome === "delivered") return;
   const start = "the settings are stored, but their delivery is not confirmed, because";
   if (verdict === undefined) throw new ExitError(2, `${start} the cluster did not respond`);
   if (outcome === "unknown")
