@@ -140,6 +140,21 @@ void suite("the history that space recover keeps", { concurrency: 2 }, () => {
       assert.equal(await oldest(), revision + 1);
     });
 
+    test(`history stays although its pages also hold live keys (${kind})`, async () => {
+      await using server = await ServerProcess.start({ kind, flags: smallQuota.slice(1) });
+      await using etcd = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
+      const value = new Uint8Array(700);
+      for (let at = 0; at < 5000; at += 100) {
+        const keys = Array.from({ length: 100 }, (_, n) => (n % 5 < 2 ? "hot" : `k/${at + n}`));
+        await Promise.all(keys.map((key) => etcd.put(key, value)));
+      }
+      await server.end("SIGTERM");
+      await server.restart("--quota-backend-bytes=4200000");
+      await outputOf(etcd, "space", "recover");
+      assert.ok((await etcd.maintenance.oldestRevision()) < 4900);
+      await etcd.put("a", "1");
+    });
+
     test(`some history stays if live keys take over 70 % of the quota (${kind})`, async () => {
       await using server = await ServerProcess.start({ kind, flags: largerQuota });
       await using etcd = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });

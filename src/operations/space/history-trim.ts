@@ -44,15 +44,18 @@ export class HistoryTrim {
     const { bytes, liveBytes } = await this.#totalSize(this.#etcd);
     if (share * liveBytes >= dataShareGoal * bytes) return undefined;
     const bytesInUse = Math.max(...members.map(({ status }) => status.databaseBytesInUse));
-    await this.#halveDownTo(dataShareGoal * Math.max(1, bytesInUse / bytes));
+    const goal = dataShareGoal * Math.max(1, bytesInUse / bytes);
+    await this.#halveDownTo({ share: goal, bytes: (bytes * goal) / share });
     return this.#effect();
   }
 
   /** Expects defragmented members, and leaves them so. Resolves with a line about its effect. */
-  async run(): Promise<string> {
+  async run(): Promise<string | undefined> {
+    const before = this.#compacted;
     await this.#fitQuota();
     await this.#fitDisk();
-    return this.#effect() ?? "kept all history";
+    if (this.#compacted === undefined) return "kept all history";
+    return this.#compacted === before ? undefined : this.#effect();
   }
 
   #effect(): string | undefined {
@@ -69,12 +72,20 @@ export class HistoryTrim {
     // If the live keys alone exceed the goal, aiming at it would discard all history.
     const goal = liveShare < dataShareGoal ? dataShareGoal : (liveShare + fullShare) / 2;
     const before = this.#compacted;
-    await this.#halveDownTo(goal);
+    await this.#halveDownTo({ share: goal, bytes: (bytes * goal) / share });
     if (this.#compacted !== before) await this.#recovery.defragmentAll();
   }
 
-  async #halveDownTo(share: number): Promise<void> {
-    while ((await this.#dataShare()) > share) if (!(await this.#halve())) break;
+  /**
+   * Stops at either measure. The share is cheap to read, but a page that also holds a live key stays in
+   * use until a defragmentation, so it may not fall at all.
+   */
+  async #halveDownTo({ share, bytes }: { share: number; bytes: number }): Promise<void> {
+    if ((await this.#dataShare()) <= share) return;
+    while (await this.#halve()) {
+      if ((await this.#dataShare()) <= share) return;
+      if ((await this.#totalSize(this.#etcd)).bytes <= bytes) return;
+    }
   }
 
   /**
