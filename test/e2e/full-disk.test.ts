@@ -14,6 +14,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test, type TestContext } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import { etcdctl, run } from "./command.ts";
 import { databaseOf, inspectDatabase } from "./directory.ts";
 import { lightWhenIdle, PutLoad } from "./put-load.ts";
@@ -69,8 +70,10 @@ test("a full disk refuses writes with NOSPACE, answers reads, and recovers when 
       return got.stdout.trim();
     };
     assert.equal((await put("before")).code, 0);
-    for (const isRestarted of [false, true]) {
+    for (const restart of ["never", "while full", "after freeing"]) {
       const ballast = fill(disk);
+      // By now the log's last page may have no room for the alarm.
+      if (restart === "after freeing") truncateSync(ballast, statSync(ballast).size - megabyte);
       let refused = { code: 0 as number | null, stderr: "" };
       await untilTrue("a write is refused", async () => {
         refused = await put("while");
@@ -78,13 +81,19 @@ test("a full disk refuses writes with NOSPACE, answers reads, and recovers when 
       });
       assert.match(refused.stderr, /mvcc: database space exceeded/);
       assert.equal(await get("before"), "value");
-      if (isRestarted) {
+      if (restart === "while full") {
         await server.kill();
         await server.restart();
         assert.equal(await get("before"), "value");
         assert.notEqual((await put("while")).code, 0);
       }
+      if (restart === "after freeing") {
+        // The member looks at its alarm once a second.
+        await sleep(1500);
+        await server.end("SIGTERM");
+      }
       rmSync(ballast);
+      if (restart === "after freeing") await server.restart();
       await untilTrue("a write succeeds again", async () => (await put("after")).code === 0);
       assert.equal(await get("after"), "value");
     }

@@ -1,4 +1,5 @@
 // Runs a member with the real disk, sockets and clock. server/start/start.ts has the order of the steps.
+import { join } from "node:path";
 import type { ServerCall, Status } from "../../../io/grpc/index.ts";
 import type { PeerDialer } from "../../../io/http/index.ts";
 import {
@@ -172,7 +173,11 @@ function startBackground(
   const thread = new StarvationMonitor(() => ({ cpuMs: threadCpuMs(), waitMs: threadWaitMs() }));
   const stopThreadSampling = member.loop.ticker.every(starvationPeriodMs, () => thread.sample());
   const stopLeaderMonitor = monitorLeader(member, served);
-  const stopSpaceWatch = watchSpace(member, { clearsQuota: config.clearsNoSpaceAlarm });
+  const stopSpaceWatch = watchSpace(member, {
+    clearsQuota: config.clearsNoSpaceAlarm,
+    disk: nodeHost.disk,
+    markerPath: join(config.dataDirectory, "member", "disk-full"),
+  });
   const stopSpaceRecovery = manageSpace(member, config);
   return {
     // The clock's timers do not keep a process alive; a member that is running does.

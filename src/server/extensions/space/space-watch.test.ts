@@ -8,6 +8,7 @@ import {
   makePutRequest,
   type PutRequest,
 } from "../../../core/proto/index.ts";
+import { MemoryDisk } from "../../../io/memory-disk/index.ts";
 import { watchSpace } from "./space-watch.ts";
 
 function put({ server, clock }: TestServer): unknown {
@@ -23,11 +24,13 @@ function put({ server, clock }: TestServer): unknown {
 
 const isDone = (answer: unknown): boolean => answer !== "nothing" && !(answer instanceof EtcdError);
 
+const marker = () => ({ disk: new MemoryDisk({ defer: () => {} }), markerPath: "/disk-full" });
+
 test("a full disk refuses writes with NOSPACE, and the alarm ends when there is room again", () => {
   let isFull = false;
   const backend = { ...testBackendHost(), isDiskFull: () => isFull };
   const test = leadingServer({}, { backend });
-  watchSpace(test.server, { clearsQuota: false });
+  watchSpace(test.server, { clearsQuota: false, ...marker() });
   for (const fullMs of [0, 10_000]) {
     assert.ok(isDone(put(test)));
     isFull = true;
@@ -38,12 +41,13 @@ test("a full disk refuses writes with NOSPACE, and the alarm ends when there is 
     test.clock.advance(10_000);
   }
   assert.ok(isDone(put(test)));
+  assert.ok(!test.server.writes.isAlarmForDisk, "an operator's later alarm would end too");
 });
 
 for (const clearsQuota of [false, true]) {
   test(`the quota's alarm ${clearsQuota ? "ends when the flag says so" : "waits for an operator, as etcd's does"}`, () => {
     const test = leadingServer();
-    watchSpace(test.server, { clearsQuota });
+    watchSpace(test.server, { clearsQuota, ...marker() });
     test.server.writes.raiseNoSpace(() => {});
     test.clock.advance(10_000);
     assert.equal(isDone(put(test)), clearsQuota);
