@@ -364,6 +364,16 @@ test("a bulk deletion of a part of the prefix is not taken for the accident", as
   assert.equal(await etcd.count({ prefix: "part/" }), 3);
 });
 
+test("a cleanup that follows the accident is not taken for it", async () => {
+  for (const key of ["late/host", "late/port"]) await etcd.put(key, "");
+  const { revision } = await etcd.delete({ prefix: "late/" });
+  for (const key of ["late/tokens/a", "late/tokens/b"]) await etcd.put(key, "");
+  await etcd.delete({ prefix: "late/tokens/" });
+  const refusal = await refusalOf(etcd, "undelete", "late/", "--prefix");
+  assert.match(refusal, new RegExp(`quorate undo ${revision} late/`));
+  assert.equal(await etcd.count({ prefix: "late/" }), 0);
+});
+
 const commit = async (
   ...operations: ReturnType<typeof op.put | typeof op.delete>[]
 ): Promise<number> =>

@@ -118,7 +118,7 @@ export async function planUndelete(
 
 /**
  * Whether the user may mean another deletion than the planned one. A deletion that emptied the whole
- * target is the one that they named, whatever was deleted before it.
+ * target is the one that they named, unless it stayed inside a folder and an earlier one did not.
  */
 async function hasChoice(
   etcd: Etcd,
@@ -129,10 +129,22 @@ async function hasChoice(
   const [planned, ...others] = deletions.filter(({ isPlanned }) => isPlanned);
   if (planned === undefined) return false;
   if (others.length > 0) return true;
-  if (deletions.every(({ isPlanned, isMove }) => isPlanned || isMove)) return false;
+  const earlier = deletions.filter(({ isPlanned, isMove }) => !isPlanned && !isMove);
+  if (earlier.length === 0) return false;
+  const folder = commonFolderOf(planned);
+  if (earlier.some((each) => !commonFolderOf(each).startsWith(folder))) return true;
   for (const range of ranges)
     if ((await etcd.count(range, { revision: planned.revision, signal })) > 0) return true;
   return false;
+}
+
+/** Returns the deepest folder that holds all its keys, as Latin-1 text. */
+function commonFolderOf({ keys }: OpenDeletion): string {
+  const names = keys.map(({ key }) => latin1FromBytes(key));
+  let folder = names[0]!.replace(/[^/]+$/, "");
+  for (const name of names)
+    while (!name.startsWith(folder)) folder = folder.replace(/[^/]*\/$/, "");
+  return folder;
 }
 
 /** Groups the absent keys of a plan by the revision that deleted them. */
