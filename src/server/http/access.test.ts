@@ -71,7 +71,7 @@ test("with no origin allowed, a page's request is refused, and a program's is no
 test("allowing one page allows no other, and its default port may be left out", () => {
   const from = (origin: string, ...corsOrigins: string[]) =>
     ask({ refusesOrigins: true, corsOrigins }, { host: "localhost:2379", origin }, "POST");
-  const listed = ["https://ui.example:443", "http://ui.example:80", "http://dev.example:443"];
+  const listed = ["https://UI.example:443", "http://ui.example:80", "http://dev.example:443"];
   for (const origin of ["https://ui.example", "http://ui.example", "http://dev.example:443"])
     assert.equal(from(origin, ...listed).seen.get("Access-Control-Allow-Origin"), origin);
   for (const origin of ["https://other.example", "http://dev.example", "null"])

@@ -158,9 +158,9 @@ const pageText = "request origin not allowed; to allow it, list it with its port
 /** Whether a host that a browser has sent is an IP address. It takes a name of only digits for one too. */
 const isAddress = (host: string): boolean => /^[\d.]+$|:/.test(host);
 
-/** --cors demands a port, but a browser leaves out the default one. */
+/** --cors demands a port, but a browser leaves out the default one, and writes in lower case. */
 const asBrowsersSend = (origin: string): string =>
-  origin.replace(/^(https:.*):443$|^(http:.*):80$/, "$1$2");
+  origin.toLowerCase().replace(/^(https:.*):443$|^(http:.*):80$/, "$1$2");
 
 const authorityOf = (origin: string): string => origin.replace(/^[^/]*\/\//, "");
 
