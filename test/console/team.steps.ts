@@ -193,14 +193,24 @@ async function onlyReads(page: Page, url: string): Promise<void> {
   const openedAlone = page.context().waitForEvent("page");
   await page.evaluate("void open(location.href, `_blank`, `noopener`)");
   const tabWithOwnLogin = await openedAlone;
-  if (await page.evaluate("sessionStorage.length > 0")) {
-    await field(tabWithOwnLogin, "User").fill("support");
-    await field(tabWithOwnLogin, "Password").fill(passwordOf("support"));
-    await press(button(tabWithOwnLogin, "Sign in"));
-  }
+  const signInOnLoopback = async (tab: Page): Promise<void> => {
+    if (await page.evaluate("sessionStorage.getItem(`login`) === null")) return;
+    await field(tab, "User").fill("support");
+    await field(tab, "Password").fill(passwordOf("support"));
+    await press(button(tab, "Sign in"));
+  };
+  await signInOnLoopback(tabWithOwnLogin);
   await sees(tabWithOwnLogin.locator(".value"), "hello");
+  const openedToLeave = page.context().waitForEvent("page");
+  await page.evaluate("void open(location.href, `_blank`, `noopener`)");
+  const absentTab = await openedToLeave;
+  await signInOnLoopback(absentTab);
+  await sees(absentTab.locator(".value"), "hello");
+  await absentTab.goto("about:blank");
   await press(button(page, "Sign out"));
-  for (const tab of [page, otherTab, tabWithOwnLogin]) {
+  await sees(page, "Sign in with your etcd user name");
+  await absentTab.goBack();
+  for (const tab of [page, otherTab, tabWithOwnLogin, absentTab]) {
     await sees(tab, "Sign in with your etcd user name");
     assert.doesNotMatch(await tab.content(), /hello/);
   }

@@ -26,10 +26,18 @@ signOuts.addEventListener("message", () => {
   ended.then(discardPage, discardPage);
 });
 
+// A tab that was closed, unloaded or on another site has missed that message, but kept its secret.
+const lastSignOut = localStorage.getItem("sign-out");
+if (lastSignOut !== null && lastSignOut !== sessionStorage.getItem("sign-out")) {
+  loginId.set("");
+  sessionStorage.setItem("sign-out", lastSignOut);
+}
+
 async function signOut(): Promise<void> {
   if (!mayDiscardDraft({ includesRows: true })) return;
   await call("signOut", {});
   loginId.set("");
+  localStorage.setItem("sign-out", String(Number(localStorage.getItem("sign-out")) + 1));
   signOuts.postMessage("");
   discardPage();
 }
