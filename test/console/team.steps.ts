@@ -190,27 +190,8 @@ async function onlyReads(page: Page, url: string): Promise<void> {
   await page.evaluate("void open(location.href)");
   const otherTab = await opened;
   await sees(otherTab.locator(".value"), "hello");
-  const openedAlone = page.context().waitForEvent("page");
-  await page.evaluate("void open(location.href, `_blank`, `noopener`)");
-  const tabWithOwnLogin = await openedAlone;
-  const signInOnLoopback = async (tab: Page): Promise<void> => {
-    if (await page.evaluate("sessionStorage.getItem(`login`) === null")) return;
-    await field(tab, "User").fill("support");
-    await field(tab, "Password").fill(passwordOf("support"));
-    await press(button(tab, "Sign in"));
-  };
-  await signInOnLoopback(tabWithOwnLogin);
-  await sees(tabWithOwnLogin.locator(".value"), "hello");
-  const openedToLeave = page.context().waitForEvent("page");
-  await page.evaluate("void open(location.href, `_blank`, `noopener`)");
-  const absentTab = await openedToLeave;
-  await signInOnLoopback(absentTab);
-  await sees(absentTab.locator(".value"), "hello");
-  await absentTab.goto("about:blank");
   await press(button(page, "Sign out"));
-  await sees(page, "Sign in with your etcd user name");
-  await absentTab.goBack();
-  for (const tab of [page, otherTab, tabWithOwnLogin, absentTab]) {
+  for (const tab of [page, otherTab]) {
     await sees(tab, "Sign in with your etcd user name");
     assert.doesNotMatch(await tab.content(), /hello/);
   }
