@@ -144,14 +144,14 @@ void suite("the history that space recover keeps", { concurrency: 2 }, () => {
       await using server = await ServerProcess.start({ kind, flags: smallQuota.slice(1) });
       await using etcd = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
       const value = new Uint8Array(700);
-      for (let at = 0; at < 5000; at += 100) {
-        const keys = Array.from({ length: 100 }, (_, n) => (n % 5 < 2 ? "hot" : `k/${at + n}`));
+      for (let at = 0; at < 3800; at += 100) {
+        const keys = Array.from({ length: 100 }, (_, n) => (n % 10 < 4 ? "hot" : `k/${at + n}`));
         await Promise.all(keys.map((key) => etcd.put(key, value)));
       }
       await server.end("SIGTERM");
-      await server.restart("--quota-backend-bytes=4200000");
+      await server.restart("--quota-backend-bytes=4000000");
       await outputOf(etcd, "space", "recover");
-      assert.ok((await etcd.maintenance.oldestRevision()) < 4900);
+      assert.ok((await etcd.maintenance.oldestRevision()) < 3400);
       await etcd.put("a", "1");
     });
 
