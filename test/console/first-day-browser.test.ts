@@ -80,3 +80,27 @@ test("an application is created, reordered, shared and deleted in the browser", 
   for (const step of [creates, changesForAll, grants, deletes]) await step(page, office);
   assert.deepEqual(problems, []);
 });
+
+test("a releaser starts at a promotion that they can read, and is not offered a new application", async (t) => {
+  await using office = await startOffice("quorate", {
+    ann: {
+      "_quorate/applications/": "read",
+      "_quorate/applications/shop/environments/prod/": "readwrite",
+      "staging/": "read",
+      "prod/": "readwrite",
+    },
+  });
+  const environments = ["dev", "staging", "prod"].map((name) => ({ name, prefixes: [`${name}/`] }));
+  const definition = JSON.stringify({ version: 1, environments });
+  await office.root.put("_quorate/applications/shop/definition", definition);
+  await office.root.put("staging/pool", "5");
+  const browser = await launchBrowser();
+  t.after(() => browser.close());
+  const { page } = await openPage(browser, office.url, { ignoreHTTPSErrors: true });
+  await confirm(page, "Sign in", { User: "ann", Password: passwordOf("ann") });
+  await page.goto(`${office.url}#applications`);
+  await page.getByRole("link", { name: "shop" }).first().waitFor();
+  assert.equal(await button(page, "Declare an application").count(), 0);
+  await page.goto(`${office.url}#applications?name=shop&tab=Promote`);
+  await sees(page.getByRole("main"), /pool/);
+});

@@ -30,6 +30,14 @@ export const mayWrite = (selection: Selection): boolean =>
 export const mayWriteSome = (selection: Selection): boolean =>
   mayWrite(selection) || writable().some((grant) => covers(selection, grant));
 
+/** A grant on a schema lies below the same prefix, but is not enough. */
+export const mayWriteSomeDefinition = (): boolean =>
+  mayWrite({ prefix: "_quorate/applications/" }) ||
+  writable().some((grant) => {
+    const name = /^_quorate\/applications\/([^/]+)/.exec(nameOf(grant))?.[1];
+    return name !== undefined && mayWrite({ key: `_quorate/applications/${name}/definition` });
+  });
+
 /** The prefix that a request for this key needs a grant on. It repeats `commonTarget` of `settings`, which needs Node. */
 function requestsPrefixFor(key: string): string {
   const target = /^.*\//s.exec(key) ?? /^.*[.:]/s.exec(key);

@@ -3,7 +3,7 @@ import type { Definition, Environment } from "../../../server/index.ts";
 import { Action } from "../../components/action-dialog.tsx";
 import type { Field, InputProps } from "../../components/fields.tsx";
 import { useCall, useSettled } from "../../loading.ts";
-import { mayWriteSome } from "../../rights.ts";
+import { mayWriteSomeDefinition } from "../../rights.ts";
 import { linkTo } from "../../route.ts";
 
 const suggestedMax = 4;
@@ -11,8 +11,6 @@ const longNames: Readonly<Record<string, readonly string[] | undefined>> = {
   dev: ["development"],
   prod: ["production"],
 };
-
-export const mayDeclare = (): boolean => mayWriteSome({ prefix: "_quorate/applications/" });
 
 const partsOf = (prefix: string): string[] => prefix.toLowerCase().split("/");
 
@@ -211,7 +209,7 @@ const fields: readonly Field[] = [
 ];
 
 export function DeclareButton({ class: style }: { class?: string }) {
-  if (!mayDeclare()) return null;
+  if (!mayWriteSomeDefinition()) return null;
   const environments = ["staging", "prod"].map((name) => ({ name, prefixes: [] }));
   return (
     <Action

@@ -19,7 +19,8 @@ import {
 } from "../../loading.ts";
 import { changeSettings, linkTo, setting } from "../../route.ts";
 import { ApplicationPage } from "./application.tsx";
-import { DeclareButton, mayDeclare } from "./declare.tsx";
+import { mayWriteSomeDefinition } from "../../rights.ts";
+import { DeclareButton } from "./declare.tsx";
 import { MachineCount } from "./machines.tsx";
 
 type Page = Answer<"applications">;
@@ -38,7 +39,7 @@ export const Applications = () =>
 
 /** Shown on the first page of a cluster without applications. */
 export const DeclareOffer = () =>
-  mayDeclare() ? (
+  mayWriteSomeDefinition() ? (
     <p class="notice accent row aside offer">
       <span class="grow">
         Do you keep settings here? See each application's settings by environment.

@@ -10,10 +10,12 @@ import { MarkButton } from "./mark-button.tsx";
 export function Promotion({ application }: { application: Application }) {
   const { name, definitionKey, table } = application;
   const { environments } = table;
-  const to = Math.max(
-    1,
-    environments.findIndex((each) => each.name === setting("to")),
+  const isReadable = environments.map(({ prefixes, unread }) =>
+    unread.every(({ prefix }) => !prefixes.includes(prefix)),
   );
+  const chosen = environments.findIndex((each) => each.name === setting("to"));
+  const firstReadable = isReadable.findIndex((each, at) => each && isReadable[at - 1] === true);
+  const to = Math.max(1, chosen > 0 ? chosen : firstReadable);
   const steps = environments.slice(1).map((each, at) => `${environments[at]!.name} → ${each.name}`);
   const source = environments[to - 1]!.name;
   const target = environments[to]!.name;
