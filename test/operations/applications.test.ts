@@ -249,6 +249,12 @@ for (const kind of kinds) {
     assert.equal(await root.count({ prefix: "common/" }), 0);
     assert.equal(await mayRead(cluster.clientOf("ann"), "secrets/shop/prod/db/password"), false);
     assert.equal(await admin(...move), "");
+
+    const granting = [...grant("prod", "developer", "old"), "--dry-run"];
+    const notes = async () => (await cluster.run("root", ...granting)).err;
+    assert.match(await notes(), /secrets\/shop\/prod\/db\/password.* in the history/);
+    await putAll(root, { "secrets/shop/prod/db/password": "a", "secrets/shop/prod/licence": "b" });
+    assert.doesNotMatch(await notes(), /history/);
   });
 }
 

@@ -4,7 +4,7 @@ import type { Etcd } from "../../client/index.ts";
 import type { Environment } from "../../settings/index.ts";
 import { type Application, declaredApplicationOf, ownPrefixOf } from "../applications/index.ts";
 import { keyList } from "../history/index.ts";
-import { secretsAmongSettings } from "../secrets/index.ts";
+import { secretsAmongSettings, unrotatedSecrets } from "../secrets/index.ts";
 import type { Accounts } from "./accounts.ts";
 import { chooseRoles, type RoleChoice } from "./choice.ts";
 import { isShared } from "./grants.ts";
@@ -75,6 +75,13 @@ async function grantNotes(
   const prefixes = kind === "developer" ? chosen.flatMap((each) => each.prefixes) : [];
   const exposed = await secretsAmongSettings(etcd, application, { prefixes, at });
   const safe = notes.map(escapeForTerminal);
+  for (const environment of kind === "developer" ? chosen : []) {
+    const unrotated = await unrotatedSecrets(etcd, environment);
+    if (unrotated.length > 0)
+      safe.push(
+        `a developer can read ${keyList(unrotated)} in the history of the settings. To prevent that, first rotate them`,
+      );
+  }
   if (exposed.length === 0) return safe;
   return [
     ...safe,

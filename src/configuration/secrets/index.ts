@@ -2,6 +2,6 @@
 // An application declares its secrets, and the rest are guessed from their names and contents.
 export { secretsAmongSettings } from "./among-settings.ts";
 export { mask, maskedDifference, maskedDocument, maskedText, secrecyOfAll } from "./masking.ts";
-export { readMovedRule } from "./moved.ts";
+export { readMovedRule, unrotatedSecrets } from "./moved.ts";
 export { combinedRule, declaredRule, readRules, type Rules, withWrittenSchemas } from "./rules.ts";
 export { looksSecret, noWriteOnlyRule, type WriteOnlyRule } from "./secrecy.ts";

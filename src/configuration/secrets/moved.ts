@@ -1,5 +1,7 @@
 // A setting that has moved to the prefix for secrets leaves its value in the history of its earlier key.
-import { type Etcd, isPermissionDenied } from "../../client/index.ts";
+import { equalBytes } from "../../base/index.ts";
+import { type Etcd, isCompacted, isPermissionDenied } from "../../client/index.ts";
+import { type Environment, isFolder } from "../../settings/index.ts";
 import { type Application, settingNameOf, type WriteOnlyRule } from "../applications/index.ts";
 import { mayHideKeys, type Permissions } from "../history/index.ts";
 
@@ -39,4 +41,26 @@ export async function readMovedRule(
     const text = Buffer.from(key).toString();
     return tests.some((test) => test(text));
   };
+}
+
+/** Returns the secrets that still have the value which they had among the settings, while the history has it. */
+export async function unrotatedSecrets(
+  etcd: Etcd,
+  { prefixes, secrets }: Environment,
+): Promise<{ key: Uint8Array }[]> {
+  if (secrets === undefined) return [];
+  const found: { key: Uint8Array }[] = [];
+  for await (const { keyBytes: key, bytes: value, createRevision } of etcd.list({
+    prefix: secrets,
+  })) {
+    if (isFolder({ key, value })) continue;
+    const name = key.subarray(Buffer.byteLength(secrets));
+    const hadValue = (prefix: string): Promise<boolean> =>
+      etcd.get(Buffer.concat([Buffer.from(prefix), name]), { revision: createRevision - 1 }).then(
+        (earlier) => earlier !== undefined && equalBytes(earlier.bytes, value),
+        (error: unknown) => (isCompacted(error) ? false : Promise.reject(error as Error)),
+      );
+    if ((await Promise.all(prefixes.map(hadValue))).includes(true)) found.push({ key });
+  }
+  return found;
 }
