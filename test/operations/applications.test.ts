@@ -295,3 +295,20 @@ test("an environment is removed, and its secrets are moved, only if no running m
   await following.close();
   await admin(...remove);
 });
+
+test("a releaser stops writing a prefix as soon as another application reads it", async (t) => {
+  const cluster = await startCluster(t, "quorate", ["ann"]);
+  const { root, admin } = cluster;
+  const ann = cluster.clientOf("ann");
+  await admin("app", "create", "shop", "--env=staging,prod");
+  await admin(...grant("staging,prod", "releaser", "ann"), "--yes");
+  await ann.put("shop/prod/a", "1");
+  await root.put("mail/prod/b", "1");
+  const create = ["app", "create", "mail", "--env=prod", "--prefixes=shop/{env}/,mail/{env}/"];
+  assert.match(await refusalOf(cluster, "root", ...create), /need the shared role[^]*pass --yes/);
+  assert.match(await admin(...create, "--yes"), /shop\/prod\/releaser: read shop\/prod\//);
+  await assert.rejects(ann.delete("shop/prod/a"), isPermissionDenied);
+  await ann.put("shop/staging/a", "1");
+  await admin("app", "grant", "shop", "--as=shared", "--prefix=shop/prod/", "ann", "--yes");
+  await ann.put("shop/prod/a", "2");
+});

@@ -191,11 +191,9 @@ test("pruning says if it cannot know who else reads a key", async (t) => {
   await admin("app", "grant", "shop", "--env=prod", "--as=releaser", "rel", "--yes");
   await root.put("shop/prod/queue", "jobs");
   const words = ["app", "create", "cron", "--env=prod", "--prefixes=shop/{env}/,cron/{env}/"];
-  const created = await run("root", ...words, "--yes");
-  assert.match(created.out + created.err, /run quorate app update-roles shop/);
   const planned = await run("rel", ...applying("pool: 5", "--prune", "--dry-run"));
   assert.match(planned.err, /warning: it is unknown whether another application reads/);
-  await admin("app", "update-roles", "shop", "--yes");
+  await admin(...words, "--yes");
   assert.equal((await run("rel", ...applying("pool: 5", "--prune"))).status, 2);
   assert.ok(await root.get("shop/prod/queue"));
 });

@@ -41,7 +41,7 @@ interface Use {
   readonly prefix: string;
 }
 
-const overlap = (one: string, other: string): boolean =>
+export const overlap = (one: string, other: string): boolean =>
   one.startsWith(other) || other.startsWith(one);
 
 const usesOf = (applications: readonly Declared[], prefix: string): Use[] =>

@@ -7,6 +7,7 @@ export { planMembership, planRoleUpdate } from "./membership.ts";
 export {
   accountsAfter,
   differingRoles,
+  newlyShared,
   type RoleDifference,
   refusalsOf,
   scopeOf,

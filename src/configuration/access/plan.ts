@@ -5,11 +5,11 @@
 // holders are never cut off, and a new holder gets it only when it has lost them.
 import { equalBytes, escapeForTerminal, OperationError } from "../../base/index.ts";
 import type { Permission } from "../../client/index.ts";
-import { type Definition, prefixesOf } from "../../settings/index.ts";
+import { decisionsPrefix, type Definition, prefixesOf } from "../../settings/index.ts";
 import { escapeBytes } from "../../values/index.ts";
 import { rangeOf, rangeOfGrant } from "../history/index.ts";
 import { type Accounts, grantsOf, holdersOf } from "./accounts.ts";
-import { type Declared, type Grant, wantedRoleOf } from "./grants.ts";
+import { type Declared, type Grant, overlap, wantedRoleOf } from "./grants.ts";
 import { type MadeRole, madeRoleOf, roleNameOf } from "./role-names.ts";
 import type { AccessStep } from "./steps.ts";
 
@@ -104,6 +104,29 @@ export const differingRoles = (state: AccessState, scope?: RoleScope): RoleDiffe
       ({ additions, removals, refusal }) =>
         additions.length + removals.length > 0 || refusal !== undefined,
     );
+
+/**
+ * The releasers of other applications lose the writing of a prefix that this application reads too. They
+ * cannot see its definition, so their changes would reach it without a review.
+ */
+export function newlyShared(state: AccessState, application: string): RoleDifference[] {
+  const definition = state.applications.find(({ name }) => name === application)?.definition;
+  const prefixes = definition === undefined ? [] : prefixesOf(definition);
+  const isAboutShared = (step: AccessStep): boolean =>
+    step.kind === "allow" &&
+    prefixes.some((prefix) =>
+      [prefix, decisionsPrefix + prefix].some((each) => overlap(each, step.prefix)),
+    );
+  return differingRoles(state)
+    .filter(({ role }) => !role.startsWith(`${application}/`))
+    .map(({ role, holders, removals }) => ({
+      role,
+      holders,
+      additions: [],
+      removals: removals.filter(isAboutShared),
+    }))
+    .filter(({ removals }) => removals.length > 0);
+}
 
 export const stepsOf = (differences: readonly RoleDifference[]): AccessStep[] => [
   ...differences.flatMap(({ additions }) => additions),

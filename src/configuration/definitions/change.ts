@@ -14,6 +14,7 @@ import {
   type AccessStep,
   accountsAfter,
   differingRoles,
+  newlyShared,
   readAccountsIfRoot,
   runAccessStep,
   scopeOf,
@@ -110,7 +111,12 @@ export async function planDefinition(
     applications: parsed === undefined ? others : [...others, { name, definition: parsed }],
     invalid: known.invalid.filter((each) => each.name !== name),
   };
-  const roles = state ? differingRoles(state, scopeOf(name, versions.before, parsed)) : [];
+  const roles = state
+    ? [
+        ...differingRoles(state, scopeOf(name, versions.before, parsed)),
+        ...newlyShared(state, name),
+      ]
+    : [];
   const access = accounts && { before: accounts, after: accountsAfter(accounts, stepsOf(roles)) };
   const changes = [...(await ownChanges(etcd, wanted, options)), ...moves];
   return {

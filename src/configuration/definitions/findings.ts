@@ -109,9 +109,13 @@ function* overlapFindings({ versions, others, access }: Facts): Generator<Defini
       const text = `${listOf([prefix])} overlaps ${listOf(used)} of the application ${listOf([name])}`;
       yield hasSecrets ? blocking(`${text}, so they would share secrets`) : note(text);
       const isOwn = definition.environments.some((each) => used.includes(ownPrefixOf(each)));
-      if (isOwn && !hasSecrets && access?.before.isEnabled === true)
+      if (isOwn && access === undefined)
+        yield blocking(
+          `only root can stop the releasers of ${listOf([name])} from changing this application`,
+        );
+      else if (isOwn && !hasSecrets && access?.before.isEnabled === true)
         yield note(
-          `the releasers of ${listOf([name])} cannot see this application, and may prune the keys that it reads. To share the prefix, run quorate app update-roles ${listOf([name])} afterwards`,
+          `the releasers of ${listOf([name])} will need the shared role to write that prefix`,
         );
     }
   }
