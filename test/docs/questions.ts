@@ -36,7 +36,7 @@ export const questions: Readonly<Record<string, string>> = {
   "prometheus alerts": "monitoring",
   "accidentally deleted a key": "history",
   "audit log": "history",
-  "rename a prefix": "configuration",
+  "rename a prefix": "reference/applications",
   "rollback to etcd": "migration",
   "share a cluster between teams": "security",
   "clock jump": "troubleshooting",
