@@ -12,6 +12,7 @@ import {
   type AccessState,
   accountsAfter,
   differingRoles,
+  newlyShared,
   planGrant,
   planRevoke,
   refusalsOf,
@@ -116,6 +117,9 @@ export async function planRoleUpdate(
 ): Promise<MembershipPlan> {
   const state = await readAccessState(etcd);
   const definition = state.applications.find((each) => each.name === name)?.definition;
-  const roles = differingRoles(state, name === undefined ? undefined : scopeOf(name, definition));
+  const roles =
+    name === undefined
+      ? differingRoles(state)
+      : [...differingRoles(state, scopeOf(name, definition)), ...newlyShared(state, name)];
   return { steps: stepsOf(roles), notes: refusalsOf(roles) };
 }

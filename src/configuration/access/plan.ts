@@ -79,7 +79,7 @@ function differenceOf(state: AccessState, made: MadeRole): RoleDifference {
   return { ...same, removals: [{ kind: "deleteRole", role, holders: same.holders }] };
 }
 
-/** Selects the roles of one application, with those of the prefixes that it reads or has read. */
+/** Selects the roles of one application, with the shared ones that reach a key that it reads or has read. */
 export interface RoleScope {
   readonly application: string;
   readonly prefixes: readonly string[];
@@ -91,7 +91,8 @@ export const scopeOf = (name: string, ...versions: (Definition | undefined)[]): 
 });
 
 function isInScope(made: MadeRole, { application, prefixes }: RoleScope): boolean {
-  return made.kind === "shared" ? prefixes.includes(made.prefix) : made.application === application;
+  if (made.kind !== "shared") return made.application === application;
+  return prefixes.some((prefix) => overlap(prefix, made.prefix));
 }
 
 /** Returns the existing made roles that differ from the definitions. Without a scope, it looks at all of them. */
@@ -118,7 +119,9 @@ export function newlyShared(state: AccessState, application: string): RoleDiffer
       [prefix, decisionsPrefix + prefix].some((each) => overlap(each, step.prefix)),
     );
   return differingRoles(state)
-    .filter(({ role }) => !role.startsWith(`${application}/`))
+    .filter(
+      ({ role }) => madeRoleOf(role)?.kind === "releaser" && !role.startsWith(`${application}/`),
+    )
     .map(({ role, holders, removals }) => ({
       role,
       holders,
