@@ -228,6 +228,41 @@ test("a file that the definition lists is stored whole, next to the settings of 
   assert.equal((await quorate(etcd, ...words, "--check")).status, 0);
 });
 
+test("a listed file is stored whole under the name of its folder", async (t) => {
+  const file = fileOf("app.yaml", "a: 1\n");
+  const name = file.split("/").slice(-2).join("/");
+  const environments = [{ name: "prod", prefixes: ["prod/"] }];
+  const etcd = await serverWith(t, {
+    "_quorate/applications/shop/definition": JSON.stringify({
+      version: 1,
+      files: [name],
+      environments,
+    }),
+    [`prod/${name}`]: "a: 0\n",
+  });
+  await outputOf(etcd, ...applying("pool: 5", file, "--prune"));
+  assert.deepEqual(await keysBelow(etcd, "prod/"), { [name]: "a: 1\n", pool: "5" });
+});
+
+test("a shared role learns of an application that reads a part of its prefix", async (t) => {
+  const { root, admin, run } = await startCluster(t, "quorate", ["rel"]);
+  await admin("app", "create", "shop", "--env=prod");
+  await admin("app", "grant", "shop", "--env=prod", "--as=releaser", "rel", "--yes");
+  await root.put("shop/prod/queue/url", "jobs");
+  await root.put("shop/prod/db/host", "db");
+  const environments = [{ name: "prod", prefixes: ["shop/prod/db/", "cron/prod/"] }];
+  await root.put(
+    "_quorate/applications/cron/definition",
+    JSON.stringify({ version: 1, environments }),
+  );
+  assert.match(await admin("app", "update-roles", "cron", "--yes"), /releaser: read shop\/prod\//);
+  await admin("app", "grant", "shop", "--as=shared", "--prefix=shop/prod/", "rel", "--yes");
+  await admin("app", "create", "mail", "--env=prod", "--prefixes=shop/prod/queue/,mail/", "--yes");
+  const { status, err } = await run("rel", ...applying("pool: 5", "--prune"));
+  assert.equal(status, 0, err);
+  assert.ok(await root.get("shop/prod/queue/url"));
+});
+
 test("publishing a schema lists what it newly requires and is missing", async (t) => {
   const etcd = await shopOn(t, { "shop/prod/pool": "5" });
   const schema = fileOf("required.json", '{"type":"object","required":["pool","host","port"]}');

@@ -1,6 +1,6 @@
 // quorate apply.
 import { stat } from "node:fs/promises";
-import { basename } from "node:path";
+import { basename, normalize, sep } from "node:path";
 import { equalBytes, errorText, escapeForTerminal, latin1FromBytes } from "../../../base/index.ts";
 import type { Etcd } from "../../../client/index.ts";
 import {
@@ -23,7 +23,7 @@ import {
 import type { ChangeReview, Files, Proposal } from "../../../configuration/review/index.ts";
 import { combineFiles, type Imported } from "../../../configuration/transfer/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { settingKeysOf } from "../../../settings/index.ts";
+import { type Definition, settingKeysOf } from "../../../settings/index.ts";
 import { isJson, jsonLine } from "../../printing/index.ts";
 import { Refusal, withErrorsApart } from "../exit-codes.ts";
 import { readPath } from "../import-input.ts";
@@ -78,13 +78,19 @@ async function schemaChangesOf(
   return [{ key, current, wanted: { value, lease: 0n } }];
 }
 
+/** A listed file may be in a folder. The longest name with which the path ends counts. */
+function listedNameOf({ files }: Definition, path: string): string | undefined {
+  const parts = normalize(path).split(sep);
+  return parts.map((_, at) => parts.slice(at).join("/")).find((name) => files.includes(name));
+}
+
 /** Returns undefined unless the definition says that a key with this file's name holds a whole file. */
 async function readWholeFile(
   call: Call,
   path: string,
   { application: { definition }, environment }: Place,
 ): Promise<Imported | undefined> {
-  const name = basename(path);
+  const name = listedNameOf(definition, path) ?? basename(path);
   if (path === "-" || call.flags.isChanged("format")) return undefined;
   if (!fileRuleOf(definition)(settingNameOf(definition, name))) return undefined;
   if ((await stat(path).catch(() => undefined))?.isFile() !== true) return undefined;
