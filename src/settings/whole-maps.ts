@@ -34,7 +34,7 @@ function losesEntries(earlier: unknown, later: unknown): boolean {
 export const wholeMapError = (map: Entry, other: Entry, remedy: string): OperationError =>
   new OperationError(
     `the map ${quotedKey(map)} is one value, because a name in it is empty or contains the separator, ` +
-      `so it cannot be merged with ${quotedKey(other)}. ${remedy}, or import with another --separator`,
+      `so it cannot be merged with ${quotedKey(other)}. ${remedy}, or use another --separator for all prefixes and their readers`,
   );
 
 /** @throws OperationError if layers would have to be merged inside a map that is one value. */

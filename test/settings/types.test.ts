@@ -124,6 +124,29 @@ test("an export gives no type to a key that its import leaves out", async () => 
   assert.match(err, /overwrote 2 stored values/);
 });
 
+test("an import says that a record without its mark has changed a type", async () => {
+  await importing("unmarked/", { pin: "123", port: "80" }, "a.json");
+  space.write(
+    "a.ndjson",
+    '{"key":"unmarked/pin","value":"456"}\n{"key":"unmarked/port","value":"any"}',
+  );
+  const { err } = await quorate(etcd, "import", space.path("a.ndjson"));
+  assert.match(err, /changed the type of 1 value, .*: "unmarked\/pin"\n/);
+});
+
+test("an import refuses another separator than that of the application", async () => {
+  const environments = [{ name: "prod", prefixes: ["bars/"] }];
+  const definition = { version: 1, environments, separator: "|" };
+  await etcd.put(definitionKeyOf("bars"), JSON.stringify(definition));
+  const data = { pod: { "a.io/b": 1 }, db: { host: "a" } };
+  space.write("a.json", JSON.stringify(data));
+  const command = ["import", space.path("a.json"), "--prefix=bars/"];
+  assert.match((await quorate(etcd, ...command)).err, /bars has the separator "\|"/);
+  await outputOf(etcd, ...command, "--override-check", "--dry-run");
+  await outputOf(etcd, ...command, "--separator=|");
+  assert.deepEqual(JSON.parse(await outputOf(etcd, "render", "--app=bars", "--env=prod")), data);
+});
+
 test("a map that is one value is never mixed with separate keys, or partly overridden", async () => {
   const data = { pod: { "prometheus.io/port": "80" } };
   const errorOf = async (each: Data, ...flags: string[]): Promise<string> => {

@@ -18,10 +18,12 @@ import {
   isPlaceholder,
   isSameValue,
   isWholeMap,
+  markedTypeOf,
   pathOf,
   propertyOf,
   quotedKey,
   quotedKeys,
+  storedTypeOf,
   surplusItems,
   type Tree,
   treeOf,
@@ -99,6 +101,13 @@ export function overwriteNotes(plan: Plan, { done, uncertain, revisions }: Repor
   const overwritten = changes.filter(
     ({ current, wanted }) => current && wanted && !isSameValue(current, wanted),
   );
+  // A file of records may lack the marks, as the output of `etcdctl get KEY` does.
+  const unmarked = overwritten.filter(
+    ({ current, wanted }) =>
+      current!.type !== undefined &&
+      markedTypeOf(wanted!.value, [current!.type]) !== undefined &&
+      storedTypeOf(wanted!) !== current!.type,
+  );
   const deleted = changes.filter(({ wanted }) => wanted === undefined);
   const revision = revisions.length > 0 ? revisions[0]! - 1 : plan.revision;
   const noteOf = (verb: string, noun: string, keys: readonly Pick<Entry, "key">[]): string[] =>
@@ -110,6 +119,11 @@ export function overwriteNotes(plan: Plan, { done, uncertain, revisions }: Repor
   const isCertain = uncertain.length === 0;
   return [
     ...noteOf(isCertain ? "overwrote" : "may have overwritten", "stored value", overwritten),
+    ...noteOf(
+      isCertain ? "changed the type of" : "may have changed the type of",
+      "value",
+      unmarked,
+    ),
     ...noteOf(isCertain ? "deleted" : "may have deleted", "surplus list item", deleted),
   ];
 }

@@ -47,14 +47,16 @@ import { checkFindings, findingsJson, reviewOf } from "./review.ts";
 export const importKeys = (call: Call): Promise<number | void> =>
   withValues(call, async (call, etcd, settings) => {
     const options = sharedOptionsOf(call);
-    const { allowedTypesBelow, typedKeysOf } = await import("./schema-types.ts");
-    const allowedTypes = options.asWritten
-      ? () => undefined
-      : await allowedTypesBelow(etcd, settings, options.prefix);
+    const { checkSeparator, readTyping, typedKeysOf } = await import("./schema-types.ts");
+    const { applications, allowedTypes } = options.asWritten
+      ? { applications: [], allowedTypes: () => undefined }
+      : await readTyping(etcd, settings, options.prefix);
     const files: Imported[] = [];
     for (const path of call.arguments) files.push(await readImport(call, path, allowedTypes));
     const combined = combineFiles(files, options);
     printInformation(call, combined.notes);
+    if (!call.flags.bool("override-check"))
+      checkSeparator(applications, combined, options.separator);
     const ifAbsent = call.flags.bool("if-absent");
     if (ifAbsent && call.flags.bool("force"))
       throw new ExitError(128, "--if-absent and --force cannot be used together");
