@@ -119,12 +119,14 @@ export class Follower {
   async #watch(source: Source, signal: AbortSignal): Promise<void> {
     const { etcd, host, watchRetryMs = watchRetryMsDefault } = this.#options;
     const onChange = (batch?: Batch): void => {
-      if (batch === undefined) this.#reporter?.doubtCluster();
-      else {
+      if (batch === undefined) {
+        this.#reporter?.doubtCluster();
+        this.#progress.eventsMayBeMissing();
+      } else {
         const deletes = batch.events.some(({ type }) => type === "delete");
         this.#progress.keysChanged(batch.revision, { deletes });
-        if (deletes) this.#reporter?.notify();
       }
+      this.#reporter?.notify();
       this.requestRender();
     };
     while (!signal.aborted) {

@@ -74,3 +74,32 @@ test("revisions from before a restore are not claimed", () => {
   assert.deepEqual(render(70, [1, 40, "old"]), [50, 50]);
   assert.deepEqual(render(71, [1, 40, "other history"]), [71, 71]);
 });
+
+test("a delivery is withdrawn if a key is deleted during the check that ends a failure", () => {
+  const { progress, render, step } = renderer();
+  render(10, [1, 5, "a"]);
+  step("done", "check-failed");
+  progress.keysChanged(12);
+  progress.keysChanged(13, { deletes: true });
+  assert.equal(progress.state!.revision, 10);
+  assert.deepEqual(render(12, [2, 12, "b"], "due"), [0, 0]);
+  assert.deepEqual(step("done"), [12, 12]);
+});
+
+test("a delivery is withdrawn during a reload if a watch missed the put or the deletion", () => {
+  const mishaps = [
+    (progress: DeliveryProgress) => progress.keysChanged(13, { deletes: true }),
+    (progress: DeliveryProgress) => progress.eventsMayBeMissing(),
+  ];
+  for (const mishap of mishaps) {
+    const { progress, render, step } = renderer();
+    render(10, [1, 5, "a"]);
+    assert.deepEqual(render(12, [2, 12, "b"], "due"), [10, 10]);
+    mishap(progress);
+    assert.equal(progress.state!.revision, 0);
+    assert.deepEqual(step("done"), [12, 12]);
+    assert.deepEqual(render(13, [1, 5, "a"], "due"), [12, 12]);
+    assert.deepEqual(step("done"), [13, 13]);
+    assert.deepEqual(render(14, [2, 14, "c"], "due"), [13, 13]);
+  }
+});
