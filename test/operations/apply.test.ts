@@ -90,6 +90,36 @@ test("a shortened list loses its surplus items without --prune", async (t) => {
   assert.deepEqual(await keysBelow(etcd, "shop/prod/"), { "n[0]": "b" });
 });
 
+test("a placeholder does not let a secret become a setting unnoticed", async (t) => {
+  const etcd = await shopOn(t, {
+    "shop/prod/password": "",
+    "shop/prod/url": "postgres://db/shop",
+    "shop/prod/token": "changeme",
+  });
+  const yaml = "password: hush\nurl: postgres://app:hush@db/shop\n";
+  const stopped = await quorate(etcd, ...applying(yaml));
+  assert.equal(stopped.status, 1);
+  assert.match(stopped.err, /password gets a value that may be a secret[^]*url gets a value/);
+  await outputOf(etcd, ...applying(yaml, "--secret=*"));
+  assert.deepEqual(await keysBelow(etcd, "shop/prod/"), { token: "changeme" });
+  const warning = /token may be a secret, but is stored among the settings/;
+  assert.match((await quorate(etcd, ...applying("token: a"))).err, warning);
+  assert.doesNotMatch((await quorate(etcd, ...applying("token: a"))).err, warning);
+  const answered = await quorate(etcd, ...applying("token: b", "--not-secret=token"));
+  assert.doesNotMatch(answered.err, warning);
+});
+
+test("--secret is not ignored for a setting that exists", async (t) => {
+  const etcd = await shopOn(t, { "shop/prod/pay.live": "old", "shop/prod/bank": "old" });
+  const mistyped = await quorate(etcd, ...applying("bank: hush", "--secret=bnak"));
+  assert.match(mistyped.err, /--secret bnak matches no setting/);
+  await outputOf(etcd, ...applying("pay: { live: hush }", "--secret=pay/live"));
+  assert.deepEqual(await keysBelow(etcd, "shop/prod/"), { bank: "old" });
+  const file = fileOf("a.env", "bank=old");
+  const unchanged = await quorate(etcd, "import", file, "--prefix=shop/prod/", "--secret=bank");
+  assert.match(unchanged.err, /warning: shop\/prod\/bank stays among the settings/);
+});
+
 test("a new name that only looks secret stops the change once", async (t) => {
   const etcd = await shopOn(t);
   const yaml = "saltRounds: 12\ndb: {password: hush}\nSTRIPE: hush\n";

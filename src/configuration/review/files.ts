@@ -17,6 +17,7 @@ import { looksSecret, type WriteOnlyRule } from "../secrets/index.ts";
 import type { Draft, Finding } from "./finding.ts";
 import { currentOf, stemOf, surplusItemFinding } from "./lists.ts";
 import type { SecretAnswers } from "./secret-placement.ts";
+import { keyNameIn } from "./written-environments.ts";
 
 export interface Files {
   readonly application: Application;
@@ -56,6 +57,19 @@ function whyProtected(
   return other && `${other.application.name} in ${other.environment.name} reads it too`;
 }
 
+/** The user names a setting as the files spell it, but its change has the stored key. */
+export function answersBySpelling(
+  { changes }: Draft,
+  { keys, environment }: Files,
+  { answers = () => undefined }: Pick<Knowledge, "answers">,
+): SecretAnswers {
+  const nameOf = ({ key }: { key: Uint8Array }) => keyNameIn(ownPrefixOf(environment), key);
+  const spellings = new Map(keys.map((each, at) => [nameOf(changes[at]!), nameOf(each)]));
+  return (name, isDoubtful) =>
+    answers(name, false) ?? answers(spellings.get(name) ?? name, isDoubtful);
+}
+
+/** The changes begin with one for each key of the files, in their order. */
 export async function draftOfFiles(
   reader: PrefixReader,
   files: Files,

@@ -21,7 +21,7 @@ import {
 } from "../secrets/index.ts";
 import { effectFindings, schemaFindings, storedMisfits, unknownReaderFindings } from "./checks.ts";
 import type { ReviewContext } from "./context.ts";
-import { draftOfFiles, type Files } from "./files.ts";
+import { answersBySpelling, draftOfFiles, type Files } from "./files.ts";
 import type { Draft, Finding, FindingKind } from "./finding.ts";
 import { withCopiedItems } from "./lists.ts";
 import { draftOfPromotion, type Promotion } from "./promotion.ts";
@@ -195,10 +195,15 @@ async function draftOf(proposal: Proposal, reviewing: Reviewing): Promise<Draft>
         reviewing,
         proposal.changes,
       );
-      const placed = await completed(typed, reviewing, {
-        ifUnread: "leave-out",
-        givesWholeLists: true,
-      });
+      const answers = answersBySpelling(typed, proposal.files, reviewing);
+      const placed = await completed(
+        typed,
+        { ...reviewing, answers },
+        {
+          ifUnread: "leave-out",
+          givesWholeLists: true,
+        },
+      );
       const draft = await withMarks(placed, reviewing, options.at);
       return { ...draft, changes: [...draft.changes, ...proposal.changes] };
     }

@@ -1,6 +1,6 @@
 // Decides which names go to an environment's prefix for secrets. A guess never does: a name is a secret if a
 // schema says so, if it is already stored as one, or if the user says so.
-import { groupBy } from "../../base/index.ts";
+import { equalBytes, groupBy } from "../../base/index.ts";
 import {
   type Definition,
   type Environment,
@@ -74,10 +74,15 @@ function placeRuleOf(environment: Environment, rules: Rules, answers: SecretAnsw
     const places = puts.map(({ change: { key, current, wanted }, keyName }) => {
       if (isDeclared(key, wanted!.value)) return "secret";
       // An inherited value may be a placeholder, which says nothing about the one that overrides it.
-      const isNew =
-        current === undefined &&
-        !stored.some((setting) => setting.prefix === own && setting.keyName === keyName);
-      const isDoubtful = isNew && (hasSecretName || looksSecret(key, wanted!.value, mayBeDeclared));
+      const earlier =
+        current ?? stored.find((setting) => setting.prefix === own && setting.keyName === keyName);
+      const looksSo = ({ value }: { value: Uint8Array }): boolean =>
+        looksSecret(key, value, mayBeDeclared);
+      // Nobody was asked about an empty password, or about a URL without one.
+      const isDoubtful =
+        earlier === undefined
+          ? hasSecretName || looksSo(wanted!)
+          : looksSo(wanted!) && !looksSo(earlier);
       return answers(keyName, isDoubtful) ?? (isDoubtful ? "unknown" : "plain");
     });
     if (places.includes("secret")) return "secret";
@@ -122,7 +127,22 @@ const findingsOf = ({ puts }: Group, kind: FindingKind, blocks: boolean, rest: s
 
 function questionsOf(group: Group): Finding[] {
   const why = group.hasSecretName ? "an environment has it as a secret" : "may be a secret";
-  return findingsOf(group, "looks-secret", true, `is new, and ${why}`);
+  const isNew = group.puts.some(({ change }) => change.current === undefined);
+  const rest = isNew ? `is new, and ${why}` : "gets a value that may be a secret";
+  return findingsOf(group, "looks-secret", true, rest);
+}
+
+/** A preview hides such a value, so it seems protected. The answer may have been given for a placeholder. */
+function exposuresOf(group: Group, rules: Rules, answers: SecretAnswers): Finding[] {
+  const mayBeDeclared = combinedRule(rules);
+  const puts = group.puts.filter(
+    ({ change: { key, current, wanted }, keyName }) =>
+      (current === undefined || !equalBytes(current.value, wanted!.value)) &&
+      answers(keyName, true) !== "plain" &&
+      (group.hasSecretName || looksSecret(key, wanted!.value, mayBeDeclared)),
+  );
+  const rest = "may be a secret, but is stored among the settings, which developers can read";
+  return findingsOf({ ...group, puts }, "misplaced-secret", false, rest);
 }
 
 /** Deletes the stored secrets past the end of a list that the group gives. */
@@ -184,7 +204,10 @@ export function withSecretsPlaced(
   const findings = [...draft.findings];
   for (const group of groupsOf(draft, written)) {
     const place = placeOf(group);
-    if (place === "plain") continue;
+    if (place === "plain") {
+      findings.push(...exposuresOf(group, placement.rules, placement.answers));
+      continue;
+    }
     if (place === "unknown") {
       findings.push(...questionsOf(group));
       continue;
@@ -225,9 +248,11 @@ export function misplacedSecrets(
   if (environment.secrets === undefined) return [];
   const placeOf = placeRuleOf(environment, rules, () => "plain");
   const rest = `is a secret, and belongs in ${escapeText(environment.secrets)}`;
-  return groupsOf(draft, written)
-    .filter((group) => placeOf(group) === "secret")
-    .flatMap((group) => findingsOf(group, "misplaced-secret", true, rest));
+  return groupsOf(draft, written).flatMap((group) =>
+    placeOf(group) === "secret"
+      ? findingsOf(group, "misplaced-secret", true, rest)
+      : exposuresOf(group, rules, () => undefined),
+  );
 }
 
 /** A shared prefix has no prefix for secrets, so a secret that is written to it cannot be redirected. */
@@ -258,9 +283,11 @@ export async function sharedSecrets(
         stemsOf(definition, await readSecretKeyNames(reader, definition)),
       );
     const hasSecretName = secretStems.get(definition)!.has(stemNameOf(definition, keyName));
+    const isOwn = readers.some(({ environment, prefix }) => prefix === ownPrefixOf(environment));
     const group = { puts: [{ change, keyName }], stored: [], hasSecretName };
     const place = placeRuleOf(inheriting.environment, rules, answers)(group);
     if (place === "unknown") findings.push(...questionsOf(group));
+    if (place === "plain" && !isOwn) findings.push(...exposuresOf(group, rules, answers));
     if (place !== "secret") continue;
     const rest = `is a secret, but developers can read ${escapeText(inheriting.prefix)}. Set it in each environment instead`;
     findings.push(...findingsOf(group, "misplaced-secret", true, rest));

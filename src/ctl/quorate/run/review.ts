@@ -1,5 +1,5 @@
 // Presents the review of a change: prints its findings, and refuses the change if one of them blocks.
-import { counted, escapeForTerminal } from "../../../base/index.ts";
+import { counted, escapeForTerminal, latin1FromBytes } from "../../../base/index.ts";
 import { readersOf } from "../../../configuration/applications/index.ts";
 import {
   blockersOf,
@@ -14,6 +14,7 @@ import {
   type SecretAnswers,
 } from "../../../configuration/review/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
+import { escapeBytes } from "../../../values/index.ts";
 import { isJson, jsonLine } from "../../printing/index.ts";
 import { Refusal } from "../exit-codes.ts";
 import { bytesJson } from "../json.ts";
@@ -60,14 +61,14 @@ function checkSecretNames(
   { changes, known }: Pick<ChangeReview, "changes"> & Pick<ReviewContext, "known">,
 ): void {
   if (!flags.isChanged("secret")) return;
-  const addsKeys = changes.some(({ current }) => current === undefined);
+  const writesValues = changes.some(({ wanted }) => wanted !== undefined);
   const isMistaken = (name: string): boolean => {
     const start = name.endsWith("*") ? name.slice(0, -1) : undefined;
     const similar = keys.filter((key) => {
       const text = Buffer.from(key).toString();
       return start === undefined ? text.endsWith(name) : text.includes(start);
     });
-    if (similar.length === 0) return addsKeys;
+    if (similar.length === 0) return writesValues;
     const names = similar.flatMap((key) =>
       readersOf(known.applications, key).map(({ prefix }) =>
         Buffer.from(key).toString().slice(prefix.length),
@@ -85,6 +86,29 @@ function checkSecretNames(
     );
 }
 
+/** An import writes no value that is stored already, so it cannot move one to the secrets. */
+function unmovedSecrets(
+  changes: readonly Change[],
+  keys: readonly Uint8Array[],
+  { known, answers }: Pick<ReviewContext, "known"> & { answers: SecretAnswers },
+): Finding[] {
+  const written = new Set(changes.map(({ key }) => latin1FromBytes(key)));
+  const isNamed = (key: Uint8Array): boolean =>
+    readersOf(known.applications, key).some(
+      ({ environment, prefix }) =>
+        prefix !== environment.secrets &&
+        answers(Buffer.from(key).toString().slice(prefix.length), false) === "secret",
+    );
+  return keys
+    .filter((key) => !written.has(latin1FromBytes(key)) && isNamed(key))
+    .map((key) => ({
+      kind: "misplaced-secret",
+      key,
+      blocks: false,
+      text: `${escapeBytes(key)} stays among the settings, which developers can read, because its value does not change`,
+    }));
+}
+
 /** `targets` are the keys or prefixes that the command is about, whether or not they change. */
 export async function reviewOf(
   call: ValueCall,
@@ -95,9 +119,14 @@ export async function reviewOf(
   const options = { isRequest: isSet(call, "request"), answers: answersOf(call) };
   const review = await reviewChanges(context, proposal, options);
   checkSecretNames(call, keysOf(proposal, targets), { ...review, known: context.known });
-  if (!isSet(call, "validate")) return review;
-  const missing = await missingSchemaFindings(context, review, targets);
-  return { ...review, findings: [...missing, ...review.findings] };
+  const unmoved =
+    proposal.kind === "import" && call.flags.isChanged("secret")
+      ? unmovedSecrets(proposal.changes, targets, { ...context, ...options })
+      : [];
+  const missing = isSet(call, "validate")
+    ? await missingSchemaFindings(context, review, targets)
+    : [];
+  return { ...review, findings: [...missing, ...review.findings, ...unmoved] };
 }
 
 export const findingsJson = (findings: readonly Finding[]): object[] =>
