@@ -77,4 +77,6 @@ for (const kind of kinds)
     await said(0, "request", "canary", ...good, "--machine=web1", "--hold=0s");
     for (const _ of ["first", "repeated"]) await said(0, "request", "approve", ...good, "--wait");
     assert.deepEqual([web1.value.pool, web2.value.pool], [20, 20]);
+    const retried = await said(0, "request", "canary", ...good, "--machine=web1");
+    assert.match(retried.err, /already approved/);
   });

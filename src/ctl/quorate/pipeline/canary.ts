@@ -20,7 +20,7 @@ import { isJson, jsonLine } from "../../printing/index.ts";
 import { Refusal, withErrorsApart } from "../exit-codes.ts";
 import { statementOf } from "../run/submit.ts";
 import { type ValueCall, withValues } from "../shown-values.ts";
-import { confirmRelease } from "./decide.ts";
+import { confirmRelease, earlierDecision } from "./decide.ts";
 import { checkGranted, namedRequest } from "./stored-request.ts";
 import { printProgress } from "./wait.ts";
 
@@ -138,10 +138,11 @@ export function canary(given: Call): Promise<number | void> {
       await checkGranted(call, "decide");
       await checkGranted(call, "seeReports");
       const stored = await namedRequest(call);
-      if (stored.state === "decided")
-        throw new Refusal(
-          `the request was already decided, in revision ${stored.decided.revision}`,
-        );
+      if (stored.state === "decided") {
+        // A job that runs again must get as far as the step at which it was interrupted.
+        await earlierDecision(call, etcd, { decided: stored.decided, wanted: "applied" });
+        return print(call, "approved", []);
+      }
       return call.flags.bool("stop")
         ? stop(call, etcd, stored.request)
         : runCanary(call, etcd, stored.request);

@@ -30,7 +30,7 @@ import type { Change, Question } from "../../../configuration/delivery/index.ts"
 import { unescaped } from "../../../values/index.ts";
 
 /** Returns the revision of a decision that already has the wanted outcome. */
-async function earlierDecision(
+export async function earlierDecision(
   call: ValueCall,
   etcd: Etcd,
   { decided, wanted }: { decided: CheckedDecision; wanted: "applied" | "rejected" },
