@@ -222,6 +222,31 @@ async function showsEffects({ releaser, tester, write, created }: Scene): Promis
   assert.ok(found(unchecked, "unchecked").includes("staging/shop/db/pool"));
 }
 
+async function hidesMoved({ releaser, root, write }: Scene): Promise<void> {
+  const environments = [{ name: "prod", prefixes: ["prod/shop/"], secrets: "prod/vault/" }];
+  await write({ [definitionKey]: JSON.stringify({ version: 1, environments }) });
+  const key = "prod/shop/stripe";
+  const stored = await write({ [key]: "live-value" });
+  const compactedAt = await write({ other: "" });
+  await root.delete(key);
+  const deleted = (await write({ other: "" })) - 1;
+  const selection = { key };
+  for (const isHidden of [false, true]) {
+    const answers = await Promise.all([
+      allOf(releaser.visitor.lines("changes", { selection })),
+      call(releaser, "compare", { selection, from: String(stored), to: "" }),
+      call(releaser, "oldestVersion", { key, compactedAt }),
+      preview(releaser, "undo", { selection, revision: deleted }),
+    ]);
+    const shown = answers.map((each) => JSON.stringify(each).includes("live-value"));
+    assert.deepEqual(
+      shown,
+      answers.map(() => !isHidden),
+    );
+    await write({ "prod/vault/stripe": "live-value" });
+  }
+}
+
 async function hidesWriteOnly({ releaser, root, write, created }: Scene): Promise<void> {
   const key = "prod/shop/merchant";
   const selection = { prefix: "prod/" };
@@ -391,6 +416,7 @@ const cases = {
   "a request is checked against the schema of the moment of its approval": checksAtApproval,
   "a preview shows every effective value that changes, and a refusal of render": showsEffects,
   "every page hides a writeOnly setting, and only because of its schema": hidesWriteOnly,
+  "a setting that has become a secret is hidden under its earlier key": hidesMoved,
   "a comparison knows what differs on purpose, and which target is newer": promotesSafely,
   "a declaration writes only its definition, and never replaces another": declares,
 };

@@ -19,7 +19,7 @@ import { transactionOf } from "../actions/key-changes.ts";
 import type { Plan, PlanOption } from "../actions/plan.ts";
 import { fingerprintOf } from "../actions/review.ts";
 import type { Context } from "../context.ts";
-import { type Known, knownApplications } from "./known.ts";
+import { historyRuleOf, type Known, knownApplications } from "./known.ts";
 
 const deletedKeysMax = 200_000;
 
@@ -107,8 +107,13 @@ export async function reviewOfPlan(
     proposal ?? { kind: "final", changes: [] },
     { isRequest: args["isRequest"] === true, answers: answersOf(args) },
   );
+  const isEarlierSecret = await historyRuleOf(
+    context,
+    review.changes.map(({ key }) => key),
+  );
   return {
     ...review,
+    isWriteOnly: (key, value) => review.isWriteOnly(key, value) || isEarlierSecret(key, value),
     known,
     isTooLarge: proposal === undefined,
     overrideToken: overrideTokenOf(review),

@@ -5,6 +5,7 @@ import {
   applicationsPrefix,
   type KnownApplications,
   readApplications,
+  readersOf,
   readSchema,
   type StoredSchema,
 } from "../../../configuration/applications/index.ts";
@@ -15,6 +16,7 @@ import { trustedMs } from "../parsed-keys.ts";
 import { grantedRanges, permissionsOf } from "../permissions.ts";
 import {
   combinedRule,
+  readMovedRule,
   readRules,
   type Rules,
   type WriteOnlyRule,
@@ -76,6 +78,24 @@ export function knownApplications(context: Context): Promise<Known> {
 
 export const writeOnlyRuleOf = async (context: Context): Promise<WriteOnlyRule> =>
   (await knownApplications(context)).isWriteOnly;
+
+/** The rule for earlier values, whose setting may have become a secret since. `keys` limits what is read. */
+export async function historyRuleOf(
+  context: Context,
+  keys?: readonly Uint8Array[],
+): Promise<WriteOnlyRule> {
+  const { applications, permissions, isWriteOnly } = await knownApplications(context);
+  const reading =
+    keys === undefined
+      ? applications
+      : [
+          ...new Set(
+            keys.flatMap((key) => readersOf(applications, key).map((each) => each.application)),
+          ),
+        ];
+  const isMoved = await readMovedRule(context.etcd, reading, permissions);
+  return (key, value) => isWriteOnly(key, value) || isMoved(key, value);
+}
 
 export async function schemaOf(context: Context, name: string): Promise<StoredSchema> {
   const { permissions } = await knownApplications(context);

@@ -4,7 +4,7 @@ import { isCompacted, type WatchEvent } from "../../../client/index.ts";
 import type { Clock } from "../../../io/host/index.ts";
 import { escapeBytes, unescaped } from "../../../values/index.ts";
 import { arg, checked } from "../arguments.ts";
-import { writeOnlyRuleOf } from "../applications/known.ts";
+import { historyRuleOf } from "../applications/known.ts";
 import { type ChangeFilter, changeFilterShape, passes } from "../change-filter.ts";
 import { type Context, currentRevision, eventsBetween, rangeOf } from "../context.ts";
 import { liveAnswers } from "../live.ts";
@@ -158,7 +158,8 @@ async function changeSets(
   found: readonly RevisionEvents[],
 ): Promise<ChangeSet[]> {
   if (found.length === 0) return [];
-  const isWriteOnly = await writeOnlyRuleOf(context);
+  const keys = found.flatMap(({ events }) => events.map(({ keyBytes }) => keyBytes));
+  const isWriteOnly = await historyRuleOf(context, keys);
   const reasons = await reasonsOf(
     context,
     found.map(({ revision, events }) => ({ key: events[0]!.keyBytes, revision })),
@@ -361,7 +362,7 @@ export const oldestVersion = checked(oldestVersionShape, async (context, { key, 
   });
   if (pair === undefined || pair.modRevision >= compactedAt) return null;
   const edit = editOfVersions(pair.keyBytes, [undefined, pair], {
-    isWriteOnly: await writeOnlyRuleOf(context),
+    isWriteOnly: await historyRuleOf(context, [pair.keyBytes]),
   });
   const lines = edit.lines.map((line) =>
     line.kind === "added" ? { ...line, kind: "same" as const } : line,

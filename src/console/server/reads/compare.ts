@@ -3,7 +3,7 @@ import * as v from "valibot";
 import { changesBetween, isOwnTarget, isRecordKey } from "../../../configuration/history/index.ts";
 import { escapeBytes } from "../../../values/index.ts";
 import { arg, checked } from "../arguments.ts";
-import { writeOnlyRuleOf } from "../applications/known.ts";
+import { historyRuleOf } from "../applications/known.ts";
 import { currentRevision, rangeOf } from "../context.ts";
 import { fromCursor, readableRanges } from "../permissions.ts";
 import { commandsFor, listRecipe } from "../recipes.ts";
@@ -45,7 +45,7 @@ export const compare = checked(compareShape, async (context, asked) => {
     next: undefined,
     commands: ranges.length === 1 ? commandsFor(context, listRecipe(range, from)) : undefined,
   };
-  const isWriteOnly = await writeOnlyRuleOf(context);
+  const isWriteOnly = await historyRuleOf(context);
   // The comparison shows what a revert would change.
   const showsRecords = isOwnTarget(rangeOf(asked.selection));
   for (const rest of fromCursor(ranges, asked.cursor)) {
