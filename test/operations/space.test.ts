@@ -30,11 +30,11 @@ const recover = (etcd: Etcd): Promise<string> =>
   });
 
 async function assertRecovered(cluster: TestCluster, etcd: Etcd): Promise<void> {
-  await etcd.put("after", "1", { idempotent: true });
-  assert.equal((await etcd.get("big"))?.bytes.length, 200_000);
   for (const { endpoint } of cluster.members) {
     assert.ok((await etcd.maintenance.status({ endpoint })).databaseBytes < 0.8 * (4 << 20));
   }
+  await etcd.put("after", "1", { idempotent: true });
+  assert.equal((await etcd.get("big"))?.bytes.length, 200_000);
   await cluster.sameHash();
 }
 
@@ -156,9 +156,13 @@ void suite("the history that space recover keeps", { concurrency: 2 }, () => {
     });
 
     test(`some history stays if live keys take over 70 % of the quota (${kind})`, async () => {
-      await using server = await ServerProcess.start({ kind, flags: largerQuota });
+      await using server = await ServerProcess.start({ kind, flags: largerQuota.slice(1) });
       await using etcd = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
       for (let at = 0; at < 24; at++) await etcd.put(`live/${at}`, new Uint8Array(1_000_000));
+      // The free pages that Go's etcd leaves meanwhile depend on timing, and may exceed the quota.
+      await etcd.maintenance.defragment();
+      await server.end("SIGTERM");
+      await server.restart(...largerQuota);
       await fill(etcd);
       const { revision } = await etcd.maintenance.status();
       await outputOf(etcd, "space", "recover");
