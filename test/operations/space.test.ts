@@ -98,6 +98,13 @@ void suite("space recover", { concurrency: 2 }, () => {
   }
 });
 
+/** The free pages that Go's etcd has left depend on timing, and may exceed the quota. */
+async function restartWithQuota(server: ServerProcess, etcd: Etcd): Promise<void> {
+  await etcd.maintenance.defragment();
+  await server.end("SIGTERM");
+  await server.restart(...largerQuota);
+}
+
 void suite("the history that space recover keeps", { concurrency: 2 }, () => {
   for (const kind of kinds) {
     test(`the alarm stays while live keys fill the quota (${kind})`, async () => {
@@ -159,10 +166,7 @@ void suite("the history that space recover keeps", { concurrency: 2 }, () => {
       await using server = await ServerProcess.start({ kind, flags: largerQuota.slice(1) });
       await using etcd = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
       for (let at = 0; at < 24; at++) await etcd.put(`live/${at}`, new Uint8Array(1_000_000));
-      // The free pages that Go's etcd leaves meanwhile depend on timing, and may exceed the quota.
-      await etcd.maintenance.defragment();
-      await server.end("SIGTERM");
-      await server.restart(...largerQuota);
+      await restartWithQuota(server, etcd);
       await fill(etcd);
       const { revision } = await etcd.maintenance.status();
       await outputOf(etcd, "space", "recover");
