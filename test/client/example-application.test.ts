@@ -52,6 +52,10 @@ const reportKeysBecome = (root: Etcd, count: number): Promise<void> =>
     async () => (await root.count({ prefix: "_quorate/delivery/jobs/one/~alive/" })) === count,
   );
 
+/** A candidate that is refused before it is in the queue takes that for a mistake, and throws. */
+const allCampaign = (demo: Namespace): Promise<void> =>
+  untilTrue("the candidates", async () => (await demo.count({ prefix: "scheduler/" })) === 3);
+
 test("the example's own tests pass", () => {
   using project = copyOfExample();
   // With NODE_TEST_CONTEXT, Node would take the child for a part of this run, and run nothing.
@@ -92,7 +96,7 @@ test("the example stores one result for each job, whatever happens", async (t) =
   const doomed = start("doomed");
   await untilTrue("the first instance leads", () => printed.includes("doomed is the scheduler"));
   const survivor = start("one", "two");
-  await instances.until(({ size }) => size === 3, { timeoutMs });
+  await Promise.all([instances.until(({ size }) => size === 3, { timeoutMs }), allCampaign(demo)]);
   const addresses = ["one", "two"].map((name) => instances.get(name)!.text);
 
   const faults: Readonly<Record<string, () => Promise<unknown>>> = {
