@@ -119,10 +119,8 @@ export class Follower {
   async #watch(source: Source, signal: AbortSignal): Promise<void> {
     const { etcd, host, watchRetryMs = watchRetryMsDefault } = this.#options;
     const onChange = (batch?: Batch): void => {
-      if (batch === undefined) {
-        this.#reporter?.doubtCluster();
-        this.#progress.eventsMayBeMissing();
-      } else {
+      if (batch === undefined) this.#reporter?.doubtCluster();
+      else {
         const deletes = batch.events.some(({ type }) => type === "delete");
         this.#progress.keysChanged(batch.revision, { deletes });
       }

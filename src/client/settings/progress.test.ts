@@ -86,20 +86,12 @@ test("a delivery is withdrawn if a key is deleted during the check that ends a f
   assert.deepEqual(step("done"), [12, 12]);
 });
 
-test("a delivery is withdrawn during a reload if a watch missed the put or the deletion", () => {
-  const mishaps = [
-    (progress: DeliveryProgress) => progress.keysChanged(13, { deletes: true }),
-    (progress: DeliveryProgress) => progress.eventsMayBeMissing(),
-  ];
-  for (const mishap of mishaps) {
-    const { progress, render, step } = renderer();
-    render(10, [1, 5, "a"]);
-    assert.deepEqual(render(12, [2, 12, "b"], "due"), [10, 10]);
-    mishap(progress);
-    assert.equal(progress.state!.revision, 0);
-    assert.deepEqual(step("done"), [12, 12]);
-    assert.deepEqual(render(13, [1, 5, "a"], "due"), [12, 12]);
-    assert.deepEqual(step("done"), [13, 13]);
-    assert.deepEqual(render(14, [2, 14, "c"], "due"), [13, 13]);
-  }
+test("a delivery is withdrawn during the reload of an added key, but of no other change", () => {
+  const { render, step } = renderer();
+  render(10, [1, 5, "a"]);
+  assert.deepEqual(render(12, [2, 12, "b"], "due"), [0, 0]);
+  assert.deepEqual(step("done"), [12, 12]);
+  assert.deepEqual(render(13, [1, 5, "a"], "due"), [12, 12]);
+  assert.deepEqual(step("done"), [13, 13]);
+  assert.deepEqual(render(14, [1, 14, "c"], "due"), [13, 13]);
 });

@@ -25,8 +25,6 @@ export class DeliveryProgress {
   #status: RenderStatus | undefined;
   /** The newest revision that a watch has reported. */
   #eventRevision = 0;
-  /** The newest revision that may have deleted a key since the last delivery. */
-  #deletionRevision = 0;
   /** False while `#file` may be wrong, after a restore or a write by somebody else. */
   #isFileConfirmed = false;
   readonly #canary: CanaryProgress | undefined;
@@ -50,15 +48,15 @@ export class DeliveryProgress {
     return { ...reading, ...delivered, stale, reloadFailed: reload === "failed", ...canary };
   }
 
-  /** True if the file that awaits its reload has added keys, whose deletion would make the old status match again. */
+  /**
+   * True if the file that awaits its reload has added keys. Their deletion would make the old status match
+   * again, and this process may not live to see it.
+   */
   get #mayMatchWrongly(): boolean {
     const file = this.#file;
     if (file === undefined || this.#status?.reload !== "due") return false;
     const { keyCounts } = this.#delivered;
-    return (
-      this.#deletionRevision > file.revision &&
-      file.version.keyCounts.some((count, index) => count > (keyCounts[index] ?? 0))
-    );
+    return file.version.keyCounts.some((count, index) => count > (keyCounts[index] ?? 0));
   }
 
   isReading(reading: Reading): void {
@@ -75,13 +73,7 @@ export class DeliveryProgress {
       this.#delivered.revision < this.#eventRevision && this.#eventRevision < revision;
     const showsFailure = this.#status?.stale !== undefined || this.#status?.reload === "failed";
     if (deletes && isBehind && !showsFailure) this.#delivered = nothing;
-    if (deletes) this.#deletionRevision = Math.max(this.#deletionRevision, revision);
     this.#eventRevision = Math.max(this.#eventRevision, revision);
-  }
-
-  /** Call it when a watch starts, because nothing reports the deletions before that. */
-  eventsMayBeMissing(): void {
-    this.#deletionRevision = Infinity;
   }
 
   canaryIsNotTaken(found: CanaryFinding): void {
@@ -129,7 +121,6 @@ export class DeliveryProgress {
     if (status.reload !== "done" || this.#file === undefined || !this.#isFileConfirmed) return;
     const { revision, contentRevision, version, reading } = this.#file;
     this.#delivered = { revision, contentRevision, keyCounts: version.keyCounts, reading };
-    this.#deletionRevision = 0;
   }
 
   /** Claims no revision until `fileIsCurrent`, because the program may have somebody else's content. */
