@@ -1,5 +1,7 @@
 // quorate apply makes an environment equal to files.
 import assert from "node:assert/strict";
+import { mkdirSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { test, type TestContext } from "node:test";
 import type { Etcd } from "../../src/client/index.ts";
 import {
@@ -225,6 +227,8 @@ test("pruning says if it cannot know who else reads a key", async (t) => {
   assert.match(planned.err, /warning: it is unknown whether another application reads/);
   await admin(...words, "--yes");
   assert.equal((await run("rel", ...applying("pool: 5", "--prune"))).status, 2);
+  const asked = await run("rel", ...applying("pool: 5", "--prune", "--request", "--reason=r"));
+  assert.match(asked.err, /queue is not in the files, and is kept, because cron in prod reads it/);
   assert.ok(await root.get("shop/prod/queue"));
 });
 
@@ -299,4 +303,17 @@ test("publishing a schema lists what it newly requires and is missing", async (t
   const { status, err } = await quorate(etcd, ...applying("host: a", `--schema=${schema}`));
   assert.equal(status, 0, err);
   assert.deepEqual(err.match(/requires \w+/g), ["requires port"]);
+});
+
+test("a whole file goes to the key in its folder, and a doubtful path is refused", async (t) => {
+  const etcd = await serverWith(t, { "shop/prod/raw/site.yaml": "a: 1" });
+  await outputOf(etcd, "app", "create", "shop", "--env=prod", "--format=raw");
+  const bare = fileOf("site.yaml", "a: 2");
+  mkdirSync(join(dirname(bare), "raw"));
+  const inFolder = fileOf("raw/site.yaml", "a: 3");
+  const command = ["apply", "--app=shop", "--env=prod", "--prune"];
+  assert.match((await quorate(etcd, ...command, bare)).err, /could mean raw\/site\.yaml/);
+  assert.match((await quorate(etcd, ...command, inFolder, inFolder)).err, /two files would be/);
+  await outputOf(etcd, ...command, inFolder);
+  assert.deepEqual(await keysBelow(etcd, "shop/prod/"), { "raw/site.yaml": "a: 3" });
 });

@@ -106,7 +106,7 @@ const readwrite = (prefix: string, purpose: string): Grant => ({
   purpose,
 });
 
-const definitionGrantOf = (application: string): Grant =>
+export const definitionGrantOf = (application: string): Grant =>
   read(`${applicationsPrefix}${application}/`, `the definition and schemas of ${application}`);
 
 /** Machines that were started with plain prefixes report outside their environment's folder. */
@@ -171,7 +171,13 @@ function environmentRoleOf(applications: readonly Declared[], role: EnvironmentR
     if (reason !== undefined) return { state: "refused", reason };
   }
   const records = recordGrants(applications, role, environment);
-  return { state: "wanted", grants: [...sources, definitionGrantOf(role.application), ...records] };
+  // A review can consider another reader of the environment's own keys only if its definition is readable.
+  const readers = role.kind === "machine" ? [] : usesOf(applications, ownPrefixOf(environment));
+  const names = new Set([role.application, ...readers.map(({ application }) => application)]);
+  return {
+    state: "wanted",
+    grants: [...sources, ...[...names].map(definitionGrantOf), ...records],
+  };
 }
 
 function sharedRoleOf(applications: readonly Declared[], prefix: string): WantedRole {

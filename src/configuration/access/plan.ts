@@ -9,7 +9,7 @@ import { decisionsPrefix, type Definition, prefixesOf } from "../../settings/ind
 import { escapeBytes } from "../../values/index.ts";
 import { rangeOf, rangeOfGrant } from "../history/index.ts";
 import { type Accounts, grantsOf, holdersOf } from "./accounts.ts";
-import { type Declared, type Grant, overlap, wantedRoleOf } from "./grants.ts";
+import { type Declared, definitionGrantOf, type Grant, overlap, wantedRoleOf } from "./grants.ts";
 import { type MadeRole, madeRoleOf, roleNameOf } from "./role-names.ts";
 import type { AccessStep } from "./steps.ts";
 
@@ -107,8 +107,8 @@ export const differingRoles = (state: AccessState, scope?: RoleScope): RoleDiffe
     );
 
 /**
- * The releasers of other applications lose the writing of a prefix that this application reads too. They
- * cannot see its definition, so their changes would reach it without a review.
+ * If this application reads a prefix of another, that one's people get to see its definition, and its releasers
+ * lose the writing of the prefix. Their changes would otherwise reach this application without a review.
  */
 export function newlyShared(state: AccessState, application: string): RoleDifference[] {
   const definition = state.applications.find(({ name }) => name === application)?.definition;
@@ -118,17 +118,19 @@ export function newlyShared(state: AccessState, application: string): RoleDiffer
     prefixes.some((prefix) =>
       [prefix, decisionsPrefix + prefix].some((each) => overlap(each, step.prefix)),
     );
+  const isAboutDefinition = (step: AccessStep): boolean =>
+    step.kind === "allow" && step.prefix === definitionGrantOf(application).prefix;
   return differingRoles(state)
     .filter(
-      ({ role }) => madeRoleOf(role)?.kind === "releaser" && !role.startsWith(`${application}/`),
+      ({ role }) => madeRoleOf(role)?.kind !== "shared" && !role.startsWith(`${application}/`),
     )
-    .map(({ role, holders, removals }) => ({
+    .map(({ role, holders, additions, removals }) => ({
       role,
       holders,
-      additions: [],
+      additions: additions.filter(isAboutDefinition),
       removals: removals.filter(isAboutShared),
     }))
-    .filter(({ removals }) => removals.length > 0);
+    .filter(({ additions, removals }) => additions.length + removals.length > 0);
 }
 
 export const stepsOf = (differences: readonly RoleDifference[]): AccessStep[] => [

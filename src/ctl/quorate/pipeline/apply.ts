@@ -23,7 +23,7 @@ import {
 import type { ChangeReview, Files, Proposal } from "../../../configuration/review/index.ts";
 import { combineFiles, type Imported } from "../../../configuration/transfer/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { type Definition, settingKeysOf } from "../../../settings/index.ts";
+import { settingKeysOf } from "../../../settings/index.ts";
 import { isJson, jsonLine } from "../../printing/index.ts";
 import { Refusal, withErrorsApart } from "../exit-codes.ts";
 import { readPath } from "../import-input.ts";
@@ -78,10 +78,28 @@ async function schemaChangesOf(
   return [{ key, current, wanted: { value, lease: 0n } }];
 }
 
-/** A listed file may be in a folder. The longest name with which the path ends counts. */
-function listedNameOf({ files }: Definition, path: string): string | undefined {
+/** The keys that hold a whole file, without their prefix. With the format raw, these are all stored ones. */
+async function wholeFileNamesOf(
+  etcd: Etcd,
+  { application, environment }: Place,
+): Promise<string[]> {
+  const { files, format } = application.definition;
+  const prefix = ownPrefixOf(environment);
+  const stored = format === "raw" ? await etcd.list({ prefix }, { keysOnly: true }).all() : [];
+  return [...files, ...stored.map(({ key }) => key.slice(prefix.length))];
+}
+
+/** A whole file may be in a folder. The longest known name with which the path ends counts. */
+function keyNameOf(path: string, known: readonly string[]): string {
   const parts = normalize(path).split(sep);
-  return parts.map((_, at) => parts.slice(at).join("/")).find((name) => files.includes(name));
+  const name = parts.map((_, at) => parts.slice(at).join("/")).find((each) => known.includes(each));
+  if (name !== undefined) return name;
+  const similar = known.filter((each) => each.endsWith(`/${basename(path)}`));
+  if (similar.length === 0) return basename(path);
+  throw new Refusal(
+    escapeForTerminal(`nothing was applied, because ${path} could mean ${similar.join(" or ")}`),
+    "give the file a path that ends with the name of its key, or pass --format to read it as settings",
+  );
 }
 
 /** Returns undefined unless the definition says that a key with this file's name holds a whole file. */
@@ -89,11 +107,18 @@ async function readWholeFile(
   call: Call,
   path: string,
   { application: { definition }, environment }: Place,
+  names: { readonly known: readonly string[]; readonly taken: Set<string> },
 ): Promise<Imported | undefined> {
-  const name = listedNameOf(definition, path) ?? basename(path);
   if (path === "-" || call.flags.isChanged("format")) return undefined;
+  const name = keyNameOf(path, names.known);
   if (!fileRuleOf(definition)(settingNameOf(definition, name))) return undefined;
   if ((await stat(path).catch(() => undefined))?.isFile() !== true) return undefined;
+  if (names.taken.has(name))
+    throw new Refusal(
+      `nothing was applied, because two files would be stored as ${escapeForTerminal(name)}`,
+      "pass only one of them, or list both paths among the definition's files",
+    );
+  names.taken.add(name);
   const origin = escapeForTerminal(path);
   call.err(`reading ${origin} as a whole file, as the definition says\n`);
   const key = Buffer.from(ownPrefixOf(environment) + name);
@@ -117,10 +142,11 @@ async function readSettings(
     permissions,
     changes,
   });
+  const names = { known: await wholeFileNamesOf(etcd, place), taken: new Set<string>() };
   const files: Imported[] = [];
   for (const path of call.arguments)
     files.push(
-      (await readWholeFile(call, path, place)) ??
+      (await readWholeFile(call, path, place, names)) ??
         (await readImport(call, path, allowedTypes, options)),
     );
   const combined = combineFiles(files, options);
