@@ -214,3 +214,17 @@ test("a renewed request still asks for its type, after somebody has stored anoth
   }
   assert.deepEqual(await rendered("renewed/"), { a: "80" });
 });
+
+test("a nested file is not imported for an application with another separator", async () => {
+  const environments = [{ name: "prod", prefixes: ["bars/"] }];
+  const key = definitionKeyOf("bars");
+  await etcd.put(key, JSON.stringify({ version: 1, environments, separator: "|" }));
+  const argsOf = (yaml: string) => ({
+    file: { name: "a.yaml", base64: btoa(yaml) },
+    prefix: "bars/",
+    format: "automatic",
+  });
+  await assert.rejects(preview("importFile", argsOf("db: {host: h}")), /has the separator "\|"/);
+  await preview("importFile", argsOf("host: h"));
+  await etcd.delete(key);
+});

@@ -147,6 +147,17 @@ test("an import refuses another separator than that of the application", async (
   assert.deepEqual(JSON.parse(await outputOf(etcd, "render", "--app=bars", "--env=prod")), data);
 });
 
+test("a properties application takes its own separator and the dot, and no other", async () => {
+  const environments = [{ name: "prod", prefixes: ["dots/"] }];
+  const definition = { version: 1, environments, format: "properties" };
+  await etcd.put(definitionKeyOf("dots"), JSON.stringify(definition));
+  space.write("a.json", '{"db":{"host":"a"}}');
+  const command = ["import", space.path("a.json"), "--prefix=dots/"];
+  assert.match((await quorate(etcd, ...command, "--separator=|")).err, /has the separator "\/"/);
+  await outputOf(etcd, ...command, "--separator=.");
+  assert.match(await outputOf(etcd, "render", "--app=dots", "--env=prod"), /^db\.host=a$/m);
+});
+
 test("a map that is one value is never mixed with separate keys, or partly overridden", async () => {
   const data = { pod: { "prometheus.io/port": "80" } };
   const errorOf = async (each: Data, ...flags: string[]): Promise<string> => {

@@ -8,3 +8,4 @@ export { obstacleOf, type Promotion, readPromotion, sourceKeysOf } from "./promo
 export { missingSchemaFindings } from "./required-schema.ts";
 export { type ChangeReview, type Proposal, reviewChanges } from "./review-changes.ts";
 export type { SecretAnswers } from "./secret-placement.ts";
+export { whyWrongSeparator } from "./separator.ts";

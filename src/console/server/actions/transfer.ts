@@ -21,6 +21,7 @@ import {
   type WantedKey,
 } from "../../../configuration/history/index.ts";
 import {
+  type CombinedFiles,
   combineFiles,
   compareWithStored,
   type Imported,
@@ -31,10 +32,12 @@ import {
   warningsLast,
   yamlVersions,
 } from "../../../configuration/transfer/index.ts";
+import { whyWrongSeparator } from "../../../configuration/review/index.ts";
 import { markOf } from "../../../settings/index.ts";
 import { escapeBytes, unescaped } from "../../../values/index.ts";
 import type { Pair } from "../../../client/index.ts";
 import { retypedNotes, withSchemaTypes } from "../../../configuration/applications/index.ts";
+import { knownApplications } from "../applications/known.ts";
 import { arg, checked, type Parsed } from "../arguments.ts";
 import { type Context, currentRevision, rangeOf } from "../context.ts";
 import { hiddenKeyWarnings, permissionsOf } from "../permissions.ts";
@@ -192,6 +195,13 @@ function deleteCommand(context: Context, key: string): string {
   return commandsFor(context, deleteRecipe({ from: bytes, to: keyAfter(bytes) }))!["etcdctl"]!;
 }
 
+async function checkSeparator(context: Context, combined: CombinedFiles): Promise<void> {
+  const { applications } = await knownApplications(context);
+  const mismatch = whyWrongSeparator(applications, combined, "/");
+  if (mismatch !== undefined)
+    throw new Error(`The console cannot import this file, because ${mismatch}. Use quorate apply.`);
+}
+
 async function importFile(context: Context, args: Import): Promise<Plan> {
   const { file, ifAbsent } = args;
   if (file === undefined)
@@ -214,6 +224,7 @@ async function importFile(context: Context, args: Import): Promise<Plan> {
     }),
   );
   const combined = combineFiles([imported], { prefix, profiles: chosen });
+  await checkSeparator(context, combined);
   const { notes } = combined;
   const { writes: keys, retyped } = withSchemaTypes(
     combined.keys,

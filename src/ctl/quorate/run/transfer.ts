@@ -41,13 +41,14 @@ import { bytesJson } from "../json.ts";
 import { checkWritable, planOptionsOf, runPlan } from "../run-plan.ts";
 import { hidingFor, withValues } from "../shown-values.ts";
 import { userNameOf } from "../../../connection/index.ts";
+import { whyWrongSeparator } from "../../../configuration/review/index.ts";
 import { checkFindings, findingsJson, reviewOf } from "./review.ts";
 
 /** All files are read and checked before the first key is put. */
 export const importKeys = (call: Call): Promise<number | void> =>
   withValues(call, async (call, etcd, settings) => {
     const options = sharedOptionsOf(call);
-    const { checkSeparator, readTyping, typedKeysOf } = await import("./schema-types.ts");
+    const { readTyping, typedKeysOf } = await import("./schema-types.ts");
     const { applications, allowedTypes } = options.asWritten
       ? { applications: [], allowedTypes: () => undefined }
       : await readTyping(etcd, settings, options.prefix);
@@ -55,8 +56,13 @@ export const importKeys = (call: Call): Promise<number | void> =>
     for (const path of call.arguments) files.push(await readImport(call, path, allowedTypes));
     const combined = combineFiles(files, options);
     printInformation(call, combined.notes);
-    if (!call.flags.bool("override-check"))
-      checkSeparator(applications, combined, options.separator);
+    const mismatch = whyWrongSeparator(applications, combined, options.separator);
+    if (mismatch !== undefined && !call.flags.bool("override-check"))
+      throw new ExitError(
+        1,
+        `nothing was imported, because ${mismatch}`,
+        "pass that separator as --separator, or add --override-check if the program expects such names",
+      );
     const ifAbsent = call.flags.bool("if-absent");
     if (ifAbsent && call.flags.bool("force"))
       throw new ExitError(128, "--if-absent and --force cannot be used together");
