@@ -306,7 +306,7 @@ test("publishing a schema lists what it newly requires and is missing", async (t
 });
 
 test("a whole file goes to the key in its folder, and a doubtful path is refused", async (t) => {
-  const etcd = await serverWith(t, { "shop/prod/raw/site.yaml": "a: 1" });
+  const etcd = await serverWith(t, { "shop/shared/raw/site.yaml": "a: 1" });
   await outputOf(etcd, "app", "create", "shop", "--env=prod", "--format=raw");
   const bare = fileOf("site.yaml", "a: 2");
   mkdirSync(join(dirname(bare), "raw"));
@@ -316,4 +316,8 @@ test("a whole file goes to the key in its folder, and a doubtful path is refused
   assert.match((await quorate(etcd, ...command, inFolder, inFolder)).err, /two files would be/);
   await outputOf(etcd, ...command, inFolder);
   assert.deepEqual(await keysBelow(etcd, "shop/prod/"), { "raw/site.yaml": "a: 3" });
+
+  await outputOf(etcd, "app", "edit", "shop", "--format=json", "--files=raw/site.yaml", "--yes");
+  await outputOf(etcd, ...command, bare, inFolder);
+  assert.deepEqual(await keysBelow(etcd, "shop/prod/"), { a: "2", "raw/site.yaml": "a: 3" });
 });

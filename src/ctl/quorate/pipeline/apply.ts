@@ -78,23 +78,30 @@ async function schemaChangesOf(
   return [{ key, current, wanted: { value, lease: 0n } }];
 }
 
-/** The keys that hold a whole file, without their prefix. With the format raw, these are all stored ones. */
+/** The keys that hold a whole file, without their prefix. With the format raw, these are all stored or inherited ones. */
 async function wholeFileNamesOf(
   etcd: Etcd,
   { application, environment }: Place,
 ): Promise<string[]> {
   const { files, format } = application.definition;
-  const prefix = ownPrefixOf(environment);
-  const stored = format === "raw" ? await etcd.list({ prefix }, { keysOnly: true }).all() : [];
-  return [...files, ...stored.map(({ key }) => key.slice(prefix.length))];
+  const names = new Set(files);
+  for (const prefix of format === "raw" ? environment.prefixes : [])
+    for await (const { key } of etcd.list({ prefix }, { keysOnly: true }))
+      names.add(key.slice(prefix.length));
+  return [...names];
 }
 
 /** A whole file may be in a folder. The longest known name with which the path ends counts. */
-function keyNameOf(path: string, known: readonly string[]): string {
+function knownNameOf(path: string, known: readonly string[]): string | undefined {
   const parts = normalize(path).split(sep);
-  const name = parts.map((_, at) => parts.slice(at).join("/")).find((each) => known.includes(each));
+  return parts.map((_, at) => parts.slice(at).join("/")).find((each) => known.includes(each));
+}
+
+function keyNameOf({ arguments: paths }: Call, path: string, known: readonly string[]): string {
+  const name = knownNameOf(path, known);
   if (name !== undefined) return name;
-  const similar = known.filter((each) => each.endsWith(`/${basename(path)}`));
+  const given = new Set(paths.map((each) => knownNameOf(each, known)));
+  const similar = known.filter((each) => !given.has(each) && each.endsWith(`/${basename(path)}`));
   if (similar.length === 0) return basename(path);
   throw new Refusal(
     escapeForTerminal(`nothing was applied, because ${path} could mean ${similar.join(" or ")}`),
@@ -110,7 +117,7 @@ async function readWholeFile(
   names: { readonly known: readonly string[]; readonly taken: Set<string> },
 ): Promise<Imported | undefined> {
   if (path === "-" || call.flags.isChanged("format")) return undefined;
-  const name = keyNameOf(path, names.known);
+  const name = keyNameOf(call, path, names.known);
   if (!fileRuleOf(definition)(settingNameOf(definition, name))) return undefined;
   if ((await stat(path).catch(() => undefined))?.isFile() !== true) return undefined;
   if (names.taken.has(name))
