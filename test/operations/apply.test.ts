@@ -312,12 +312,16 @@ test("a whole file goes to the key in its folder, and a doubtful path is refused
   mkdirSync(join(dirname(bare), "raw"));
   const inFolder = fileOf("raw/site.yaml", "a: 3");
   const command = ["apply", "--app=shop", "--env=prod", "--prune"];
+  assert.match((await quorate(etcd, ...command, inFolder)).err, /names no key for/);
+  await outputOf(etcd, "app", "edit", "shop", "--files=raw/site.yaml", "--yes");
   assert.match((await quorate(etcd, ...command, bare)).err, /could mean raw\/site\.yaml/);
   assert.match((await quorate(etcd, ...command, inFolder, inFolder)).err, /two files would be/);
   await outputOf(etcd, ...command, inFolder);
   assert.deepEqual(await keysBelow(etcd, "shop/prod/"), { "raw/site.yaml": "a: 3" });
 
-  await outputOf(etcd, "app", "edit", "shop", "--format=json", "--files=raw/site.yaml", "--yes");
+  await outputOf(etcd, "app", "edit", "shop", "--format=json", "--yes");
   await outputOf(etcd, ...command, bare, inFolder);
   assert.deepEqual(await keysBelow(etcd, "shop/prod/"), { a: "2", "raw/site.yaml": "a: 3" });
+  const kept = await quorate(etcd, ...command, bare, "--format=nested");
+  assert.match(kept.err, /raw\/site\.yaml is not in the files, and is kept/);
 });

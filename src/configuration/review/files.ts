@@ -43,9 +43,11 @@ async function readStored(reader: PrefixReader, { environment }: Files) {
 
 function whyProtected(
   { key, name, value }: PrefixKey,
-  { environment }: Files,
+  { application, environment }: Files,
   knowledge: Knowledge,
 ): string | undefined {
+  if (application.definition.files.includes(textOf(name) ?? ""))
+    return "the definition lists it as a file";
   if (knowledge.isWriteOnly(key, value)) return "it may be a secret";
   // Only an exact name answers here, because a pattern was written with the files' names in mind.
   const isPlain = knowledge.answers?.(textOf(name) ?? "", false) === "plain";

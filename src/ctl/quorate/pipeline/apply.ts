@@ -1,16 +1,14 @@
 // quorate apply.
 import { stat } from "node:fs/promises";
-import { basename, normalize, sep } from "node:path";
+import { basename, resolve, sep } from "node:path";
 import { equalBytes, errorText, escapeForTerminal, latin1FromBytes } from "../../../base/index.ts";
 import type { Etcd } from "../../../client/index.ts";
 import {
   declaredApplicationOf,
   environmentSchemaKeyOf,
-  fileRuleOf,
   ownPrefixOf,
   parseSchema,
   readAllowedTypes,
-  settingNameOf,
 } from "../../../configuration/applications/index.ts";
 import { environmentOf } from "../../../configuration/environments/index.ts";
 import {
@@ -23,7 +21,7 @@ import {
 import type { ChangeReview, Files, Proposal } from "../../../configuration/review/index.ts";
 import { combineFiles, type Imported } from "../../../configuration/transfer/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { settingKeysOf } from "../../../settings/index.ts";
+import { type Definition, settingKeysOf } from "../../../settings/index.ts";
 import { isJson, jsonLine } from "../../printing/index.ts";
 import { Refusal, withErrorsApart } from "../exit-codes.ts";
 import { readPath } from "../import-input.ts";
@@ -78,54 +76,50 @@ async function schemaChangesOf(
   return [{ key, current, wanted: { value, lease: 0n } }];
 }
 
-/** The keys that hold a whole file, without their prefix. With the format raw, these are all stored or inherited ones. */
-async function wholeFileNamesOf(
-  etcd: Etcd,
-  { application, environment }: Place,
-): Promise<string[]> {
-  const { files, format } = application.definition;
-  const names = new Set(files);
-  for (const prefix of format === "raw" ? environment.prefixes : [])
-    for await (const { key } of etcd.list({ prefix }, { keysOnly: true }))
-      names.add(key.slice(prefix.length));
-  return [...names];
+/** The longest name among the definition's files with which the file's full path ends. */
+function listedNameOf({ files }: Definition, path: string): string | undefined {
+  const parts = resolve(path).split(sep);
+  return parts.map((_, at) => parts.slice(at).join("/")).find((name) => files.includes(name));
 }
 
-/** A whole file may be in a folder. The longest known name with which the path ends counts. */
-function knownNameOf(path: string, known: readonly string[]): string | undefined {
-  const parts = normalize(path).split(sep);
-  return parts.map((_, at) => parts.slice(at).join("/")).find((each) => known.includes(each));
-}
-
-function keyNameOf({ arguments: paths }: Call, path: string, known: readonly string[]): string {
-  const name = knownNameOf(path, known);
-  if (name !== undefined) return name;
-  const given = new Set(paths.map((each) => knownNameOf(each, known)));
-  const similar = known.filter((each) => !given.has(each) && each.endsWith(`/${basename(path)}`));
-  if (similar.length === 0) return basename(path);
-  throw new Refusal(
-    escapeForTerminal(`nothing was applied, because ${path} could mean ${similar.join(" or ")}`),
-    "give the file a path that ends with the name of its key, or pass --format to read it as settings",
+/** Only the definition says which key holds a file. Stored keys and base names would be guesses. */
+function checkUnlisted({ arguments: paths }: Call, path: string, definition: Definition): void {
+  const given = new Set(paths.map((each) => listedNameOf(definition, each)));
+  const similar = definition.files.filter(
+    (name) => !given.has(name) && name.endsWith(`/${basename(path)}`),
   );
+  if (similar.length > 0)
+    throw new Refusal(
+      escapeForTerminal(`nothing was applied, because ${path} could mean ${similar.join(" or ")}`),
+      "give the file a path that ends with the name of its key, or pass --format to read it as settings",
+    );
+  if (definition.format === "raw")
+    throw new Refusal(
+      `nothing was applied, because the definition names no key for ${escapeForTerminal(path)}`,
+      "list the key of each file, without its prefix, with `quorate app edit NAME --files KEY,KEY`",
+    );
 }
 
-/** Returns undefined unless the definition says that a key with this file's name holds a whole file. */
+/** Returns undefined unless the definition lists the file. `taken` has the names of the earlier ones. */
 async function readWholeFile(
   call: Call,
   path: string,
   { application: { definition }, environment }: Place,
-  names: { readonly known: readonly string[]; readonly taken: Set<string> },
+  taken: Set<string>,
 ): Promise<Imported | undefined> {
   if (path === "-" || call.flags.isChanged("format")) return undefined;
-  const name = keyNameOf(call, path, names.known);
-  if (!fileRuleOf(definition)(settingNameOf(definition, name))) return undefined;
   if ((await stat(path).catch(() => undefined))?.isFile() !== true) return undefined;
-  if (names.taken.has(name))
+  const name = listedNameOf(definition, path);
+  if (name === undefined) {
+    checkUnlisted(call, path, definition);
+    return undefined;
+  }
+  if (taken.has(name))
     throw new Refusal(
       `nothing was applied, because two files would be stored as ${escapeForTerminal(name)}`,
       "pass only one of them, or list both paths among the definition's files",
     );
-  names.taken.add(name);
+  taken.add(name);
   const origin = escapeForTerminal(path);
   call.err(`reading ${origin} as a whole file, as the definition says\n`);
   const key = Buffer.from(ownPrefixOf(environment) + name);
@@ -149,11 +143,11 @@ async function readSettings(
     permissions,
     changes,
   });
-  const names = { known: await wholeFileNamesOf(etcd, place), taken: new Set<string>() };
+  const taken = new Set<string>();
   const files: Imported[] = [];
   for (const path of call.arguments)
     files.push(
-      (await readWholeFile(call, path, place, names)) ??
+      (await readWholeFile(call, path, place, taken)) ??
         (await readImport(call, path, allowedTypes, options)),
     );
   const combined = combineFiles(files, options);
