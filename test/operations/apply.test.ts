@@ -306,7 +306,7 @@ test("publishing a schema lists what it newly requires and is missing", async (t
 });
 
 test("a whole file goes to the key in its folder, and a doubtful path is refused", async (t) => {
-  const etcd = await serverWith(t, { "shop/shared/raw/site.yaml": "a: 1" });
+  const etcd = await serverWith(t, { "shop/shared/other": "1", "shop/prod/raw.site.yaml": "a: 1" });
   await outputOf(etcd, "app", "create", "shop", "--env=prod", "--format=raw");
   const bare = fileOf("site.yaml", "a: 2");
   mkdirSync(join(dirname(bare), "raw"));
@@ -316,6 +316,8 @@ test("a whole file goes to the key in its folder, and a doubtful path is refused
   await outputOf(etcd, "app", "edit", "shop", "--files=raw/site.yaml", "--yes");
   assert.match((await quorate(etcd, ...command, bare)).err, /could mean raw\/site\.yaml/);
   assert.match((await quorate(etcd, ...command, inFolder, inFolder)).err, /two files would be/);
+  for (const nameless of ["-", dirname(inFolder)])
+    assert.match((await quorate(etcd, ...command, nameless)).err, /is not a file/);
   await outputOf(etcd, ...command, inFolder);
   assert.deepEqual(await keysBelow(etcd, "shop/prod/"), { "raw/site.yaml": "a: 3" });
 

@@ -41,13 +41,16 @@ async function readStored(reader: PrefixReader, { environment }: Files) {
   return { settings: settingKeysOf(settings), hasUnreadSecrets: typeof secrets[0] === "string" };
 }
 
+/** A machine asks for a whole file by its exact key, so no other spelling stands for it. */
+const isListedFile = ({ application }: Pick<Files, "application">, name: Uint8Array): boolean =>
+  application.definition.files.includes(textOf(name) ?? "");
+
 function whyProtected(
   { key, name, value }: PrefixKey,
   { application, environment }: Files,
   knowledge: Knowledge,
 ): string | undefined {
-  if (application.definition.files.includes(textOf(name) ?? ""))
-    return "the definition lists it as a file";
+  if (isListedFile({ application }, name)) return "the definition lists it as a file";
   if (knowledge.isWriteOnly(key, value)) return "it may be a secret";
   // Only an exact name answers here, because a pattern was written with the files' names in mind.
   const isPlain = knowledge.answers?.(textOf(name) ?? "", false) === "plain";
@@ -69,6 +72,11 @@ export function answersBySpelling(
   const spellings = new Map(keys.map((each, at) => [nameOf(changes[at]!), nameOf(each)]));
   return (name, isDoubtful) =>
     answers(name, false) ?? answers(spellings.get(name) ?? name, isDoubtful);
+}
+
+function unreadSecretsFinding({ secrets }: Environment): Finding {
+  const text = `the secrets were not compared, because you may not read ${escapeText(secrets!)}`;
+  return { kind: "not-compared", blocks: false, text };
 }
 
 /** The changes begin with one for each key of the files, in their order. */
@@ -94,7 +102,8 @@ export async function draftOfFiles(
   const byName = new Map(stored.map(({ name, item }) => [name, item]));
   const byKey = new Map(settings.map((each) => [latin1FromBytes(each.key), each]));
   const changes = wanted.map(({ name, item: { key, value, type, origin } }): Change => {
-    const now = byKey.get(latin1FromBytes(key)) ?? byName.get(name);
+    const isFile = isListedFile(files, key.subarray(prefixBytes));
+    const now = byKey.get(latin1FromBytes(key)) ?? (isFile ? undefined : byName.get(name));
     return {
       key: now?.key ?? key,
       current: now && currentOf(now),
@@ -136,9 +145,6 @@ export async function draftOfFiles(
       "it is unknown whether another application reads the pruned keys, because you cannot see every definition";
     findings.push({ kind: "unchecked", blocks: false, text });
   }
-  if (hasUnreadSecrets) {
-    const text = `the secrets were not compared, because you may not read ${escapeText(files.environment.secrets!)}`;
-    findings.push({ kind: "not-compared", blocks: false, text });
-  }
+  if (hasUnreadSecrets) findings.push(unreadSecretsFinding(files.environment));
   return { changes, findings };
 }

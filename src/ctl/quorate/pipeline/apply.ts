@@ -96,8 +96,20 @@ function checkUnlisted({ arguments: paths }: Call, path: string, definition: Def
   if (definition.format === "raw")
     throw new Refusal(
       `nothing was applied, because the definition names no key for ${escapeForTerminal(path)}`,
-      "list the key of each file, without its prefix, with `quorate app edit NAME --files KEY,KEY`",
+      "list the keys of all files, without their prefix, with `quorate app edit NAME --files KEY,KEY`",
     );
+}
+
+/** A directory, a pipe and standard input have no name that the definition could list. */
+async function hasFileName(path: string, { format, files }: Definition): Promise<boolean> {
+  const found = path === "-" ? undefined : await stat(path).catch(() => undefined);
+  // A path that does not exist is reported when it is read.
+  if (found?.isFile() === true || (found === undefined && path !== "-")) return found !== undefined;
+  if (format !== "raw" && (files.length === 0 || found?.isDirectory() !== true)) return false;
+  throw new Refusal(
+    `nothing was applied, because this application stores whole files, and ${escapeForTerminal(path)} is not a file`,
+    "pass each file by its path",
+  );
 }
 
 /** Returns undefined unless the definition lists the file. `taken` has the names of the earlier ones. */
@@ -107,8 +119,7 @@ async function readWholeFile(
   { application: { definition }, environment }: Place,
   taken: Set<string>,
 ): Promise<Imported | undefined> {
-  if (path === "-" || call.flags.isChanged("format")) return undefined;
-  if ((await stat(path).catch(() => undefined))?.isFile() !== true) return undefined;
+  if (call.flags.isChanged("format") || !(await hasFileName(path, definition))) return undefined;
   const name = listedNameOf(definition, path);
   if (name === undefined) {
     checkUnlisted(call, path, definition);
