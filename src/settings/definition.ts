@@ -3,7 +3,7 @@
 import * as v from "valibot";
 import { escapeForTerminal, OperationError } from "../base/index.ts";
 import { whyInvalidName } from "./application-keys.ts";
-import { lacksSeparator, type Source } from "./layers.ts";
+import { lacksSeparator, prefixesOverlap, type Source } from "./layers.ts";
 import { ownPrefix } from "./request-ids.ts";
 import type { Invalid } from "./request.ts";
 import { type Fields, isObject, parseObject } from "./stored-json.ts";
@@ -136,7 +136,7 @@ function* problemsOfEnvironments(environments: readonly Environment[]): Generato
     if (secrets === undefined) continue;
     const overlapping = environments
       .flatMap((each) => each.prefixes)
-      .find((prefix) => prefix.startsWith(secrets) || secrets.startsWith(prefix));
+      .find((prefix) => prefixesOverlap(prefix, secrets));
     if (overlapping !== undefined)
       yield `in "${name}", the prefix of the secrets overlaps ${quoted(overlapping)}`;
   }

@@ -44,6 +44,7 @@ export {
   layerKeysMax,
   layerOf,
   NoKeysError,
+  prefixesOverlap,
   settingKeysOf,
   type Source,
   type StoredKey,

@@ -38,6 +38,10 @@ const slash = 0x2f;
 /** Returns true if the prefix ends in a letter or digit. "prod" is refused, because it also matches "prod2/". */
 export const lacksSeparator = (prefix: string): boolean => /[\p{L}\p{N}]$/u.test(prefix);
 
+/** True if some key can begin with both prefixes. */
+export const prefixesOverlap = (one: string, other: string): boolean =>
+  one.startsWith(other) || other.startsWith(one);
+
 /** Consul and some editors store a folder as an empty key whose name ends in a slash. */
 export const isFolder = ({ key, value }: Omit<StoredKey, "name">): boolean =>
   key.at(-1) === slash && value.length === 0;

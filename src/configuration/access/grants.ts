@@ -7,12 +7,13 @@ import {
   type Definition,
   type Environment,
   ownPrefix,
+  prefixesOverlap,
   reportsPrefix,
   requestsPrefix,
   sourcesOf,
   statusesPrefixOf,
 } from "../../settings/index.ts";
-import { ownPrefixOf, schemaPrefixOf } from "../applications/index.ts";
+import { layerPrefixesOf, ownPrefixOf, schemaPrefixOf } from "../applications/index.ts";
 import type { EnvironmentRole, MadeRole } from "./role-names.ts";
 
 export interface Declared {
@@ -41,14 +42,11 @@ interface Use {
   readonly prefix: string;
 }
 
-export const overlap = (one: string, other: string): boolean =>
-  one.startsWith(other) || other.startsWith(one);
-
 const usesOf = (applications: readonly Declared[], prefix: string): Use[] =>
   applications.flatMap(({ name, definition }) =>
     definition.environments.flatMap((environment) =>
       sourcesOf(environment)
-        .filter(({ key }) => overlap(key, prefix))
+        .filter(({ key }) => prefixesOverlap(key, prefix))
         .map(({ key }) => ({ application: name, environment, prefix: key })),
     ),
   );
@@ -92,7 +90,7 @@ function whyRefused(
   { prefix, holdsSecrets }: { prefix: string; holdsSecrets: boolean },
 ): string | undefined {
   const subject = `the prefix ${escapeForTerminal(prefix)}`;
-  if (overlap(prefix, ownPrefix)) return `${subject} covers Quorate's own keys`;
+  if (prefixesOverlap(prefix, ownPrefix)) return `${subject} covers Quorate's own keys`;
   const leaked = usesOf(applications, prefix).filter(
     (use) => isOfSecrets(use) && !(holdsSecrets && use.prefix === prefix),
   );
@@ -117,8 +115,7 @@ function sourceGrants(
   { kind }: EnvironmentRole,
   environment: Environment,
 ): Grant[] {
-  const prefixes =
-    kind === "developer" ? environment.prefixes : sourcesOf(environment).map(({ key }) => key);
+  const prefixes = kind === "developer" ? environment.prefixes : layerPrefixesOf(environment);
   return prefixes.map((prefix) => {
     const what = prefix === environment.secrets ? "secrets" : "settings";
     const purpose = `the ${what} of ${labelsOf(usesOf(applications, prefix))}`;

@@ -5,11 +5,16 @@
 // holders are never cut off, and a new holder gets it only when it has lost them.
 import { equalBytes, escapeForTerminal, OperationError } from "../../base/index.ts";
 import type { Permission } from "../../client/index.ts";
-import { decisionsPrefix, type Definition, prefixesOf } from "../../settings/index.ts";
+import {
+  decisionsPrefix,
+  type Definition,
+  prefixesOf,
+  prefixesOverlap,
+} from "../../settings/index.ts";
 import { escapeBytes } from "../../values/index.ts";
 import { rangeOf, rangeOfGrant } from "../history/index.ts";
 import { type Accounts, grantsOf, holdersOf } from "./accounts.ts";
-import { type Declared, definitionGrantOf, type Grant, overlap, wantedRoleOf } from "./grants.ts";
+import { type Declared, definitionGrantOf, type Grant, wantedRoleOf } from "./grants.ts";
 import { type MadeRole, madeRoleOf, roleNameOf } from "./role-names.ts";
 import type { AccessStep } from "./steps.ts";
 
@@ -92,7 +97,7 @@ export const scopeOf = (name: string, ...versions: (Definition | undefined)[]): 
 
 function isInScope(made: MadeRole, { application, prefixes }: RoleScope): boolean {
   if (made.kind !== "shared") return made.application === application;
-  return prefixes.some((prefix) => overlap(prefix, made.prefix));
+  return prefixes.some((prefix) => prefixesOverlap(prefix, made.prefix));
 }
 
 /** Returns the existing made roles that differ from the definitions. Without a scope, it looks at all of them. */
@@ -116,7 +121,7 @@ export function newlyShared(state: AccessState, application: string): RoleDiffer
   const isAboutShared = (step: AccessStep): boolean =>
     step.kind === "allow" &&
     prefixes.some((prefix) =>
-      [prefix, decisionsPrefix + prefix].some((each) => overlap(each, step.prefix)),
+      [prefix, decisionsPrefix + prefix].some((each) => prefixesOverlap(each, step.prefix)),
     );
   const isAboutDefinition = (step: AccessStep): boolean =>
     step.kind === "allow" && step.prefix === definitionGrantOf(application).prefix;

@@ -5,6 +5,7 @@ import {
   type AllowedTypes,
   type Environment,
   prefixesOf,
+  prefixesOverlap,
   type TypedWrite,
   typeForSchema,
   typeNames,
@@ -48,7 +49,7 @@ export async function readAllowedTypes(
 ): Promise<AllowedTypes> {
   const start = String(Buffer.from(prefix));
   const reached = applications.filter(({ definition }) =>
-    prefixesOf(definition).some((each) => each.startsWith(start) || start.startsWith(each)),
+    prefixesOf(definition).some((each) => prefixesOverlap(each, start)),
   );
   const reader = new SchemaReader(etcd, options, options.changes);
   const schemas = new Map<Environment, Schema>();

@@ -1,12 +1,13 @@
 // The rules by which a change of a definition is reviewed.
 import { escapeForTerminal } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
-import { type Environment, prefixesOf, sourcesOf } from "../../settings/index.ts";
+import { type Environment, prefixesOf, prefixesOverlap } from "../../settings/index.ts";
 import { type Accounts, machineUsersOf, refusalsOf, type RoleDifference } from "../access/index.ts";
 import {
   type Application,
   type DefinitionEffect,
   type DefinitionVersions,
+  layerPrefixesOf,
   ownPrefixOf,
   type ReadAtOptions,
   readersOf,
@@ -42,14 +43,15 @@ const moveNotes = [
 ];
 
 const listOf = (names: readonly string[]): string => escapeForTerminal(names.join(", "));
-const keysOf = (environment: Environment): string[] => sourcesOf(environment).map(({ key }) => key);
 
 function* accessFindings(
   { name: application, access }: Facts,
   before: Environment,
   after: Environment,
 ): Generator<DefinitionFinding> {
-  const added = keysOf(after).filter((prefix) => !keysOf(before).includes(prefix));
+  const added = layerPrefixesOf(after).filter(
+    (prefix) => !layerPrefixesOf(before).includes(prefix),
+  );
   const name = escapeForTerminal(after.name);
   if (access === undefined) {
     if (added.length > 0)
@@ -99,9 +101,7 @@ function* overlapFindings({ versions, others, access }: Facts): Generator<Defini
   const secrets = versions.after?.environments.map((each) => each.secrets) ?? [];
   for (const prefix of added) {
     for (const { name, definition } of others) {
-      const used = prefixesOf(definition).filter(
-        (each) => each.startsWith(prefix) || prefix.startsWith(each),
-      );
+      const used = prefixesOf(definition).filter((each) => prefixesOverlap(each, prefix));
       if (used.length === 0) continue;
       const hasSecrets =
         secrets.includes(prefix) ||

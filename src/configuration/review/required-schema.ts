@@ -1,6 +1,6 @@
 // For a pipeline that must notice if its changes are no longer checked.
 import { escapeForTerminal } from "../../base/index.ts";
-import { applicationsPrefix } from "../../settings/index.ts";
+import { applicationsPrefix, prefixesOverlap } from "../../settings/index.ts";
 import {
   type Check,
   type KnownApplications,
@@ -40,8 +40,7 @@ export async function missingSchemaFindings(
   const texts = (changes.length > 0 ? changes.map(({ key }) => key) : targets).map((key) =>
     Buffer.from(key).toString(),
   );
-  const overlaps = (prefix: string): boolean =>
-    texts.some((text) => text.startsWith(prefix) || prefix.startsWith(text));
+  const overlaps = (prefix: string): boolean => texts.some((text) => prefixesOverlap(text, prefix));
   for (const application of known.applications)
     for (const environment of application.definition.environments) {
       const reached = layerPrefixesOf(environment).filter(overlaps);

@@ -1,7 +1,7 @@
 // The folders that exist, as suggestions for an application's prefixes.
 import * as v from "valibot";
 import { isPermissionDenied } from "../../../client/index.ts";
-import { ownPrefix } from "../../../settings/index.ts";
+import { ownPrefix, prefixesOverlap } from "../../../settings/index.ts";
 import { arg, checked } from "../arguments.ts";
 import { tree } from "../reads/key-tree.ts";
 import { knownApplications } from "./known.ts";
@@ -45,7 +45,7 @@ export const prefixSuggestions = checked(
       definition.environments.flatMap((environment) => environment.secrets ?? []),
     );
     return [...found]
-      .filter((path) => !secrets.some((each) => each.startsWith(path) || path.startsWith(each)))
+      .filter((path) => !secrets.some((each) => prefixesOverlap(each, path)))
       .slice(0, suggestionsMax)
       .toSorted();
   },

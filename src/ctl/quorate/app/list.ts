@@ -1,10 +1,9 @@
 // app list.
 import { escapeForTerminal } from "../../../base/index.ts";
-import { readApplications } from "../../../configuration/applications/index.ts";
+import { layerPrefixesOf, readApplications } from "../../../configuration/applications/index.ts";
 import { readPermissions } from "../../../configuration/history/index.ts";
 import { userNameOf } from "../../../connection/index.ts";
 import type { Call } from "../../../io/command-line/index.ts";
-import { sourcesOf } from "../../../settings/index.ts";
 import { isJson, jsonLine } from "../../printing/index.ts";
 import { withEtcd } from "../cluster.ts";
 
@@ -18,7 +17,7 @@ export const list = (call: Call): Promise<number | void> =>
         continue;
       }
       for (const environment of definition.environments) {
-        const prefixes = sourcesOf(environment).map(({ key }) => key);
+        const prefixes = layerPrefixesOf(environment);
         call.out(`${escapeForTerminal([name, environment.name, prefixes.join(" ")].join("  "))}\n`);
       }
     }
