@@ -9,6 +9,9 @@ import { untilTrue } from "../until.ts";
 import { waitMsMax as timeoutMs } from "../wait-limit.ts";
 import { outputOf, quorate } from "./quorate.ts";
 
+/** A member checks its room this often. Passing that time keeps a fast writer from outrunning it. */
+const checkInterval = { seconds: 0.1 };
+
 test("our retention overrides etcd's, and goes on across a restart", async () => {
   const flags = { "quorate-history-retention": "10m", "auto-compaction-retention": "10s" };
   await using server = await startTestEtcd({ flags });
@@ -38,8 +41,10 @@ test("a busy cluster with auth writes twice its quota, and no write fails", asyn
   await using setup = connect({ endpoints, timeoutMs });
   const login = await enableAuth(setup);
   await using etcd = connect({ endpoints, timeoutMs, ...login });
-  for (let write = 0; write < 1000; write++)
+  for (let write = 0; write < 1000; write++) {
     await etcd.put(`big/${write % 10}`, new Uint8Array(50_000), { idempotent: true });
+    if (write % 20 === 0) await cluster.advance(checkInterval);
+  }
   const { revision } = await etcd.list("big").first();
   const oldest = await etcd.maintenance.oldestRevision();
   assert.ok(oldest > 1 && revision - oldest >= 10, `from ${oldest} to ${revision}`);
@@ -61,6 +66,7 @@ test("with little memory, history goes early and frees the index, and no write f
       .txn()
       .then(...puts)
       .commit();
+    if (round % 20 === 0) await server.advance(checkInterval);
     const oldest = await etcd.maintenance.oldestRevision();
     kept.set(oldest, revision - oldest);
   }
