@@ -141,9 +141,10 @@ export class Script extends Site {
 
   /** Removes the objects whose names match, or one of them. Returns how many. */
   async vanish(pattern: RegExp, howMany: "all" | "one" = "all"): Promise<number> {
-    // A listing of the whole store does not enter the folder of the retention.
-    const listed = (await listAll(this.store, "")).filter((name) => name !== "retention");
-    const all = [...listed, ...(await listAll(this.store, "retention/"))];
+    // A listing of the whole store names these folders, but does not enter them.
+    const folders = ["retention", "data-loss"];
+    const all = (await listAll(this.store, "")).filter((name) => !folders.includes(name));
+    for (const folder of folders) all.push(...(await listAll(this.store, `${folder}/`)));
     const names = all.filter((name) => pattern.test(name));
     const gone = howMany === "all" ? names : names.splice(this.random.below(names.length || 1), 1);
     for (const name of gone) {
