@@ -1,7 +1,6 @@
 // quorate apply makes an environment equal to files.
 import assert from "node:assert/strict";
-import { mkdirSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname, relative } from "node:path";
 import { test, type TestContext } from "node:test";
 import type { Etcd } from "../../src/client/index.ts";
 import {
@@ -256,15 +255,15 @@ test("a file that the definition lists is stored whole, next to the settings of 
       '{"version":1,"files":["app.yaml"],"environments":[{"name":"prod","prefixes":["prod/"]}]}',
     "prod/app.yaml": "a: 0\n",
   });
-  const words = applying("pool: 5", fileOf("app.yaml", "a: 1 # kept\n"), "--prune");
+  const words = applying("pool: 5", `app.yaml=${fileOf("app.yaml", "a: 1 # kept\n")}`, "--prune");
   await outputOf(etcd, ...words);
   assert.deepEqual(await keysBelow(etcd, "prod/"), { "app.yaml": "a: 1 # kept\n", pool: "5" });
   assert.equal((await quorate(etcd, ...words, "--check")).status, 0);
 });
 
-test("a listed file is stored whole under the name of its folder", async (t) => {
+test("a listed file is stored whole under its path from the working directory", async (t) => {
   const file = fileOf("app.yaml", "a: 1\n");
-  const name = file.split("/").slice(-2).join("/");
+  const name = relative(".", file);
   const environments = [{ name: "prod", prefixes: ["prod/"] }];
   const etcd = await serverWith(t, {
     "_quorate/applications/shop/definition": JSON.stringify({
@@ -305,25 +304,53 @@ test("publishing a schema lists what it newly requires and is missing", async (t
   assert.deepEqual(err.match(/requires \w+/g), ["requires port"]);
 });
 
-test("a whole file goes to the key in its folder, and a doubtful path is refused", async (t) => {
+test("a part of a path never chooses the key of a whole file", async (t) => {
   const etcd = await serverWith(t, { "shop/shared/other": "1", "shop/prod/raw.site.yaml": "a: 1" });
   await outputOf(etcd, "app", "create", "shop", "--env=prod", "--format=raw");
-  const bare = fileOf("site.yaml", "a: 2");
-  mkdirSync(join(dirname(bare), "raw"));
-  const inFolder = fileOf("raw/site.yaml", "a: 3");
+  const file = fileOf("site.yaml", "a: 3");
+  const named = `raw/site.yaml=${file}`;
   const command = ["apply", "--app=shop", "--env=prod", "--prune"];
-  assert.match((await quorate(etcd, ...command, inFolder)).err, /names no key for/);
-  await outputOf(etcd, "app", "edit", "shop", "--files=raw/site.yaml", "--yes");
-  assert.match((await quorate(etcd, ...command, bare)).err, /could mean raw\/site\.yaml/);
-  assert.match((await quorate(etcd, ...command, inFolder, inFolder)).err, /two files would be/);
-  for (const nameless of ["-", dirname(inFolder)])
-    assert.match((await quorate(etcd, ...command, nameless)).err, /is not a file/);
-  await outputOf(etcd, ...command, inFolder);
+  const errorOf = async (...paths: string[]) => (await quorate(etcd, ...command, ...paths)).err;
+  for (const path of [file, "-"]) assert.match(await errorOf(path), /names no key for/);
+  await outputOf(etcd, "app", "edit", "shop", "--files=raw/site.yaml,site.yaml", "--yes");
+  assert.match(await errorOf(file), /pass raw\/site\.yaml=\S+ or site\.yaml=/);
+  assert.match(await errorOf(named, named), /two files would be/);
+  assert.match(await errorOf(dirname(file)), /is a directory/);
+  await outputOf(etcd, ...command, named);
   assert.deepEqual(await keysBelow(etcd, "shop/prod/"), { "raw/site.yaml": "a: 3" });
 
   await outputOf(etcd, "app", "edit", "shop", "--format=json", "--yes");
-  await outputOf(etcd, ...command, bare, inFolder);
-  assert.deepEqual(await keysBelow(etcd, "shop/prod/"), { a: "2", "raw/site.yaml": "a: 3" });
-  const kept = await quorate(etcd, ...command, bare, "--format=nested");
-  assert.match(kept.err, /raw\/site\.yaml is not in the files, and is kept/);
+  assert.match(await errorOf(dirname(file)), /is a directory/);
+  assert.match(
+    await errorOf(file, "--format=nested"),
+    /site\.yaml is not in the files, and is kept/,
+  );
+  assert.deepEqual(await keysBelow(etcd, "shop/prod/"), { a: "3", "raw/site.yaml": "a: 3" });
+});
+
+test("no other spelling stands for the key of a whole file", async (t) => {
+  const keys = { "shop/prod/app.yaml": "a: 1", "secrets/shop/prod/tls.key": "hush" };
+  const etcd = await shopOn(t, { ...keys, "shop/staging/app/yaml": "x" });
+  await outputOf(etcd, "app", "edit", "shop", "--files=app.yaml,tls.key,tls/key", "--yes");
+  const nested = await quorate(etcd, ...applying("app: { yaml: x }"));
+  assert.match(nested.err, /problem: the machines of shop in prod would refuse all settings/);
+  const flat = await quorate(etcd, ...applying("app.yaml: x"));
+  assert.match(flat.err, /prod\.yaml:1 would replace the whole file/);
+  const promoted = await quorate(etcd, "promote", "--app=shop", "staging", "prod", "--all");
+  assert.equal(promoted.status, 1, promoted.err);
+  await outputOf(etcd, "app", "edit", "shop", "--format=raw", "--yes");
+  const other = `tls/key=${fileOf("key", "other")}`;
+  await outputOf(etcd, "apply", other, "--app=shop", "--env=prod", "--secret=tls/key");
+  assert.equal((await etcd.get("secrets/shop/prod/tls/key"))?.text, "other");
+  for (const [key, value] of Object.entries(keys)) assert.equal((await etcd.get(key))?.text, value);
+});
+
+test("a schema that names a password is shown, unless it contains one", async (t) => {
+  const etcd = await shopOn(t);
+  const publish = (password: object): Promise<string> => {
+    const file = fileOf("s.json", JSON.stringify({ properties: { password } }));
+    return outputOf(etcd, "apply", "--app=shop", "--env=prod", `--schema=${file}`, "--json");
+  };
+  assert.match(await publish({ type: "string" }), /"after":\{"value":.*password/);
+  assert.doesNotMatch(await publish({ default: "postgres://app:hush@db/shop" }), /hush/);
 });

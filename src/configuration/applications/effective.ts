@@ -13,7 +13,7 @@ import {
 } from "../../settings/index.ts";
 import { textOf } from "../../values/index.ts";
 import { renderLayers } from "../render/index.ts";
-import { namingOf } from "./naming.ts";
+import { isWholeFile, namingOf, settingNameOf } from "./naming.ts";
 import type { PrefixContent, PrefixKey, PrefixReader, WhyUnread } from "./prefixes.ts";
 import { layerPrefixesOf, ownPrefixOf } from "./environment-keys.ts";
 
@@ -111,11 +111,20 @@ export function effectiveOf(
   );
   const lastUnread = settingContents.findLastIndex((content) => typeof content === "string");
   const entries = layers.map((layer) => entriesOf(layer, definition.separator));
-  const combined = combineLayers(entries, namingOf(definition));
+  const isFile = ({ keyName }: { keyName: string }): boolean => isWholeFile(definition, keyName);
+  const combined = combineLayers(
+    entries.map((layer) => layer.filter((entry) => !isFile(entry))),
+    namingOf(definition),
+  );
+  // Only the same key overrides a whole file.
+  const files = entries.flatMap((layer, at) =>
+    layer.filter(isFile).map((entry) => ({ entry, first: entry, layer: at })),
+  );
   const settings = new Map<string, EffectiveSetting>();
-  for (const { entry, first, name, layer } of combined.settings) {
+  for (const { entry, first, layer } of [...combined.settings, ...files]) {
     if (layer < lastUnread) continue;
     const { key, keyName, value, type, modRevision, lease } = entry;
+    const name = settingNameOf(definition, keyName);
     const prefix = layerPrefixes[layer]!;
     const origin = { key, prefix, keyName, modRevision, lease };
     const isInherited = prefix !== ownPrefixOf(environment) && prefix !== secrets;

@@ -45,7 +45,7 @@ export {
 } from "./list.ts";
 export { markRuleOf } from "./marks.ts";
 export { declaredApplicationOf } from "./named.ts";
-export { settingNameOf } from "./naming.ts";
+export { isWholeFile, nameOfPath, settingNameOf } from "./naming.ts";
 export { type PrefixKey, PrefixReader } from "./prefixes.ts";
 export type { ReadAtOptions, ReadOptions } from "./read-options.ts";
 export { differsOnPurpose, type Reader, readersOf } from "./readers.ts";

@@ -13,14 +13,17 @@ export const namingOf = ({ format, keepCase }: Definition): NameOf =>
 export const nameOfPath = (definition: Definition, path: readonly string[]): string =>
   namingOf(definition)(propertyOf(path));
 
-/** Returns the name, such as `db.host` or `DB_HOST`, of a key without its prefix. */
-export const settingNameOf = (definition: Definition, keyName: string): string =>
-  nameOfPath(definition, pathOf(keyName, definition.separator));
+/** Says whether a key without its prefix holds a whole file. The name of such a setting is that key. */
+export const isWholeFile = ({ format, files }: Definition, keyName: string): boolean =>
+  format === "raw" || files.includes(keyName);
 
-/** Returns a test for the names of the settings that hold a whole file. */
-export function fileRuleOf(definition: Definition): (name: string) => boolean {
-  const names = new Set(definition.files.map((file) => settingNameOf(definition, file)));
-  return (name) => definition.format === "raw" || names.has(name);
+/**
+ * Returns the name, such as `db.host` or `DB_HOST`, of a key without its prefix. A machine asks for a whole
+ * file by its exact key, so no other key has the name of one.
+ */
+export function settingNameOf(definition: Definition, keyName: string): string {
+  const name = nameOfPath(definition, pathOf(keyName, definition.separator));
+  return isWholeFile(definition, keyName) || isWholeFile(definition, name) ? keyName : name;
 }
 
 /** All spellings of a name have the same letters, such as `db/max-size`, `DB_MAX_SIZE` and `db.maxSize`. */

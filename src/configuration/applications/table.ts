@@ -11,7 +11,7 @@ import {
   type EffectiveSettings,
 } from "./effective.ts";
 import { markRuleOf } from "./marks.ts";
-import { fileRuleOf } from "./naming.ts";
+import { isWholeFile } from "./naming.ts";
 import { PrefixReader } from "./prefixes.ts";
 import type { ReadAtOptions } from "./read-options.ts";
 
@@ -67,12 +67,14 @@ export function rowsOf(definition: Definition, environments: readonly EffectiveS
   for (const { settings } of environments.toReversed())
     for (const [name, setting] of settings) firsts.set(name, setting);
   const isMarked = markRuleOf(definition);
-  const isFile = fileRuleOf(definition);
   return [...firsts.values()]
     .sort((a, b) => (a.name < b.name ? -1 : 1))
     .map(({ name, keyName, path }) => {
       const cells = cellsOf(environments, name);
-      const marks = { differsOnPurpose: isMarked(keyName), isFile: isFile(name) };
+      const marks = {
+        differsOnPurpose: isMarked(keyName),
+        isFile: isWholeFile(definition, keyName),
+      };
       return { name, keyName, path, cells, comparison: comparisonOf(cells), ...marks };
     });
 }

@@ -4,6 +4,7 @@ import { type Environment, pathOf, settingKeysOf, surplusItems } from "../../set
 import { escapeBytes, escapeText, textOf } from "../../values/index.ts";
 import {
   type Application,
+  isWholeFile,
   type KnownApplications,
   ownPrefixOf,
   type PrefixKey,
@@ -41,16 +42,13 @@ async function readStored(reader: PrefixReader, { environment }: Files) {
   return { settings: settingKeysOf(settings), hasUnreadSecrets: typeof secrets[0] === "string" };
 }
 
-/** A machine asks for a whole file by its exact key, so no other spelling stands for it. */
-const isListedFile = ({ application }: Pick<Files, "application">, name: Uint8Array): boolean =>
-  application.definition.files.includes(textOf(name) ?? "");
-
 function whyProtected(
   { key, name, value }: PrefixKey,
   { application, environment }: Files,
   knowledge: Knowledge,
 ): string | undefined {
-  if (isListedFile({ application }, name)) return "the definition lists it as a file";
+  if (application.definition.files.includes(textOf(name) ?? ""))
+    return "the definition lists it as a file";
   if (knowledge.isWriteOnly(key, value)) return "it may be a secret";
   // Only an exact name answers here, because a pattern was written with the files' names in mind.
   const isPlain = knowledge.answers?.(textOf(name) ?? "", false) === "plain";
@@ -102,8 +100,7 @@ export async function draftOfFiles(
   const byName = new Map(stored.map(({ name, item }) => [name, item]));
   const byKey = new Map(settings.map((each) => [latin1FromBytes(each.key), each]));
   const changes = wanted.map(({ name, item: { key, value, type, origin } }): Change => {
-    const isFile = isListedFile(files, key.subarray(prefixBytes));
-    const now = byKey.get(latin1FromBytes(key)) ?? (isFile ? undefined : byName.get(name));
+    const now = byKey.get(latin1FromBytes(key)) ?? byName.get(name);
     return {
       key: now?.key ?? key,
       current: now && currentOf(now),
@@ -121,7 +118,8 @@ export async function draftOfFiles(
       .filter(({ item: { key, value } }) => value && looksSecret(key, value, knowledge.isWriteOnly))
       .map(({ path }) => stemOf(path)),
   );
-  const surplus = new Set(surplusItems(stored, wanted));
+  const isSetting = ({ name }: { name: string }): boolean => !isWholeFile(definition, name);
+  const surplus = new Set(surplusItems(stored.filter(isSetting), wanted.filter(isSetting)));
   const written = new Set(changes.map(({ key }) => latin1FromBytes(key)));
   let hasPruned = false;
   for (const each of stored) {

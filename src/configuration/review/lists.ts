@@ -11,6 +11,8 @@ import {
 import { escapeBytes, escapeText } from "../../values/index.ts";
 import {
   type EffectiveSetting,
+  isWholeFile,
+  nameOfPath,
   ownPrefixOf,
   type PrefixKey,
   settingNameOf,
@@ -25,9 +27,11 @@ const firstIndexOf = (path: readonly string[]) => indexesOf(propertyOf(path))[0]
 export const stemOf = (path: readonly string[]): string =>
   firstIndexOf(path)?.stem ?? propertyOf(path);
 
-/** Like `stemOf`, but all spellings of a name give the same result. */
+/** Like `stemOf`, but all spellings of a name give the same result. A whole file is alone in its group. */
 export const stemNameOf = (definition: Definition, keyName: string): string =>
-  settingNameOf(definition, stemOf(pathOf(keyName, definition.separator)));
+  isWholeFile(definition, keyName)
+    ? `\0${keyName}`
+    : nameOfPath(definition, [stemOf(pathOf(keyName, definition.separator))]);
 
 /** Numbers with a gap are the names of a map, to which a later prefix adds. */
 function isInheritedList(members: readonly EffectiveSetting[]): boolean {

@@ -132,6 +132,10 @@ const isLimit = (key: string, text: string): boolean =>
 /** It only names the prefixes for secrets, and a change of it must be readable. */
 const isDefinition = (key: string): boolean => key === definitionKeyOf(key.split("/").at(-2) ?? "");
 
+/** It has the names of secrets, but not their values. */
+const isSchema = (key: string): boolean =>
+  /^_quorate\/applications\/[^/]+\/(?:environments\/[^/]+\/)?schema$/.test(key);
+
 /** For a user who sees no application. A rule only ever hides more than the guesses of this file do. */
 export const noWriteOnlyRule: WriteOnlyRule = () => false;
 
@@ -158,6 +162,8 @@ export function secrecyOf(
   if (text === "" || text === "{}") return "none";
   if (isWriteOnly(keyBytes, value)) return "whole";
   if (isLimit(key, text) || isExempt(key, text) || isDefinition(key)) return "none";
+  // A default may still be a URL with a password.
+  if (isSchema(key)) return secretForms.some((form) => form.test(text)) ? "part" : "none";
   if (key.startsWith(requestsPrefix) && requestsSecret(value, isWriteOnly)) return "whole";
   if (isSecretKey(key) || (isWebhookName(key) && /^https?:\/\//.test(text))) return "whole";
   return containsSecret(text) ? "part" : "none";

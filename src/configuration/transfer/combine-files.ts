@@ -134,7 +134,7 @@ export function combineFiles(given: readonly Imported[], options: CombineOptions
   };
 }
 
-const hasSettings = ({ format }: Imported): boolean => settingsFormats.has(format);
+export const hasSettings = ({ format }: Imported): boolean => settingsFormats.has(format);
 
 function combinationOf(files: readonly Imported[], options: CombineOptions): Combination {
   const { prefix = emptyBytes, separator = "/", asWritten = false } = options;

@@ -1,7 +1,7 @@
 // configuration/transfer: exports keys and values to files, and imports them. An export can be
 // imported again byte for byte. An import also reads the files of other tools. Where it would have
 // to guess, it fails and names the line and the expected form.
-export { type CombinedFiles, combineFiles, settingsOnly } from "./combine-files.ts";
+export { type CombinedFiles, combineFiles, hasSettings, settingsOnly } from "./combine-files.ts";
 export { exporter, type ExportFormat, exportFormats } from "./export.ts";
 export {
   type Imported,

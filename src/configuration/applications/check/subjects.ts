@@ -11,7 +11,7 @@ import {
 import type { ChangedEnvironment, Transition } from "../changed-environments.ts";
 import type { EffectiveSettings } from "../effective.ts";
 import type { KnownApplications } from "../list.ts";
-import { fileRuleOf } from "../naming.ts";
+import { isWholeFile } from "../naming.ts";
 import { readersOf } from "../readers.ts";
 import { isFlat } from "../schema/locate.ts";
 import type { CheckedSetting } from "./setting.ts";
@@ -65,7 +65,7 @@ export function subjectsOf(
 ): Subject[] {
   const { definition } = changed.application;
   const { settings, unread, markedTypes } = transition.after;
-  const isFile = fileRuleOf(definition);
+  const isFile = (name: string): boolean => isWholeFile(definition, name);
   // In a prefix that could not be read, only the marks of the change itself are known.
   const writtenMarks = marksIn(
     changed.changes.flatMap(({ key, wanted }) => (wanted ? [{ key, value: wanted.value }] : [])),

@@ -1,7 +1,7 @@
 // Finds the required settings that an environment lacks.
 import { type Definition, isPlaceholder, storedTypeOf } from "../../../settings/index.ts";
 import type { EffectiveSetting, EffectiveSettings } from "../effective.ts";
-import { fileRuleOf, nameOfPath } from "../naming.ts";
+import { isWholeFile, nameOfPath } from "../naming.ts";
 import { isFlat, locate } from "./locate.ts";
 import type { Schema } from "./parse.ts";
 import {
@@ -93,7 +93,8 @@ export function missingSettings(
   definition: Definition,
   { settings, unread }: EffectiveSettings,
 ): MissingSetting[] | undefined {
-  if (unread.length > 0 || [...settings.keys()].some(fileRuleOf(definition))) return undefined;
+  if (unread.length > 0 || [...settings.keys()].some((name) => isWholeFile(definition, name)))
+    return undefined;
   const pathInSchema = ({ path }: EffectiveSetting): readonly string[] => {
     if (!isFlat(definition)) return path;
     const location = locate(schema, definition, path);

@@ -6,7 +6,7 @@ import {
   type ValueType,
   valueTypes,
 } from "../../../settings/index.ts";
-import { fileRuleOf, settingNameOf } from "../naming.ts";
+import { isWholeFile } from "../naming.ts";
 import { isFlat, locate } from "./locate.ts";
 import type { Schema } from "./parse.ts";
 import type { Subschema } from "./references.ts";
@@ -57,8 +57,7 @@ export function allowedTypesAt(
   inner: readonly (string | number)[] = [],
 ): readonly ValueType[] | undefined {
   const { definition, schema } = application;
-  if (isFlat(definition) || fileRuleOf(definition)(settingNameOf(definition, keyName)))
-    return undefined;
+  if (isFlat(definition) || isWholeFile(definition, keyName)) return undefined;
   const location = schema && locate(schema, definition, pathOf(keyName, definition.separator));
   let step: Step = location?.kind === "found" ? location.place.rules : "undecided";
   for (const part of inner) {

@@ -8,7 +8,7 @@ import {
   pathOf,
   prefixesOf,
 } from "../../../settings/index.ts";
-import { fileRuleOf, lettersOf, mayBeFile, settingNameOf } from "../naming.ts";
+import { isWholeFile, lettersOf, mayBeFile } from "../naming.ts";
 import { baseOf, resolveReference } from "./references.ts";
 
 const stepsMax = 10_000;
@@ -166,13 +166,12 @@ export function writeOnlyRuleOf(definition: Definition, schemaBytes: Uint8Array)
   const graph = secretGraphOf(root);
   if (!graph.has(root)) return () => false;
   const prefixes = prefixesOf(definition);
-  const isFile = fileRuleOf(definition);
   return (key, value) => {
     const text = Buffer.from(key).toString();
     return prefixes.some((prefix) => {
       if (!text.startsWith(prefix)) return false;
       const keyName = text.slice(prefix.length);
-      if (isFile(settingNameOf(definition, keyName))) return true;
+      if (isWholeFile(definition, keyName)) return true;
       const path = pathOf(keyName, definition.separator);
       if (reachesSecret(graph, root, spellingOf(path, value))) return true;
       const isKnown = entriesOf(root["properties"]).some(([name]) => name === path[0]);

@@ -1,6 +1,4 @@
 // quorate apply.
-import { stat } from "node:fs/promises";
-import { basename, resolve, sep } from "node:path";
 import { equalBytes, errorText, escapeForTerminal, latin1FromBytes } from "../../../base/index.ts";
 import type { Etcd } from "../../../client/index.ts";
 import {
@@ -21,7 +19,7 @@ import {
 import type { ChangeReview, Files, Proposal } from "../../../configuration/review/index.ts";
 import { combineFiles, type Imported } from "../../../configuration/transfer/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { type Definition, settingKeysOf } from "../../../settings/index.ts";
+import { settingKeysOf } from "../../../settings/index.ts";
 import { isJson, jsonLine } from "../../printing/index.ts";
 import { Refusal, withErrorsApart } from "../exit-codes.ts";
 import { readPath } from "../import-input.ts";
@@ -32,6 +30,7 @@ import { checkReasonFlags, outcomeJson, outcomeText, submit } from "../run/submi
 import { printInformation, printWarnings, readImport } from "../run/transfer.ts";
 import { hidingFor, type ValueCall, withValues } from "../shown-values.ts";
 import { checkDelivery, checkWaitFlags, waitForDelivery } from "./wait.ts";
+import { checkNoFileKey, sourcesOf } from "./whole-files.ts";
 
 type Place = Pick<Files, "application" | "environment">;
 
@@ -76,65 +75,10 @@ async function schemaChangesOf(
   return [{ key, current, wanted: { value, lease: 0n } }];
 }
 
-/** The longest name among the definition's files with which the file's full path ends. */
-function listedNameOf({ files }: Definition, path: string): string | undefined {
-  const parts = resolve(path).split(sep);
-  return parts.map((_, at) => parts.slice(at).join("/")).find((name) => files.includes(name));
-}
-
-/** Only the definition says which key holds a file. Stored keys and base names would be guesses. */
-function checkUnlisted({ arguments: paths }: Call, path: string, definition: Definition): void {
-  const given = new Set(paths.map((each) => listedNameOf(definition, each)));
-  const similar = definition.files.filter(
-    (name) => !given.has(name) && name.endsWith(`/${basename(path)}`),
-  );
-  if (similar.length > 0)
-    throw new Refusal(
-      escapeForTerminal(`nothing was applied, because ${path} could mean ${similar.join(" or ")}`),
-      "give the file a path that ends with the name of its key, or pass --format to read it as settings",
-    );
-  if (definition.format === "raw")
-    throw new Refusal(
-      `nothing was applied, because the definition names no key for ${escapeForTerminal(path)}`,
-      "list the keys of all files, without their prefix, with `quorate app edit NAME --files KEY,KEY`",
-    );
-}
-
-/** A directory, a pipe and standard input have no name that the definition could list. */
-async function hasFileName(path: string, { format, files }: Definition): Promise<boolean> {
-  const found = path === "-" ? undefined : await stat(path).catch(() => undefined);
-  // A path that does not exist is reported when it is read.
-  if (found?.isFile() === true || (found === undefined && path !== "-")) return found !== undefined;
-  if (format !== "raw" && (files.length === 0 || found?.isDirectory() !== true)) return false;
-  throw new Refusal(
-    `nothing was applied, because this application stores whole files, and ${escapeForTerminal(path)} is not a file`,
-    "pass each file by its path",
-  );
-}
-
-/** Returns undefined unless the definition lists the file. `taken` has the names of the earlier ones. */
-async function readWholeFile(
-  call: Call,
-  path: string,
-  { application: { definition }, environment }: Place,
-  taken: Set<string>,
-): Promise<Imported | undefined> {
-  if (call.flags.isChanged("format") || !(await hasFileName(path, definition))) return undefined;
-  const name = listedNameOf(definition, path);
-  if (name === undefined) {
-    checkUnlisted(call, path, definition);
-    return undefined;
-  }
-  if (taken.has(name))
-    throw new Refusal(
-      `nothing was applied, because two files would be stored as ${escapeForTerminal(name)}`,
-      "pass only one of them, or list both paths among the definition's files",
-    );
-  taken.add(name);
+async function readWholeFile(call: Call, path: string, key: string): Promise<Imported> {
   const origin = escapeForTerminal(path);
-  call.err(`reading ${origin} as a whole file, as the definition says\n`);
-  const key = Buffer.from(ownPrefixOf(environment) + name);
-  const keys = [{ key, value: await contentOf(path), origin }];
+  call.err(`reading ${origin} as the whole value of ${escapeForTerminal(key)}\n`);
+  const keys = [{ key: Buffer.from(key), value: await contentOf(path), origin }];
   return { name: path, format: "list", keys, omitted: [], notes: [], profiles: [] };
 }
 
@@ -154,13 +98,15 @@ async function readSettings(
     permissions,
     changes,
   });
-  const taken = new Set<string>();
   const files: Imported[] = [];
-  for (const path of call.arguments)
-    files.push(
-      (await readWholeFile(call, path, place, taken)) ??
-        (await readImport(call, path, allowedTypes, options)),
-    );
+  for (const source of await sourcesOf(call, place.application.definition)) {
+    const file =
+      source.keyName === undefined
+        ? await readImport(call, source.path, allowedTypes, options)
+        : await readWholeFile(call, source.path, ownPrefixOf(place.environment) + source.keyName);
+    checkNoFileKey(file, options.prefix, place.application.definition);
+    files.push(file);
+  }
   const combined = combineFiles(files, options);
   printInformation(call, combined.notes);
   for (const { notes } of [...files, combined]) printWarnings(call, notes);

@@ -21,6 +21,7 @@ export const apply: CommandSpec = {
   short: "Make an environment's own settings equal to files, in one reviewed transaction",
   long: `Make an environment's own settings equal to files, in one reviewed transaction.
 The files are read as by import, and a later one overrides an earlier one.
+A file that the definition lists is stored whole. If its path is not its key, pass KEY=PATH.
 
 ${exitStatus}`,
   example: "  quorate apply config/prod.yaml --app shop --env prod --schema schema.json",
