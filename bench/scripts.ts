@@ -33,6 +33,10 @@ export const scripts: Readonly<Record<string, readonly [command: string, about: 
   proto: ["parts/proto.ts", "the protobuf codec alone"],
   raft: ["parts/raft.ts", "raft alone"],
   render: ["render.ts", "the delay and the memory of quorate render --watch"],
+  settings: [
+    "settings/main.ts",
+    "what a renderer and a program cost when idle, and for one change",
+  ],
   restarts: ["cluster/restarts.ts", "failed calls and waits in rolling restarts and transfers"],
   "slow-calls": [
     "slow-calls/main.ts",
