@@ -3,7 +3,7 @@ import { globSync } from "node:fs";
 import { join } from "node:path";
 
 /** Returns sorted paths relative to the repository's root, with `/` on every system. */
-export const filesMatching = (pattern: string | string[]): string[] =>
-  globSync(pattern, { cwd: join(import.meta.dirname, "..") })
+export const filesMatching = (pattern: string | string[], exclude: string[] = []): string[] =>
+  globSync(pattern, { cwd: join(import.meta.dirname, ".."), exclude })
     .map((file) => file.replaceAll("\\", "/"))
     .toSorted();

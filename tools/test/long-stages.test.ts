@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { parse } from "yaml";
+import { filesMatching } from "../files.ts";
 import { gateStages } from "./gate-stages.ts";
 import { dependentsOf, projectImports } from "./import-graph.ts";
 import { longStages } from "./long-stages.ts";
@@ -40,4 +41,15 @@ test("the gate runs every file whole whose bulk CI leaves out", () => {
     assert.ok(names.has(`whole ${file}`) || names.has(`scaled ${file}`), file);
   for (const { name, environment } of gateStages)
     assert.equal(environment?.["QUORATE_BULK"], undefined, name);
+});
+
+test("every test file is in CI or in a stage of the long tier", () => {
+  const inLongTier = longStages.flatMap(({ command }) => command);
+  const run = new Set([...basicTests(), ...e2eTests(), ...inLongTier]);
+  const files = filesMatching("**/*.test.*", ["**/node_modules", "dist", "release"]);
+  // test/client/example-application.test.ts runs this one in a copy of its folder.
+  assert.deepEqual(
+    files.filter((file) => !run.has(file)),
+    ["examples/jobs/service.test.mjs"],
+  );
 });
