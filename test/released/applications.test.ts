@@ -6,12 +6,12 @@ import { test } from "node:test";
 import { connect } from "../../src/client/index.ts";
 import { checkChanges, readApplications } from "../../src/configuration/applications/index.ts";
 import { Fleet } from "../../src/configuration/delivery/index.ts";
-import { decisionsPrefix, parseDecision } from "../../src/settings/index.ts";
+import { decisionsPrefix, parseDecision, requestsPrefix } from "../../src/settings/index.ts";
 import { freePorts, ServerProcess } from "../e2e/server-process.ts";
 import { projectRoot } from "../project-root.ts";
 import { untilTrue } from "../until.ts";
 import { waitMsMax } from "../wait-limit.ts";
-import { releasesSince, startOn } from "./released-data.ts";
+import { flagsFor, quorate, releasesSince, startOn } from "./released-data.ts";
 import { checkFlag, reloadFlag, Renderer } from "./renderer.ts";
 
 const pool = Buffer.from("prod/pool");
@@ -35,12 +35,13 @@ for (const release of releasesSince("0.9.0")) {
     assert.partialDeepStrictEqual(parseDecision(decision!.bytes), { overridesSchema: true });
   });
 
-  test(`a canary of ${release.commit} is still delivered, and its service counts as unknown`, async () => {
+  test(`a canary of ${release.commit} is still delivered, and its service is counted`, async () => {
     await using server = await startOn(release.path("applications.tar.gz"));
     await using etcd = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
     const approved = (await etcd.get(pool))!.modRevision;
     const question = { kind: "change", revision: approved, changes: [{ key: pool }] } as const;
     const { rows } = await (await Fleet.read(etcd)).judge(question);
+    // The reports of 0.9.0 do not say enough, so their machines count as unknown.
     assert.partialDeepStrictEqual(rows, [
       { name: "web1", state: release.commit === "89e309b6" ? "unreadable" : "delivered" },
     ]);
@@ -72,5 +73,66 @@ for (const release of releasesSince("0.9.0")) {
     await untilTrue("the reload", () => existsSync(join(directory, "reloaded")));
     assert.ok(!existsSync(join(directory, "checked")));
     assert.equal(statSync(renderer.output).ino, ino);
+  });
+}
+
+const prod = { app: "shop", env: "prod" };
+const settingsWith = (limit: number): object => ({
+  debug: false,
+  pin: "123456",
+  timeout: 30,
+  proxy: null,
+  pool: 10,
+  password: "4711",
+  limits: Object.fromEntries(Array.from({ length: 127 }, (_, at) => [`n${at}`, limit])),
+});
+
+for (const release of releasesSince("0.10.0")) {
+  test(`an environment of ${release.commit} keeps its types, its secret, its schema and its roles`, async () => {
+    await using server = await startOn(release.path("environments.tar.gz"));
+    await using etcd = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
+    await using settings = await etcd.settings({ ...prod, report: false });
+    assert.deepEqual(settings.value, settingsWith(1));
+    assert.equal((await etcd.get("secrets/shop/prod/password"))?.text, "4711");
+    const known = await readApplications(etcd);
+    const changes = [{ key: Buffer.from("shop/prod/pool"), wanted: { value: Buffer.from("51") } }];
+    const { keys } = await checkChanges(etcd, known, changes, { at: known.revision });
+    assert.equal(keys[0]?.outcome, "failed");
+    const access = await quorate("app", "access", "shop", ...flagsFor(server));
+    assert.match(access, /\bann\b/);
+    assert.doesNotMatch(access, /update-roles/);
+  });
+
+  test(`a large request of ${release.commit} keeps its canary, and can be approved`, async () => {
+    await using server = await startOn(release.path("environments.tar.gz"));
+    await using etcd = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
+    const { rows, ended } = await (
+      await Fleet.read(etcd)
+    ).judge({ kind: "current", environment: prod });
+    assert.partialDeepStrictEqual([...rows, ...ended], [{ name: "web1", followsDefinition: true }]);
+    const [decision] = await etcd.list({ prefix: decisionsPrefix }).all();
+    assert.partialDeepStrictEqual(parseDecision(decision!.bytes), { outcome: "applied" });
+    await using picked = await etcd.settings({ ...prod, report: "web1" });
+    assert.deepEqual(picked.value, settingsWith(2));
+    const [request] = await etcd.list({ prefix: requestsPrefix }).all();
+    assert.partialDeepStrictEqual(request!.json(), { version: 2 });
+    const id = request!.key.slice(requestsPrefix.length);
+    await quorate(
+      "request",
+      "approve",
+      id,
+      `--revision=${request!.modRevision}`,
+      ...flagsFor(server),
+    );
+    await using other = await etcd.settings({ ...prod, report: false });
+    assert.deepEqual(other.value, settingsWith(2));
+  });
+
+  test(`a service of an application starts from its cache of ${release.commit}`, async () => {
+    const [unusedPort] = await freePorts(1);
+    await using etcd = connect(`127.0.0.1:${unusedPort}`);
+    const cache = release.path("environment.cache");
+    await using settings = await etcd.settings({ ...prod, cache, timeoutMs: 100 });
+    assert.deepEqual(settings.value, settingsWith(1));
   });
 }

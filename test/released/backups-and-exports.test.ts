@@ -4,12 +4,19 @@ import { copyFileSync, readFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test, type TestContext } from "node:test";
+import { nodeCodec } from "../../src/backup/archive/compression.ts";
+import { readRetentionRecord } from "../../src/backup/archive/retention-record.ts";
+import { Archive } from "../../src/backup/index.ts";
+import { FolderStore } from "../../src/backup/store/folder-store.ts";
+import { nodeFiles } from "../../src/backup/store/node-files.ts";
 import { parseImport } from "../../src/configuration/transfer/index.ts";
+import { nodeHost } from "../../src/io/host/node/index.ts";
 import { etcdctl } from "../e2e/command.ts";
 import { freePorts, ServerProcess } from "../e2e/server-process.ts";
 import {
   allKeys,
   ctl,
+  flagsFor,
   hashOf,
   keysOf,
   quorate,
@@ -22,11 +29,6 @@ import {
   withFirstBackups,
 } from "./released-data.ts";
 
-const at = ({ endpoint }: ServerProcess): string[] => [
-  `--endpoints=${endpoint}`,
-  "--command-timeout=60s",
-];
-
 const pairsOf = (json: string): string[][] =>
   (JSON.parse(json) as { kvs: { key: string; value: string }[] }).kvs.map(({ key, value }) => [
     key,
@@ -38,7 +40,7 @@ async function checkHistory(server: ServerProcess, release: Release): Promise<vo
   const wanted = hashOf(release.text("hashkv.json"));
   const hash = await ctl(server, "endpoint", "hashkv", `--rev=${wanted.revision}`, "-w", "json");
   assert.deepEqual(hashOf(hash), wanted);
-  const history = await quorate("history", "key/1", "--show-secrets", ...at(server));
+  const history = await quorate("history", "key/1", "--show-secrets", ...flagsFor(server));
   assert.equal(history, release.text("key-1.history"));
 }
 
@@ -47,11 +49,16 @@ const accessOf = async (server: ServerProcess): Promise<string> =>
   (await ctl(server, "role", "get", "reader")) +
   (await ctl(server, "lease", "list"));
 
-/** Returns the flags that name a copy of the store. */
-async function storeOf(t: TestContext, release: Release, name?: string): Promise<string[]> {
+async function copyOfStore(t: TestContext, release: Release, name?: string): Promise<string> {
   const store = mkdtempSync(join(tmpdir(), "quorate-released-"));
   t.after(() => rmSync(store, { recursive: true }));
   await unpack(release.path("backups.tar.gz"), store, name);
+  return store;
+}
+
+/** Returns the flags that name a copy of the store. */
+async function storeOf(t: TestContext, release: Release, name?: string): Promise<string[]> {
+  const store = await copyOfStore(t, release, name);
   const isPlain = name === "compressed" || name === "plain";
   return [
     `--dir=${store}`,
@@ -121,6 +128,20 @@ for (const release of openedReleases) {
   });
 }
 
+for (const release of releasesSince("0.10.0")) {
+  test(`the stores of ${release.commit} keep their retention`, async (t) => {
+    for (const [name, kind, limits] of [
+      ["encrypted", "scheduled", { count: 5 }],
+      ["compressed", "scheduled", { count: 7, age: 30 * 24 * 3_600_000 }],
+      ["saved", "saved", { count: Infinity }],
+    ] as const) {
+      const store = new FolderStore(nodeFiles(), await copyOfStore(t, release, name));
+      const archive = new Archive(store, { keys: [], host: nodeHost, codec: nodeCodec() });
+      assert.deepEqual((await readRetentionRecord(archive, kind)).limits, limits, name);
+    }
+  });
+}
+
 for (const release of releasesSince("0.7.0")) {
   test(`a directory of ${release.commit} keeps the authors of its changes`, async () => {
     await using server = await startOn(release.path("authors.tar.gz"));
@@ -129,7 +150,7 @@ for (const release of releasesSince("0.7.0")) {
       "key",
       "--user=ann:pw",
       "--show-secrets",
-      ...at(server),
+      ...flagsFor(server),
     );
     assert.match(history, /by ann/);
     assert.equal(history, release.text("authors.history"));
@@ -139,7 +160,7 @@ for (const release of releasesSince("0.7.0")) {
 for (const file of ["export.ndjson", "export.yaml"]) {
   test(`${file} of f5d0398 imports the keys and values that were exported`, async () => {
     await using server = await ServerProcess.start({ kind: "quorate" });
-    await quorate("import", withFirstBackups.path(file), ...at(server));
+    await quorate("import", withFirstBackups.path(file), ...flagsFor(server));
     const imported = await ctl(server, "get", "--prefix", "", "-w", "json");
     assert.deepEqual(pairsOf(imported), pairsOf(withFirstBackups.text("last.keys.json")));
   });

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { sampleOr } from "../bulk.ts";
-import { etcdctl, run } from "../e2e/command.ts";
+import { etcdctl, longTimeouts, run } from "../e2e/command.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { projectRoot } from "../project-root.ts";
 import { folderOf, lastRelease, releases } from "./releases.ts";
@@ -67,6 +67,11 @@ export const startOn = (archive: string): Promise<ServerProcess> =>
     flags: ["--name=r"],
     prepare: ({ dataDirectory }) => unpack(archive, dataDirectory),
   });
+
+export const flagsFor = ({ endpoint }: ServerProcess): string[] => [
+  `--endpoints=${endpoint}`,
+  ...longTimeouts,
+];
 
 export async function quorate(...args: string[]): Promise<string> {
   const done = await run(join(projectRoot, "bin/quorate"), args, { environment: { TZ: "UTC" } });

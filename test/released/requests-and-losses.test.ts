@@ -6,17 +6,15 @@ import { test } from "node:test";
 import { connect } from "../../src/client/index.ts";
 import { commit } from "../../src/configuration/history/index.ts";
 import { planApproval, readRequest, reviewOf } from "../../src/configuration/requests/index.ts";
-import { longTimeouts } from "../e2e/command.ts";
 import { untilTrue } from "../until.ts";
-import { ctl, quorate, releasesSince, startOn, unpack } from "./released-data.ts";
+import { ctl, flagsFor, quorate, releasesSince, startOn, unpack } from "./released-data.ts";
 
 const requestsPrefix = "_quorate/requests/";
 
 for (const release of releasesSince("0.8.0")) {
   test(`a reason of ${release.commit} is shown, and its request can be approved`, async () => {
     await using server = await startOn(release.path("requests.tar.gz"));
-    const at = [`--endpoints=${server.endpoint}`, ...longTimeouts];
-    const stdout = await quorate("history", "prod/pool", "--reasons", ...at);
+    const stdout = await quorate("history", "prod/pool", "--reasons", ...flagsFor(server));
     assert.match(stdout, /the first release/);
     assert.equal(stdout, release.text("requests.history"));
     await using etcd = connect(server.endpoint);

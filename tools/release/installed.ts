@@ -3,8 +3,10 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { connect } from "../../src/client/index.ts";
+import { pathToFileURL } from "node:url";
+import { connect, type Etcd } from "../../src/client/index.ts";
 import { ServerProcess } from "../../test/e2e/server-process.ts";
+import { waitMsMax } from "../../test/wait-limit.ts";
 
 export interface Built {
   /** The folder that `npm run release` wrote. */
@@ -28,6 +30,13 @@ export const startInstalled = (
     address: { name: "r", ports: [client, peer], initialCluster: `r=http://127.0.0.1:${peer}` },
     flags,
   });
+
+/** Connects with the installed package's client. */
+export async function connectInstalled(installed: string, server: ServerProcess): Promise<Etcd> {
+  const url = pathToFileURL(join(installed, "dist/client.js")).href;
+  const client = (await import(url)) as { connect: typeof connect };
+  return client.connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
+}
 
 export const tarFlags = ["--owner=0", "--group=0", "--numeric-owner", "--sparse", "-czf"];
 

@@ -1,13 +1,10 @@
 // Records an application with its schema, a running canary, and the reports and the cache of a service.
 // test/released/README.md describes the files.
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
-import type * as Client from "../../src/client/index.ts";
 import { longTimeouts } from "../../test/e2e/command.ts";
 import { freePorts } from "../../test/e2e/server-process.ts";
 import { untilTrue } from "../../test/until.ts";
-import { waitMsMax } from "../../test/wait-limit.ts";
-import { output, packFolder, startInstalled } from "./installed.ts";
+import { connectInstalled, output, packFolder, startInstalled } from "./installed.ts";
 import { actOnRequest, confirmAction } from "./console-actions.ts";
 
 const group = "prod/first";
@@ -22,9 +19,7 @@ export async function recordApplications({
   const address = `127.0.0.1:${consolePort}`;
   const url = `http://${address}/`;
   await using server = await startInstalled(installed, ports, [`--quorate-console=${address}`]);
-  const client = pathToFileURL(join(installed, "dist/client.js")).href;
-  const { connect } = (await import(client)) as typeof Client;
-  await using etcd = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
+  await using etcd = await connectInstalled(installed, server);
   const request = async (pool: string): Promise<string> => {
     await etcd.put("staging/pool", pool);
     const words = ["promote", "staging/", "prod/", "pool", "--request", "--reason=load", "--json"];

@@ -14,6 +14,7 @@ import { untilTrue } from "../../test/until.ts";
 import { output, packFolder, startInstalled, tarFlags } from "./installed.ts";
 import { recordApplications } from "./record-applications.ts";
 import { recordAuthors } from "./record-authors.ts";
+import { recordEnvironments } from "./record-environments.ts";
 import { recordLosses } from "./record-losses.ts";
 import { recordRenderer } from "./record-renderer.ts";
 import { recordRequests } from "./record-requests.ts";
@@ -50,7 +51,7 @@ function commandsFor({ installed, folder, scratch }: Folders, { endpoint }: Serv
     /** Runs `quorate backup` for two stores beside the member's own. */
     startBackups(): AsyncDisposable {
       const children = [
-        storeFlags("compressed"),
+        [...storeFlags("compressed"), "--snapshot-retention=7", "--retention-age=30d"],
         [...storeFlags("plain"), "--compression=none"],
       ].map((flags) => spawn(quorate, ["backup", ...flags, ...at], { stdio: "ignore" }));
       const ended = Promise.all(children.map((child) => once(child, "close")));
@@ -132,7 +133,7 @@ export async function recordData(folders: Folders): Promise<void> {
     ctl("put", "key/1", "值-20");
     await commands.backupsReach(27);
   }
-  quorate("backup", "save", ...commands.storeFlags("saved"));
+  quorate("backup", "save", "--snapshot-retention=0", ...commands.storeFlags("saved"));
   save("last.keys.json", ctl(...allKeys));
   save(
     "access.txt",
@@ -154,6 +155,7 @@ export async function recordData(folders: Folders): Promise<void> {
   await recordAuthors(folders);
   await recordRequests(folders);
   await recordApplications(folders);
+  await recordEnvironments(folders);
   await recordRenderer(folders);
   await recordLosses(folders);
   await recordSetup(folders);

@@ -1,4 +1,4 @@
-// Records a rendered file that has passed its check and waits for a reload, and the two records that say so.
+// Records a rendered file that has passed its check and waits for a reload, and the state file that says so.
 // test/released/README.md describes the files.
 import { copyFileSync, existsSync, mkdirSync, realpathSync } from "node:fs";
 import { join } from "node:path";
