@@ -115,6 +115,7 @@ export {
   keysMax,
   parseDecision,
   parseRequest,
+  type RequestSource,
   type Statement,
   textLengthMax,
 } from "./request.ts";

@@ -30,7 +30,16 @@ interface ReplacedKey {
   readonly replaces: number;
 }
 
+/** The run of `quorate apply` that made a request. */
+export interface RequestSource {
+  readonly app: string;
+  readonly env: string;
+  /** The paths from its working directory. */
+  readonly files: readonly string[];
+}
+
 export interface ChangeRequest extends Statement {
+  readonly source?: RequestSource | undefined;
   /** An undefined value deletes the key. */
   readonly changes: readonly (ReplacedKey & { readonly value: Uint8Array | undefined })[];
 }
@@ -64,6 +73,7 @@ export function encodeRequest({
   time,
   reason,
   overridesSchema,
+  source,
   changes,
 }: ChangeRequest): Uint8Array {
   const listed = changes.map((change) => ({
@@ -72,7 +82,7 @@ export function encodeRequest({
   }));
   const version = versionOf(changes);
   return Buffer.from(
-    JSON.stringify({ version, by, time, reason, overridesSchema, changes: listed }),
+    JSON.stringify({ version, by, time, reason, overridesSchema, source, changes: listed }),
   );
 }
 
@@ -184,10 +194,20 @@ const fitsVersion = (record: { version: number; changes: readonly unknown[] }): 
   record.version >= versionOf(record.changes);
 const needsVersion2 = `it has more than ${version1KeysMax} changes, which needs version 2`;
 
+/** It only helps to find the request again, so a wrong one is ignored. */
+const sourceShape = v.fallback(
+  v.optional(v.object({ app: v.string(), env: v.string(), files: v.array(v.string()) })),
+  undefined,
+);
+
 const requestShape = v.pipe(
-  v.object({ version, ...statementEntries, changes: listOf(requestedChange) }),
+  v.object({ version, ...statementEntries, source: sourceShape, changes: listOf(requestedChange) }),
   v.check((record) => fitsVersion(record), needsVersion2),
-  v.transform((record): ChangeRequest => ({ ...statementOf(record), changes: record.changes })),
+  v.transform((record): ChangeRequest => ({
+    ...statementOf(record),
+    ...(record.source && { source: record.source }),
+    changes: record.changes,
+  })),
 );
 
 const decidedRequest = v.pipe(

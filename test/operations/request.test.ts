@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test, type TestContext } from "node:test";
 import { kinds } from "../client/servers.ts";
-import { applying, keysBelow, schemaFlag, schemaKey, schemaOf } from "./pipeline.ts";
+import { applying, fileOf, keysBelow, schemaFlag, schemaKey, schemaOf } from "./pipeline.ts";
 import { startCluster } from "./shop.ts";
 
 async function startTeam(t: TestContext, kind: (typeof kinds)[number]) {
@@ -121,4 +121,34 @@ for (const kind of kinds)
     );
     await t.test("a repeated job finds its request, and its approval", () => approves(team));
     await t.test("an outdated or misplaced request is refused", () => refuses(team));
+  });
+
+for (const kind of kinds)
+  test(`a pipeline has one open request, for its latest files, on ${kind}`, async (t) => {
+    const { root, said, request } = await startTeam(t, kind);
+    const open = async () => Object.keys(await keysBelow(root, "_quorate/requests/")).sort();
+    await said(0, "rel", ...applying("pool: 5"));
+    const many = Array.from({ length: 200 }, (_, at) => `n${at}: 1\n`).join("");
+    for (const yaml of ["pool: 5\nfirst: 1", many]) {
+      const words = applying(yaml, "--request", "--reason=r", "--json");
+      const jobs = await Promise.all([1, 2, 3].map(() => said(0, "dev", ...words)));
+      const ids = new Set(jobs.map(({ out }) => (JSON.parse(out) as { request: string }).request));
+      assert.deepEqual(await open(), [...ids]);
+      assert.equal(ids.size, 1);
+    }
+    const other = ["apply", fileOf("cache.yaml", "cache: 1"), "--app=shop", "--env=prod"];
+    await said(0, "dev", ...other, "--request", "--reason=r");
+    assert.equal((await open()).length, 2);
+    const foreign = await said(0, "rel", ...applying("pool: 5"));
+    assert.match(foreign.err, /warning: these files supersede somebody else's request/);
+    const planned = await said(0, "dev", ...applying("pool: 5", "--dry-run"));
+    assert.match(planned.err, /would be withdrawn/);
+    assert.equal((await open()).length, 2);
+    // The commit is reverted, so there is nothing to request.
+    assert.partialDeepStrictEqual(await request("dev", "pool: 5"), {
+      superseded: [{ isWithdrawn: true }],
+    });
+    assert.equal((await open()).length, 1);
+    await request("dev", "pool: 5", "--prune");
+    assert.deepEqual(await open(), []);
   });

@@ -2,7 +2,7 @@
 //
 // It compares each key's modification revision with the one that the user reviewed, and writes everything or
 // nothing.
-import { type Etcd, op, type Operation, when } from "../../client/index.ts";
+import { type Condition, type Etcd, op, type Operation, when } from "../../client/index.ts";
 import { flatOperationsMax, isTooLarge, isTooManyOperations } from "./batches.ts";
 import { type Guard, isFailedGuard, nest } from "./nested-txn.ts";
 import type { Change } from "./plan.ts";
@@ -20,6 +20,8 @@ export interface Transaction {
   readonly writes: readonly Write[];
   /** Keys that must be unchanged, although they are not written. */
   readonly guards?: readonly Guard[];
+  /** No key with this prefix may have been written after this revision. `changed` cannot name such a key. */
+  readonly unchanged?: { readonly prefix: Uint8Array; readonly revision: number };
   /** An absent key, which is compared only to make the transaction larger. */
   readonly padding?: Uint8Array;
 }
@@ -46,13 +48,17 @@ interface Request {
   readonly guards: readonly Guard[];
   /** The guards and the padding. */
   readonly conditions: readonly Guard[];
+  readonly ofPrefix: readonly Condition[];
 }
 
 /** The other branch reads the keys at the same revision, so those that differ there stopped the write. */
-async function sendFlat(etcd: Etcd, { operations, guards, conditions }: Request): Promise<Outcome> {
+async function sendFlat(
+  etcd: Etcd,
+  { operations, guards, conditions, ofPrefix }: Request,
+): Promise<Outcome> {
   const response = await etcd
     .txn()
-    .if(...conditions.map(conditionOf))
+    .if(...conditions.map(conditionOf), ...ofPrefix)
     .then(...operations)
     .else(...guards.map(({ key }) => op.list(key, { keysOnly: true })))
     .commit();
@@ -73,7 +79,7 @@ async function readChanged(etcd: Etcd, guards: readonly Guard[]): Promise<Guard[
 /** A refusal names no key, and makes Go's etcd log the whole request. So the keys are read before and after. */
 async function sendNested(
   etcd: Etcd,
-  { operations, guards, conditions }: Request,
+  { operations, guards, conditions, ofPrefix }: Request,
 ): Promise<Outcome> {
   const changed = await readChanged(etcd, guards);
   if (changed.length > 0) return { changed };
@@ -81,7 +87,7 @@ async function sendNested(
     const response = await etcd
       .txn()
       // The client recognizes a guarded write by its outer conditions.
-      .if(...guards.slice(0, 1).map(conditionOf))
+      .if(...guards.slice(0, 1).map(conditionOf), ...ofPrefix)
       .then(...nest(operations, conditions))
       .commit();
     if (response.succeeded) return { revision: response.revision };
@@ -97,13 +103,16 @@ async function sendNested(
  */
 export async function tryCommit(
   etcd: Etcd,
-  { writes, guards: others = [], padding }: Transaction,
+  { writes, guards: others = [], unchanged, padding }: Transaction,
   { overwrites } = { overwrites: false },
 ): Promise<Outcome> {
   const guards = overwrites ? others : [...writes, ...others];
   const conditions = padding === undefined ? guards : [...guards, { key: padding, replaces: 0 }];
-  const isFlat = Math.max(writes.length, conditions.length) <= flatOperationsMax;
-  const request = { operations: writes.map(operationOf), guards, conditions };
+  const ofPrefix = unchanged
+    ? [when.modRevision({ prefix: unchanged.prefix }, "<", unchanged.revision + 1)]
+    : [];
+  const isFlat = Math.max(writes.length, conditions.length + ofPrefix.length) <= flatOperationsMax;
+  const request = { operations: writes.map(operationOf), guards, conditions, ofPrefix };
   const outcome = await (isFlat ? sendFlat : sendNested)(etcd, request);
   // A caller that retries without the changed keys would loop forever if there were none.
   return "changed" in outcome && outcome.changed.length === 0 ? { changed: guards } : outcome;

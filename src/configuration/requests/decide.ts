@@ -114,7 +114,7 @@ const decisionWrite = (id: Uint8Array, decision: Decision): Write => ({
 export function planRequest(
   id: Uint8Array,
   changes: readonly Change[],
-  statement: Statement,
+  statement: Omit<ChangeRequest, "changes">,
   replaces = 0,
 ): Transaction {
   checkStatement(statement);
@@ -156,7 +156,8 @@ export function planRenewal(
       `the reason must leave room for the first requester's name. Shorten it by ${counted(reason.length - textLengthMax, "character")}`,
     );
   const remaining = changes.filter(({ current, wanted }) => current ?? wanted);
-  return planRequest(review.id, remaining, { ...statement, reason }, review.revision);
+  const source = "problem" in review.request ? undefined : review.request.source;
+  return planRequest(review.id, remaining, { ...statement, reason, source }, review.revision);
 }
 
 /** Makes the changes at once, and records the reason in the same revision. */

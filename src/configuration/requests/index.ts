@@ -34,12 +34,13 @@ export {
   requestKeyOf,
   targetOf,
 } from "../../settings/index.ts";
+export { type ListPosition, newestRecords, readRequest, writersOf } from "./read.ts";
 export {
-  findEqualRequest,
-  type ListPosition,
-  newestRecords,
-  readRequest,
-  writersOf,
-} from "./read.ts";
+  type Applied,
+  findSuperseded,
+  planOpening,
+  type Superseded,
+  withdrawSuperseded,
+} from "./open.ts";
 export { isUndone } from "./undone.ts";
 export { decisionLines, requestLine, type ReasonLine } from "./wording.ts";

@@ -1,5 +1,5 @@
 // Reads requests, and pages of requests or decisions.
-import { compareBytes, equalBytes, latin1FromBytes } from "../../base/index.ts";
+import { compareBytes, equalBytes } from "../../base/index.ts";
 import { type Etcd, isPermissionDenied, type Pair } from "../../client/index.ts";
 import {
   type Change,
@@ -8,17 +8,14 @@ import {
   type RangeSet,
   readAuthors,
   withPairs,
-  writeOf,
 } from "../history/index.ts";
 import {
   applicationsPrefix,
-  type ChangeRequest,
   commonTarget,
   decisionKeyOf,
   isEnvironmentSchemaKey,
   parseRequest,
   requestKeyOf,
-  requestsPrefix,
   targetOf,
   whyInvalid,
 } from "../../settings/index.ts";
@@ -98,30 +95,6 @@ async function foreignSchemasOf(
   const environment = environments.find((each) => each.name === environmentName);
   const own = environment && commonTarget([{ key: Buffer.from(ownPrefixOf(environment)) }]);
   return own !== undefined && equalBytes(own, targetOf(id)) ? others : [schema, ...others];
-}
-
-/** Finds an open request for exactly these changes, so that a job that runs twice does not open a second. */
-export async function findEqualRequest(
-  etcd: Etcd,
-  target: Uint8Array,
-  changes: readonly Change[],
-): Promise<{ id: Uint8Array; revision: number } | undefined> {
-  const wanted = new Map(changes.map((change) => [latin1FromBytes(change.key), writeOf(change)]));
-  const isWanted = ({ key, value, replaces }: ChangeRequest["changes"][number]): boolean => {
-    const write = wanted.get(latin1FromBytes(key));
-    if (write?.replaces !== replaces) return false;
-    return value && write.value ? equalBytes(value, write.value) : value === write.value;
-  };
-  for await (const { keyBytes, bytes, modRevision } of etcd.list({
-    prefix: requestKeyOf(target),
-  })) {
-    const id = keyBytes.subarray(requestsPrefix.length);
-    const request = parseRequest(bytes);
-    if ("problem" in request || whyInvalid(id, request) !== undefined) continue;
-    if (request.changes.length === changes.length && request.changes.every(isWanted))
-      return { id, revision: modRevision };
-  }
-  return undefined;
 }
 
 const pageLength = 20;

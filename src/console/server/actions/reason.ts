@@ -3,11 +3,10 @@ import { randomUUID } from "node:crypto";
 import { commit, unwritable } from "../../../configuration/history/index.ts";
 import {
   commonTarget,
-  findEqualRequest,
   missingGrants,
   newId,
+  planOpening,
   planReasonedChange,
-  planRequest,
   requestKeyOf,
   type Statement,
   whyUnrecordable,
@@ -107,13 +106,14 @@ export function withReason(
     if (plan.conflict !== undefined)
       throw new Error(`Nothing was written. ${plan.conflict.message}`);
     if (plan.isRefused === true) throw new Error(plan.warnings?.join(" "));
-    const open = isRequest ? await findEqualRequest(context.etcd, target, changes) : undefined;
-    if (open !== undefined) return yield { request: escapeBytes(open.id), wasOpen: true };
     const statement = await statementOf(context, reason, confirmation);
     const id = newId([{ key: target }], { time: statement.time, uuid: randomUUID() });
-    const planWrites = isRequest ? planRequest : planReasonedChange;
-    const revision = await commit(context.etcd, planWrites(id, changes, statement));
-    yield isRequest ? { request: escapeBytes(id) } : { revision };
+    if (!isRequest)
+      return yield {
+        revision: await commit(context.etcd, planReasonedChange(id, changes, statement)),
+      };
+    const opened = await planOpening({ id, changes, statement })(context.etcd);
+    yield { request: escapeBytes(opened.id), ...(opened.wasOpen && { wasOpen: true }) };
   }
   const recorded = { ...plan, offers, recordsOverride, isRequest, recipe: undefined, run };
   if (!isRequest) return { ...recorded, forbidden: plan.forbidden ?? whyNotAs("reason") };

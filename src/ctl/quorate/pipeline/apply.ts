@@ -29,6 +29,7 @@ import { findingsJson, printFindings, reviewOf } from "../run/review.ts";
 import { checkReasonFlags, outcomeJson, outcomeText, submit } from "../run/submit.ts";
 import { printInformation, printWarnings, readImport } from "../run/transfer.ts";
 import { hidingFor, type ValueCall, withValues } from "../shown-values.ts";
+import { appliedOf, closeSuperseded } from "./superseded.ts";
 import { checkDelivery, checkWaitFlags, waitForDelivery } from "./wait.ts";
 import { checkNoFileKey, sourcesOf } from "./whole-files.ts";
 
@@ -158,18 +159,23 @@ async function runApply(given: ValueCall, etcd: Etcd): Promise<number> {
   );
   const place = { application, environment: environmentOf(application, flags.string("env")) };
   const prefix = Buffer.from(ownPrefixOf(place.environment));
-  const review = await reviewOf(given, await proposalOf(given, etcd, place), [prefix]);
+  const proposal = await proposalOf(given, etcd, place);
+  const review = await reviewOf(given, proposal, [prefix]);
   const call = hidingFor(given, review);
   if (flags.bool("check")) return reportDrift(call, review);
-  const outcome = await submit(call, review, { verb: "applied", isDryRun: flags.bool("dry-run") });
+  const files = proposal.kind === "files" ? proposal.files : { ...place, keys: [], prunes: false };
+  const applied = appliedOf(call, files, review.changes);
+  const isDryRun = flags.bool("dry-run");
+  const outcome = await submit(call, review, { verb: "applied", isDryRun, applied });
   if (!isJson(call)) printChanges(call, review, {});
   call.err(outcomeText(call, outcome, { verb: "applied", changes: review.changes, prefix }));
+  const closed = await closeSuperseded(call, { outcome, applied, changes: review.changes, prefix });
   // A job that was interrupted has nothing to write when it runs again, but must still wait.
   const environment = { app: application.name, env: place.environment.name };
   const changes = review.changes.map(({ key, wanted }) => ({ key, value: wanted?.value }));
   const change = outcome.kind === "written" ? { revision: outcome.revision, changes } : undefined;
   const delivery = await waitForDelivery(call, { kind: "current", environment, change });
-  if (isJson(call)) printChanges(call, review, { ...outcomeJson(outcome), delivery });
+  if (isJson(call)) printChanges(call, review, { ...outcomeJson(outcome), ...closed, delivery });
   checkDelivery(call, delivery);
   return 0;
 }

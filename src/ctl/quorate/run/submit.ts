@@ -12,12 +12,13 @@ import {
   writeOf,
 } from "../../../configuration/history/index.ts";
 import {
-  findEqualRequest,
+  type Applied,
   missingGrants,
   newId,
+  planOpening,
   planReasonedChange,
-  planRequest,
   type Statement,
+  type Superseded,
   whyUnrecordable,
 } from "../../../configuration/requests/index.ts";
 import { type ChangeReview, filingOf } from "../../../configuration/review/index.ts";
@@ -36,6 +37,7 @@ export type Outcome =
       readonly kind: "requested" | "already-requested";
       readonly id: string;
       readonly revision: number;
+      readonly superseded: readonly Superseded[];
     };
 
 export function checkReasonFlags({ flags }: Call): void {
@@ -60,6 +62,7 @@ async function planRequested(
   call: ValueCall,
   changes: readonly Change[],
   statement: Statement,
+  applied: Applied | undefined,
 ): Promise<Send> {
   const context = await call.reviewContext();
   const { etcd, permissions } = context;
@@ -67,12 +70,11 @@ async function planRequested(
   const missing = missingGrants("request", target, permissions);
   if (missing !== undefined) throw denied(`--request needs ${missing}`);
   const id = newId([{ key: target }], { time: statement.time, uuid: randomUUID() });
-  const transaction = planRequest(id, changes, statement);
+  const open = planOpening({ id, changes, statement, applied });
   return async () => {
-    const open = await findEqualRequest(etcd, target, changes);
-    if (open !== undefined)
-      return { kind: "already-requested", id: escapeBytes(open.id), revision: open.revision };
-    return { kind: "requested", id: escapeBytes(id), revision: await commit(etcd, transaction) };
+    const { wasOpen, ...opened } = await open(etcd);
+    const kind = wasOpen ? "already-requested" : "requested";
+    return { ...opened, kind, id: escapeBytes(opened.id) };
   };
 }
 
@@ -109,6 +111,7 @@ async function planWritten(
 interface Submission {
   readonly verb: "promoted" | "applied";
   readonly isDryRun: boolean;
+  readonly applied?: Applied;
   /** Called just before the write, and may refuse it. */
   readonly lastCheck?: (etcd: Etcd) => Promise<void>;
 }
@@ -117,7 +120,7 @@ interface Submission {
 export async function submit(
   call: ValueCall,
   review: ChangeReview,
-  { verb, isDryRun, lastCheck }: Submission,
+  { verb, isDryRun, applied, lastCheck }: Submission,
 ): Promise<Outcome> {
   const { changes } = review;
   const overrides = checkFindings(call, review, verb);
@@ -125,7 +128,7 @@ export async function submit(
   const tooLarge = whyTooLarge(changes);
   if (tooLarge !== undefined) throw new Refusal(`nothing was ${verb}: ${tooLarge}`);
   const plan = call.flags.bool("request") ? planRequested : planWritten;
-  const send = await plan(call, changes, statementOf(call, { overrides }));
+  const send = await plan(call, changes, statementOf(call, { overrides }), applied);
   if (isDryRun) return { kind: "planned" };
   await lastCheck?.((await call.reviewContext()).etcd);
   return send();
