@@ -7,7 +7,6 @@ export const scripts: Readonly<Record<string, readonly [command: string, about: 
   backup: ["backup/main.ts", "puts beside a backup, its size, and a restore"],
   bbolt: ["parts/bbolt.ts", "the database file alone"],
   charts: ["charts.ts", "no measurement: draws a JSON file of bench/results into docs/images"],
-  client: ["client.ts", "clients for Node"],
   cluster: ["cluster/main.ts", "three members: puts, a slow member, a snapshot, failover"],
   compaction: ["compaction.ts", "compact and defrag of one file, after a start and warm"],
   "control-plane": ["kubernetes/control-plane.ts", "one member under Kubernetes' own programs"],
@@ -17,6 +16,7 @@ export const scripts: Readonly<Record<string, readonly [command: string, about: 
     "everyday/main.ts",
     "waits and rates of three members with mutual TLS, each side alone",
   ],
+  features: ["features/main.ts", "every feature next to its peer, on a small and a large input"],
   fleet: ["fleet/main.ts", "thousands of clients with leases: starts, restarts, logins and cost"],
   floods: ["floods/main.ts", "a quiet client beside floods of calls"],
   "follower-reads": ["cluster/main.ts --only follower-reads", "how soon followers know a write"],
@@ -42,7 +42,6 @@ export const scripts: Readonly<Record<string, readonly [command: string, about: 
     "slow-calls/main.ts",
     "the p99 at ordinary loads, and what the members did during the slowest calls",
   ],
-  tools: ["tools.ts", "etcdctl, etcdutl and the start of the installed package"],
   trial: ["trial.ts", "p99 of a Go cluster during a trial, and beside a Go learner"],
   wal: ["parts/wal.ts", "durable appends alone"],
 };
