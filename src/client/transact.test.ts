@@ -36,6 +36,9 @@ test("transact commits only if a key that it found absent is still absent", asyn
   const compares = txns.flatMap(({ compare }) => compare);
   assert.deepEqual(
     compares.map(({ key, result, targetUnion }) => [String(Buffer.from(key)), result, targetUnion]),
-    [["owner", proto.CompareResult.EQUAL, { case: "modRevision", value: 0 }]],
+    [
+      ["owner", proto.CompareResult.EQUAL, { case: "modRevision", value: 0 }],
+      ["free", proto.CompareResult.EQUAL, { case: "createRevision", value: 0 }],
+    ],
   );
 });

@@ -3,7 +3,7 @@
 import { compareBytes, latin1FromBytes } from "../base/index.ts";
 import { makeKeyValue, type PutRequest } from "../core/proto/codecs/index.ts";
 import { conflict, retryOnConflict } from "./conflicts.ts";
-import { isCompacted } from "./error.ts";
+import { isCompacted, isPermissionDenied } from "./error.ts";
 import { type Bytes, contains, type KeyRange, type Scope, type Target } from "./keys.ts";
 import {
   checkWriteOptions,
@@ -21,10 +21,15 @@ import { type Condition, when } from "./conditions.ts";
 import { abortable, methods } from "./wire/index.ts";
 
 interface Put {
+  /** Relative to the namespace. */
+  readonly key: Bytes;
   readonly request: PutRequest;
-  /** The key keeps its stored lease if the draft reads it. */
+  /** The key keeps its stored lease, if it has one. */
   readonly keepsLease: boolean;
 }
+
+/** etcd's default for `--max-txn-ops`. */
+const conditionsMax = 128;
 
 /**
  * Collects the reads and writes of one attempt of `transact`. The writes are sent together at the
@@ -84,22 +89,27 @@ export class Draft {
   }
 
   /**
-   * Writes a key at the commit. A later put or delete of the key replaces this one. A key that the
-   * draft has read keeps its lease, unless `lease` gives it another, or `keepLease` is false.
+   * Writes a key at the commit. A later put or delete of the key replaces this one. The key keeps
+   * its lease, unless `lease` gives it another, `keepLease` is false, or the user may not read it.
    * @throws {TypeError} If an option is wrong or misspelt, or the draft is committed.
    */
   put(key: Bytes, value: Bytes, options: WriteOptions = {}): void {
     checkWriteOptions("draft.put", options);
     this.#checkOpen();
     const request = putRequest(this.#scope, key, value, options);
+    const own = typeof key === "string" ? key : Uint8Array.from(key);
     const id = latin1FromBytes(request.key);
     const earlier = this.#puts.get(id);
     const { keepLease = options.lease === undefined } = options;
     if (keepLease && earlier !== undefined)
       this.#puts.set(id, { ...earlier, request: { ...earlier.request, value: request.value } });
     else if (this.#isDeleted(request.key))
-      this.#puts.set(id, { request: { ...request, ignoreLease: false }, keepsLease: false });
-    else this.#puts.set(id, { request, keepsLease: keepLease });
+      this.#puts.set(id, {
+        key: own,
+        request: { ...request, ignoreLease: false },
+        keepsLease: false,
+      });
+    else this.#puts.set(id, { key: own, request, keepsLease: keepLease });
   }
 
   /**
@@ -141,8 +151,28 @@ export class Draft {
     throw new TypeError("the draft has already been committed: is an await missing?");
   }
 
+  /** etcd keeps a lease only on request, and refuses that request for a key that does not exist. */
+  async #committedRequestOf(put: Put): Promise<PutRequest> {
+    const { request, keepsLease, key } = put;
+    const id = latin1FromBytes(request.key);
+    if (!keepsLease || request.ignoreLease || this.#leases.has(id)) return this.#requestOf(put);
+    try {
+      const range = rangeRequest(this.#scope, key, { keysOnly: true });
+      const [stored] = (await this.#session.send(methods.range, range, this.#options)).kvs;
+      // This only guards against a creation or deletion during the commit. Other writes do not conflict.
+      if (!this.#conditions.has(id) && this.#conditions.size < conditionsMax)
+        this.#conditions.set(id, stored === undefined ? when.absent(key) : when.present(key));
+      return { ...request, ignoreLease: stored !== undefined };
+    } catch (error) {
+      if (isPermissionDenied(error)) return request;
+      throw error;
+    }
+  }
+
   async #send(): Promise<boolean> {
-    const puts = [...this.#puts.values()].map((put) => this.#requestOf(put));
+    const puts = await Promise.all(
+      [...this.#puts.values()].map((put) => this.#committedRequestOf(put)),
+    );
     // The reads saw one revision, so without writes there is nothing to check.
     if (puts.length === 0 && this.#deletes.length === 0) return true;
     const keys = puts.map(({ key }) => key).sort(compareBytes);

@@ -202,6 +202,8 @@ onEach("update and transact keep a lease, unless it is replaced or removed", asy
         draft.put(key, "newer", options);
         draft.put(key, "new");
       }),
+    "put without a read": (key, options) =>
+      etcd.transact((draft) => draft.put(key, "new", options)),
     "put during the read": (key, options) =>
       etcd.transact(async (draft) => {
         const reading = draft.get(key);
@@ -228,6 +230,17 @@ onEach("update and transact keep a lease, unless it is replaced or removed", asy
   await etcd.put("renewed", "old", { lease: first });
   await etcd.update("renewed", () => "new", { ttlSeconds: 600 });
   assert.ok(![0n, first.id].includes((await etcd.get("renewed"))!.lease));
+});
+
+onEach("a draft may read as many keys as it puts without reading them", async (fixture) => {
+  const etcd = fixture.connect().namespace("many/");
+  await etcd.transact(async (draft) => {
+    for (let at = 0; at < 100; at++) {
+      await draft.get(`from/${at}`);
+      draft.put(`to/${at}`, "");
+    }
+  });
+  assert.equal(await etcd.count({ prefix: "to/" }), 100);
 });
 
 onEach("an earlier step of a transaction throws, and the last commits again", async (fixture) => {
