@@ -109,6 +109,14 @@ test("an instance without an id is refused", async () => {
   await assert.rejects(etcd.registry("api").register(undefined as never, "here"), /the id/);
 });
 
+test("a client with tls sends no request to an endpoint in plain text", async () => {
+  await using etcd = connect({ endpoints: "127.0.0.1:1", tls: { insecureSkipVerify: true } });
+  const options = { endpoint: "http://127.0.0.1:2" };
+  const refused = /TypeError: .*:2 is not encrypted/;
+  await assert.rejects(etcd.maintenance.status(options), refused);
+  await assert.rejects(etcd.maintenance.snapshot(options)[Symbol.asyncIterator]().next(), refused);
+});
+
 test("tls is refused together with an endpoint in plain text", () => {
   const tls = { insecureSkipVerify: true };
   for (const endpoints of ["http://127.0.0.1:1", "https://127.0.0.1:1, HTTP://u:pw@127.0.0.1:2"])

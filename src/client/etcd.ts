@@ -219,6 +219,7 @@ export function connect(options: ConnectOptions | string | readonly string[]): E
     endpoints: list,
     // Without this option, https trusts Node's own roots.
     tls: tls === undefined ? undefined : connectionTls(tls),
+    requiresTls: tls !== undefined,
     onAttemptFailed: (failure) => {
       channels.attemptFailed.publish(failure);
       rest.onAttemptFailed?.(failure);

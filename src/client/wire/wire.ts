@@ -1,5 +1,5 @@
 // `Wire` makes calls to a cluster in the way that clientv3 does.
-import { parseEndpoint, parseEndpoints } from "../../base/index.ts";
+import { isPlainText, parseEndpoint, parseEndpoints } from "../../base/index.ts";
 import { Code } from "../../core/errors/index.ts";
 import type { RangeRequest, RequestOp, TxnRequest } from "../../core/proto/codecs/index.ts";
 import {
@@ -27,6 +27,8 @@ export interface WireOptions extends CredentialOptions {
   readonly endpoints: readonly string[];
   /** Used for `https`, and for addresses without a scheme. */
   readonly tls?: ClientTls | undefined;
+  /** Refuses a call to an `http://` endpoint, which would carry the token in plain text. */
+  readonly requiresTls?: boolean | undefined;
   /** Used for `https` when there is no `tls`. */
   readonly loadDefaultTls?: (() => Promise<ClientTls>) | undefined;
   /** Time limit for establishing a gRPC connection. Default: 20 s, as in grpc-go. */
@@ -62,6 +64,7 @@ export class Wire implements AsyncDisposable {
   readonly #listeners = new Set<() => void>();
   readonly #closed = new AbortController();
   readonly #isEncrypted: boolean;
+  readonly #requiresTls: boolean;
   #given: readonly string[];
   #learned: readonly string[] | undefined;
   /** True while the given endpoints are used in addition to the learned ones. */
@@ -84,6 +87,7 @@ export class Wire implements AsyncDisposable {
     const endpoints = parseEndpoints(options.endpoints);
     this.#isEncrypted =
       tls !== undefined || endpoints.every(({ security }) => security === "required");
+    this.#requiresTls = options.requiresTls ?? false;
     this.#balancer = new Balancer(balancerDeps, endpoints);
     const authenticateWith =
       (changes: Partial<CallDeps>) => async (name: string, password: string) => {
@@ -261,6 +265,10 @@ export class Wire implements AsyncDisposable {
   #depsFor(endpoint: string | undefined): CallDeps {
     if (this.#closed.signal.aborted) throw closedError();
     if (endpoint === undefined) return this.#deps;
+    if (this.#requiresTls && isPlainText(endpoint)) {
+      const { text } = parseEndpoint(endpoint);
+      throw new TypeError(`this client uses TLS, but ${text} is not encrypted: use https://`);
+    }
     let balancer = this.#others.get(endpoint);
     this.#others.delete(endpoint);
     balancer ??= new Balancer({ host: this.host, metadata: () => ({}) }, [parseEndpoint(endpoint)]);

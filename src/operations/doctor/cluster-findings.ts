@@ -44,7 +44,7 @@ export function memberFindings(
   const learnerAdvice = isPiloted ? spareAdvice : promoteAdvice;
   const found = members.flatMap((seen) =>
     seen.status === undefined
-      ? (causes.get(seen.member.id) ?? silenceFinding(seen))
+      ? (refusalFinding(seen) ?? causes.get(seen.member.id) ?? silenceFinding(seen))
       : roleFindings(nameOf(seen.member), seen.status, learnerAdvice),
   );
   const voters = members.filter(({ member }) => !member.isLearner).length;
@@ -101,6 +101,16 @@ export const notServing = (member: string): Finding => ({
   what: "is running, but is not serving requests",
   advice: "see the other findings, and check the member's log",
 });
+
+function refusalFinding({ member, refusal }: SeenMember): Finding | undefined {
+  if (refusal === undefined) return undefined;
+  return {
+    severity: "warning",
+    member: nameOf(member),
+    what: `was not asked, and counts as down: ${refusal}`,
+    advice: "add an encrypted address of it to --endpoints, or to its --advertise-client-urls",
+  };
+}
 
 function silenceFinding({ member }: SeenMember): Finding {
   const name = nameOf(member);

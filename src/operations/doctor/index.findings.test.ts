@@ -167,6 +167,12 @@ const pageOf = (name: string, text: string): MemberMetrics => ({
   answeredMs: 0,
 });
 
+test("a member that was not asked is reported with that cause", () => {
+  const member = { id: 1n, name: "a", isLearner: false, clientUrls: ["http://127.0.0.1:1"] };
+  const [finding] = memberFindings([{ member, refusal: "not encrypted" } as unknown as SeenMember]);
+  assert.equal(finding?.what, "was not asked, and counts as down: not encrypted");
+});
+
 test("nobody is advised to promote a learner that the leader's autopilot manages", () => {
   const members = ["a", "b", "c"].map((name, at) => {
     const member = { id: BigInt(at + 10), name, isLearner: at > 0, peerUrls: [], clientUrls: [] };

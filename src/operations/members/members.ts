@@ -13,13 +13,20 @@ export interface SeenMember {
   readonly endpoint: string | undefined;
   /** Undefined when it does not respond. */
   readonly status: MemberStatus | undefined;
+  /** Why it was not asked, if the client refuses all of its URLs. */
+  readonly refusal?: string | undefined;
   readonly isLeader: boolean;
 }
 
 /** The status at an endpoint, or the reason why there is none. */
 export type EndpointAnswer =
   | { readonly endpoint: string; readonly status: MemberStatus }
-  | { readonly endpoint: string; readonly status?: undefined; readonly problem: string };
+  | {
+      readonly endpoint: string;
+      readonly status?: undefined;
+      readonly problem: string;
+      readonly isRefused?: boolean;
+    };
 
 export interface Survey {
   readonly members: SeenMember[];
@@ -60,13 +67,16 @@ export async function surveyMembers(etcd: Etcd, timeoutMs = defaultTimeoutMs): P
       let found = answers.find(({ status }) => status?.memberId === member.id);
       // The learner of a trial serves no clients, and advertises port 0.
       const urls = member.clientUrls.filter((url) => !url.endsWith(":0"));
+      const refusals: string[] = [];
       for (const url of urls) {
         if (found !== undefined || asked.has(withoutScheme(url))) continue;
         // A URL such as localhost may lead to another member from here.
         const answer = await ask(url);
         if (answer.status?.memberId === member.id) found = answer;
+        if (answer.status === undefined && answer.isRefused) refusals.push(answer.problem);
       }
-      return { member, endpoint: found?.endpoint ?? urls[0], status: found?.status };
+      const refusal = refusals.length === urls.length ? refusals[0] : undefined;
+      return { member, endpoint: found?.endpoint ?? urls[0], status: found?.status, refusal };
     }),
   );
   const isMember = ({ endpoint, status }: EndpointAnswer): boolean =>
@@ -98,7 +108,7 @@ async function askStatus(etcd: Etcd, endpoint: string, timeoutMs: number): Promi
     return { endpoint, status: await etcd.maintenance.status({ endpoint, timeoutMs }) };
   } catch (error) {
     if (isPermissionDenied(error)) throw error;
-    return { endpoint, problem: errorText(error) };
+    return { endpoint, problem: errorText(error), isRefused: error instanceof TypeError };
   }
 }
 
