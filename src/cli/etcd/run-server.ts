@@ -27,6 +27,8 @@ import {
   usageText,
 } from "../../server/config/index.ts";
 import {
+  checkBitnamiFile,
+  checkBitnamiVariables,
   DiscoveryError,
   loadStart,
   logDirectory,
@@ -92,6 +94,8 @@ export async function runServer(
   };
   let config = given;
   try {
+    if (fallback.directory) checkBitnamiVariables(given, process.env);
+    if (fallback.directory && !fallback.hasConfigFile) checkBitnamiFile(nodeDisk);
     config = withDefaultHost(withFallbackDirectory(given, fallback, nodeDisk, log), log);
     config = withPasswordVariable(config);
     if (refusesOrigins)

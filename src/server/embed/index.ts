@@ -18,6 +18,7 @@ export {
 } from "../config/index.ts";
 export { DiscoveryError } from "./discovery/discovery.ts";
 export { embeddedConfig } from "./embedded-config.ts";
+export { checkBitnamiFile, checkBitnamiVariables } from "./defaults/bitnami-settings.ts";
 export { logDirectory, withFallbackDirectory } from "./defaults/data-directory.ts";
 export { withDefaultHost } from "./defaults/default-host.ts";
 export { withMembersByDns } from "./defaults/members-by-dns.ts";
