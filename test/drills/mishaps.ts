@@ -104,4 +104,13 @@ export const mishaps: Drills = {
     await m1.paste("systemctl stop etcd; chown -R 887:887 /mnt/wal");
     assert.match(await m1.paste("quorate recover disk --yes"), /m1 serves/);
   },
+
+  "a move of the data to another disk": async (site) => {
+    const [m1] = site.machines;
+    await site.admin("quorate init --set data-dir=/mnt/etcd/data");
+    assert.match(await site.update(m1), /The new place is ready/);
+    await m1.paste(block("Move the WAL or the data directory 2"));
+    await m1.paste("test -f /mnt/etcd/data/member/snap/db; test ! -e /var/lib/etcd/data/member");
+    assert.match(await site.update(m1), /^nothing to do/);
+  },
 };

@@ -1,4 +1,4 @@
-// On both sides of each threshold in docs/internals/conformance.md, clients get from us what they get from etcd.
+// On both sides of each size at which the code takes another path, clients get from us what they get from etcd.
 import assert from "node:assert/strict";
 import { hash } from "node:crypto";
 import { once } from "node:events";

@@ -81,7 +81,8 @@ function helpOf(command: Command): string {
     return "It works like [`quorate completion`](quorate.md#quorate-completion).";
   }
   const usage = `${parent!.path} ${spec.use}`;
-  const paragraphs = (spec.long ?? "").trim().split("\n\n");
+  const long = (spec.long ?? "").trim().replace(`${summaryOf(command)}.`, "");
+  const paragraphs = long.trim().split("\n\n");
   const rest = paragraphs.filter((text) => text.replace(/\.$/, "") !== summaryOf(command));
   if (spec.example !== undefined) rest.push(`Examples:\n${spec.example}`);
   const text = rest.join("\n\n").trim();
