@@ -372,7 +372,7 @@ async function declares({ releaser, write, state }: Scene): Promise<void> {
   const before = await state();
   const reviewed = await releaser.review("declareApplication", args);
   assert.deepEqual(reviewed.warnings, [
-    "Note: machines would refuse prod, because no key begins with prod/mail/.",
+    'Note: the machines of mail in prod would refuse all settings: the prefix "prod/mail/" is empty, and is not optional.',
   ]);
   await write({ [key]: "theirs" });
   await assert.rejects(reviewed.confirm(), /somebody changed/);

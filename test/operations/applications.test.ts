@@ -265,7 +265,10 @@ test("an edit shows what each environment would get, and is refused if machines 
   await admin("app", "create", "shop", "--env=prod", "--prefixes={env}/");
   const edit = ["app", "edit", "shop", "--yes"];
   const refused = await cluster.run("root", ...edit, "--format=env");
-  assert.match(refused.err, /refused: machines would refuse prod, because .* collides/);
+  assert.match(
+    refused.err,
+    /refused: the machines of shop in prod would refuse all settings: .* collides/,
+  );
   assert.match(refused.out, /prod: A {2}1 {2}\(now not set\)/);
   assert.doesNotMatch(refused.out + refused.err, /hunter2/);
   assert.match(await refusalOf(cluster, "root", ...edit, "--env=qa,prod"), /qa needs its prefixes/);

@@ -354,3 +354,27 @@ test("a schema that names a password is shown, unless it contains one", async (t
   assert.match(await publish({ type: "string" }), /"after":\{"value":.*password/);
   assert.doesNotMatch(await publish({ default: "postgres://app:hush@db/shop" }), /hush/);
 });
+
+test("a definition that returns by undo or import protects its keys from pruning", async (t) => {
+  const { root, admin, run } = await startCluster(t, "quorate", ["rel"]);
+  const key = "_quorate/applications/cron/definition";
+  await admin("app", "create", "shop", "--env=prod");
+  await root.put("shop/prod/queue/url", "jobs");
+  await admin("app", "create", "cron", "--env=prod", "--prefixes=shop/prod/queue/", "--yes");
+  const exported = fileOf("cron.ndjson", await admin("export", key));
+  await admin("app", "delete", "cron", "--yes");
+  const deletion = await revisionOf(root);
+  await admin("app", "grant", "shop", "--env=prod", "--as=releaser", "rel", "--yes");
+  const imported = await run("root", "import", exported);
+  assert.equal(imported.status, 1);
+  assert.match(imported.err, /problem: the roles shop\/prod\/releaser would not fit/);
+  const undone = await run("root", "undo", deletion);
+  assert.match(undone.err, /releaser: read _quorate\/applications\/cron\/[^]*: read shop\/prod\//);
+  const pruning = await run("rel", ...applying("pool: 5", "--prune"));
+  assert.match(pruning.err, /url is not in the files, and is kept, because cron in prod reads it/);
+  assert.equal(pruning.status, 2);
+  await root.put(key, "{");
+  const unknown = await run("root", ...applying("pool: 5", "--prune"));
+  assert.match(unknown.err, /problem: it is unknown .* the definition of cron is invalid/);
+  assert.ok(await root.get("shop/prod/queue/url"));
+});

@@ -3,6 +3,7 @@
 // only plan steps, which root sees and confirms before `runAccessStep` makes them.
 export { type Accounts, readAccounts, readAccountsIfRoot } from "./accounts.ts";
 export { roleKinds } from "./choice.ts";
+export { definitionGrantOf } from "./grants.ts";
 export { planMembership, planRoleUpdate } from "./membership.ts";
 export {
   accountsAfter,

@@ -102,8 +102,12 @@ function overriddenKeys(
   });
 }
 
-function refusalAfter({ before, after }: Transition): string | undefined {
-  const emptied = after.emptyPrefixes.find((prefix) => !before.emptyPrefixes.includes(prefix));
+/** A prefix that was empty before is not the change's fault. `before` is undefined for a new environment. */
+export function refusalAfter(
+  before: EffectiveSettings | undefined,
+  after: EffectiveSettings,
+): string | undefined {
+  const emptied = after.emptyPrefixes.find((prefix) => !before?.emptyPrefixes.includes(prefix));
   if (after.refusal !== undefined || emptied === undefined) return after.refusal;
   return `the prefix "${escapeForTerminal(emptied)}" is empty, and is not optional`;
 }
@@ -137,7 +141,7 @@ export async function readEffects(
       altered,
       equalized: await equalizedSettings(changed, altered, transitionOf),
       overridden: overriddenKeys(changed, transition.after),
-      refusal: refusalAfter(transition),
+      refusal: refusalAfter(transition.before, transition.after),
       refusalBefore: transition.before.refusal,
       unread: transition.after.unread,
     });

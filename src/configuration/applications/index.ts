@@ -28,7 +28,12 @@ export {
   isStoredAsSecret,
   readEffective,
 } from "./effective.ts";
-export { type AlteredSetting, type EnvironmentEffect, readEffects } from "./effects.ts";
+export {
+  type AlteredSetting,
+  type EnvironmentEffect,
+  readEffects,
+  refusalAfter,
+} from "./effects.ts";
 export {
   environmentSchemaKeyOf,
   layerPrefixesOf,

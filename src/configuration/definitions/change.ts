@@ -10,24 +10,10 @@ import {
   parseDefinition,
 } from "../../settings/index.ts";
 import { textOf } from "../../values/index.ts";
-import {
-  type AccessStep,
-  accountsAfter,
-  differingRoles,
-  newlyShared,
-  readAccountsIfRoot,
-  runAccessStep,
-  scopeOf,
-  stepsOf,
-} from "../access/index.ts";
-import {
-  type DefinitionEffect,
-  type ReadAtOptions,
-  readApplications,
-  readDefinitionEffects,
-} from "../applications/index.ts";
+import { type AccessStep, runAccessStep } from "../access/index.ts";
+import type { ReadAtOptions } from "../applications/index.ts";
 import { type Change, commit, currentOf, writeOf } from "../history/index.ts";
-import { type DefinitionFinding, findingsOf } from "./findings.ts";
+import { type DefinitionReview, reviewDefinition } from "../review/index.ts";
 import { summaryOf } from "./summary.ts";
 
 export interface WantedDefinition {
@@ -40,12 +26,10 @@ export interface WantedDefinition {
   readonly moves?: readonly Change[];
 }
 
-export interface DefinitionPlan {
+export interface DefinitionPlan extends Pick<DefinitionReview, "effects" | "findings"> {
   readonly changes: readonly Change[];
   /** Says how the definition changes, and which other keys do. */
   readonly summary: readonly string[];
-  readonly effects: readonly DefinitionEffect[];
-  readonly findings: readonly DefinitionFinding[];
   /** Made before the transaction, so that machines may read a new prefix when they learn of it. */
   readonly additions: readonly AccessStep[];
   /** Made after it, when no machine needs the old prefix. */
@@ -102,28 +86,13 @@ export async function planDefinition(
   if (parsed !== undefined && "problem" in parsed)
     throw new OperationError(`the definition is invalid: ${parsed.problem}`);
   const versions = { before: validOf(wanted.stored?.bytes), after: parsed, changes: moves };
-  const effects = await readDefinitionEffects(etcd, versions, options);
-  const known = await readApplications(etcd, options);
-  const others = known.applications.filter((each) => each.name !== name);
-  const accounts = await readAccountsIfRoot(etcd);
-  const state = accounts && {
-    accounts,
-    applications: parsed === undefined ? others : [...others, { name, definition: parsed }],
-    invalid: known.invalid.filter((each) => each.name !== name),
-  };
-  const roles = state
-    ? [
-        ...differingRoles(state, scopeOf(name, versions.before, parsed)),
-        ...newlyShared(state, name),
-      ]
-    : [];
-  const access = accounts && { before: accounts, after: accountsAfter(accounts, stepsOf(roles)) };
+  const { effects, findings, roles } = await reviewDefinition(etcd, { name, versions }, options);
   const changes = [...(await ownChanges(etcd, wanted, options)), ...moves];
   return {
     changes,
     summary: summaryOf(versions.before, parsed, parsed === undefined ? changes : moves),
     effects,
-    findings: await findingsOf(etcd, { name, versions, effects, others, roles, access }, options),
+    findings,
     additions: roles.flatMap(({ additions }) => additions),
     removals: roles.flatMap(({ removals }) => removals),
   };

@@ -8,3 +8,4 @@ export {
 } from "./change.ts";
 export { environmentsOf, storedEnvironmentsOf } from "./convention.ts";
 export { planSecretMove } from "./move-secrets.ts";
+export { planNarrowing } from "./narrowing.ts";

@@ -54,32 +54,36 @@ export function schemaFindings({ schemas, keys, missing }: Check): Finding[] {
   return [...broken, ...verdicts, ...required];
 }
 
+type Delivery = Pick<EnvironmentEffect, "refusal" | "refusalBefore" | "unread">;
+
+/** A fault that was there before blocks no other change. `place` must be safe to print. */
+export function deliveryFindings(
+  place: string,
+  { refusal, refusalBefore, unread }: Delivery,
+): Finding[] {
+  const findings = unread.map(({ prefix, why }) => {
+    const cause = why === "denied" ? "is not readable for you" : "is too large";
+    return unchecked(
+      `the effect on ${place} is not fully known, because ${escapeText(prefix)} ${cause}`,
+    );
+  });
+  if (refusal === undefined) return findings;
+  const isNew = refusalBefore === undefined;
+  const text = `the machines of ${place} would ${isNew ? "" : "still "}refuse all settings: ${refusal}`;
+  return [
+    { kind: isNew ? "undeliverable" : "still-undeliverable", blocks: isNew, text },
+    ...findings,
+  ];
+}
+
 export function effectFindings(effect: EnvironmentEffect): Finding[] {
-  const { application, environment, refusal, refusalBefore, equalized, unread } = effect;
-  const place = `${application.name} in ${environment.name}`;
+  const { application, environment, equalized } = effect;
   const findings = equalized.map((each): Finding => ({
     kind: "equalized",
     blocks: false,
     text: `${escapeText(each.keyName)} differs on purpose, but ${environment.name} would get the same value as ${each.environment}`,
   }));
-  if (refusal !== undefined) {
-    // A fault that was there before blocks no other change.
-    const isNew = refusalBefore === undefined;
-    findings.push({
-      kind: isNew ? "undeliverable" : "still-undeliverable",
-      blocks: isNew,
-      text: `the machines of ${place} would ${isNew ? "" : "still "}refuse all settings: ${refusal}`,
-    });
-  }
-  for (const { prefix, why } of unread) {
-    const cause = why === "denied" ? "is not readable for you" : "is too large";
-    findings.push(
-      unchecked(
-        `the effect on ${place} is not fully known, because ${escapeText(prefix)} ${cause}`,
-      ),
-    );
-  }
-  return findings;
+  return [...findings, ...deliveryFindings(`${application.name} in ${environment.name}`, effect)];
 }
 
 /** Says that an application which the user cannot see may read the keys that no known one reads. */

@@ -77,6 +77,16 @@ function unreadSecretsFinding({ secrets }: Environment): Finding {
   return { kind: "not-compared", blocks: false, text };
 }
 
+/** A made role sees the definition of each other reader, but no definition says what an invalid one reads. */
+function unknownReaderFinding({ invalid: [invalid] }: KnownApplications): Finding {
+  const cause =
+    invalid === undefined
+      ? "you cannot see every definition"
+      : `the definition of ${escapeText(invalid.name)} is invalid`;
+  const text = `it is unknown whether another application reads the pruned keys, because ${cause}`;
+  return { kind: "unchecked", blocks: invalid !== undefined, text };
+}
+
 /** The changes begin with one for each key of the files, in their order. */
 export async function draftOfFiles(
   reader: PrefixReader,
@@ -138,11 +148,8 @@ export async function draftOfFiles(
       hasPruned = true;
     } else note("surplus", item, "is not in the files");
   }
-  if (hasPruned && !knowledge.known.isComplete) {
-    const text =
-      "it is unknown whether another application reads the pruned keys, because you cannot see every definition";
-    findings.push({ kind: "unchecked", blocks: false, text });
-  }
+  if (hasPruned && !knowledge.known.isComplete)
+    findings.push(unknownReaderFinding(knowledge.known));
   if (hasUnreadSecrets) findings.push(unreadSecretsFinding(files.environment));
   return { changes, findings };
 }

@@ -13,6 +13,8 @@ export type FindingKind =
   /** A required setting would be missing. It blocks if the change removes it. */
   | "missing"
   | "unchecked"
+  /** A changed definition affects running machines, roles or another application. */
+  | "definition"
   /** The user demands a schema, and there is none that can be used. */
   | "no-schema"
   /** A setting that differs on purpose gets another environment's value. */
@@ -61,6 +63,8 @@ const failedChecks: ReadonlySet<FindingKind> = new Set([
   "undeliverable",
   "misfit",
   "missing",
+  "unchecked",
+  "definition",
   "misplaced-secret",
 ]);
 

@@ -1,6 +1,7 @@
 // configuration/review: the one review that every change of settings passes. `reviewChanges` completes the
 // change and returns findings. The console's dialog and the commands only present them.
 export { readReviewContext, type ReviewContext } from "./context.ts";
+export { type DefinitionReview, reviewDefinition, writtenDefinitions } from "./definition.ts";
 export type { Files } from "./files.ts";
 export { filingOf } from "./filing.ts";
 export { blockersOf, type Finding, type FindingKind, isOverridable } from "./finding.ts";

@@ -21,6 +21,7 @@ import {
 } from "../secrets/index.ts";
 import { effectFindings, schemaFindings, storedMisfits, unknownReaderFindings } from "./checks.ts";
 import type { ReviewContext } from "./context.ts";
+import { writtenDefinitionFindings } from "./definition.ts";
 import { answersBySpelling, draftOfFiles, type Files } from "./files.ts";
 import type { Draft, Finding, FindingKind } from "./finding.ts";
 import { withCopiedItems } from "./lists.ts";
@@ -269,6 +270,9 @@ export async function reviewChanges(
   const { changes } = draft;
   const check = await checkChanges(etcd, known, changes, options);
   const effects = await readEffects(etcd, known, changes, options);
+  const isRestore = proposal.kind === "restore";
+  // `quorate app` and its forms have already passed `reviewDefinition`.
+  const ofDefinitions = proposal.kind === "final" ? [] : changes;
   const findings = [
     ...aboutChanges(draft),
     ...(reviewOptions.isRequest === true ? requestedSecrets(changes, known) : []),
@@ -276,8 +280,9 @@ export async function reviewChanges(
     ...effects.flatMap(effectFindings),
     ...(await storedMisfits(context, reader, changes, options)),
     ...unknownReaderFindings(known, changes),
+    ...(await writtenDefinitionFindings(context, ofDefinitions, { ...options, isRestore })),
   ]
-    .map((each) => (proposal.kind === "restore" ? { ...each, blocks: false } : each))
+    .map((each) => (isRestore ? { ...each, blocks: false } : each))
     .sort((a, b) => Number(b.blocks) - Number(a.blocks));
   // A key that moves to the secrets is deleted under its old name, and a refused one is still previewed.
   const hidden = keysOfKinds(findings, ["stored-as-secret", "looks-secret", "misplaced-secret"]);

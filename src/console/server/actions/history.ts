@@ -14,6 +14,8 @@ import {
   timeText,
   unwritable,
 } from "../../../configuration/history/index.ts";
+import { accessStepText, runAccessStep } from "../../../configuration/access/index.ts";
+import { planNarrowing } from "../../../configuration/definitions/index.ts";
 import { arg, checked, type Parsed } from "../arguments.ts";
 import { changeFilterShape, passes } from "../change-filter.ts";
 import { type Context, currentRevision, eventsBetween, rangeOf } from "../context.ts";
@@ -158,11 +160,28 @@ async function revert(context: Context, args: Parsed<typeof revertShape>): Promi
   });
 }
 
+async function withNarrowing({ etcd }: Context, plan: Plan): Promise<Plan> {
+  if (plan.writes === undefined || "deleted" in plan.writes) return plan;
+  const { additions, removals } = await planNarrowing(etcd, plan.writes.changes);
+  if (additions.length + removals.length === 0) return plan;
+  return {
+    ...plan,
+    steps: [...(plan.steps ?? []), ...[...additions, ...removals].map(accessStepText)],
+    async *run(confirmation) {
+      for (const step of additions) await runAccessStep(etcd, step);
+      const running = plan.run(confirmation);
+      if (running instanceof Promise) await running;
+      else yield* running;
+      for (const step of removals) await runAccessStep(etcd, step);
+    },
+  };
+}
+
 /** A wrong schema must not stand in the way of going back. */
 const restoring =
   <Arguments>(action: (context: Context, args: Arguments) => Promise<Plan>) =>
   async (context: Context, args: Arguments): Promise<Plan> => ({
-    ...(await action(context, args)),
+    ...(await withNarrowing(context, await action(context, args))),
     restores: true,
   });
 

@@ -24,6 +24,12 @@ import {
   scan,
   type UndeletePlan,
 } from "../../../configuration/history/index.ts";
+import {
+  type AccessStep,
+  accessStepText,
+  runAccessStep,
+} from "../../../configuration/access/index.ts";
+import { planNarrowing } from "../../../configuration/definitions/index.ts";
 import { type ClusterAccess, userNameOf } from "../../../connection/index.ts";
 import { readNamedStore, type StoredMoment } from "../../backup/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
@@ -49,7 +55,17 @@ async function permissionsFor(
 
 async function runRestore(call: ValueCall, etcd: Etcd, plan: Plan): Promise<number> {
   await warnOfRestore(call, plan.changes);
-  return runPlan(call, etcd, plan);
+  const { additions, removals } = await planNarrowing(etcd, plan.changes);
+  const changeRoles = async (steps: readonly AccessStep[]): Promise<void> => {
+    for (const step of steps) {
+      call.err(`${accessStepText(step)}\n`);
+      if (!call.flags.bool("dry-run")) await runAccessStep(etcd, step);
+    }
+  };
+  await changeRoles(additions);
+  const status = await runPlan(call, etcd, plan);
+  if (status === 0) await changeRoles(removals);
+  return status;
 }
 
 export const revert = (call: Call): Promise<number | void> =>

@@ -146,6 +146,7 @@ const warnings: ReadonlySet<FindingKind> = new Set([
   "missing",
   "unchecked",
   "equalized",
+  "definition",
   "newer-target",
 ]);
 

@@ -11,19 +11,16 @@ import {
   ownPrefixOf,
   type ReadAtOptions,
   readersOf,
+  refusalAfter,
 } from "../applications/index.ts";
 import { Fleet } from "../delivery/index.ts";
 import { keyList, namedKeysMax } from "../history/index.ts";
-
-export interface DefinitionFinding {
-  /** The change is refused unless the user overrides the check. */
-  readonly blocks: boolean;
-  /** Safe to print. It contains no value. */
-  readonly text: string;
-}
+import { deliveryFindings } from "./checks.ts";
+import type { Finding } from "./finding.ts";
 
 interface Facts {
   readonly name: string;
+  /** Its changes are only the moves of secrets. */
   readonly versions: DefinitionVersions;
   readonly effects: readonly DefinitionEffect[];
   readonly others: readonly Application[];
@@ -32,8 +29,8 @@ interface Facts {
   readonly access: { readonly before: Accounts; readonly after: Accounts } | undefined;
 }
 
-const blocking = (text: string): DefinitionFinding => ({ blocks: true, text });
-const note = (text: string): DefinitionFinding => ({ blocks: false, text });
+const blocking = (text: string): Finding => ({ kind: "definition", blocks: true, text });
+const note = (text: string): Finding => ({ kind: "definition", blocks: false, text });
 
 const moveNotes = [
   note("the history and the backups still have the old keys, so rotate these secrets afterwards"),
@@ -48,7 +45,7 @@ function* accessFindings(
   { name: application, access }: Facts,
   before: Environment,
   after: Environment,
-): Generator<DefinitionFinding> {
+): Generator<Finding> {
   const added = layerPrefixesOf(after).filter(
     (prefix) => !layerPrefixesOf(before).includes(prefix),
   );
@@ -68,32 +65,26 @@ function* accessFindings(
     );
 }
 
-function* environmentFindings(
-  facts: Facts,
-  effect: DefinitionEffect,
-): Generator<DefinitionFinding> {
+function* environmentFindings(facts: Facts, effect: DefinitionEffect): Generator<Finding> {
   const { before, after, altered } = effect;
   const name = escapeForTerminal(effect.name);
   if (after === undefined) return;
-  if (after.unread.length > 0)
-    yield note(`${listOf(after.unread.map(({ prefix }) => prefix))} could not be checked`);
-  const [empty] = after.emptyPrefixes.filter((prefix) => !before?.emptyPrefixes.includes(prefix));
-  const refusal =
-    after.refusal ?? (empty === undefined ? undefined : `no key begins with ${listOf([empty])}`);
-  const wasDeliverable =
-    before !== undefined &&
-    before.refusal === undefined &&
-    before.emptyPrefixes.length === 0 &&
-    before.settings.size > 0;
-  if (refusal !== undefined && (wasDeliverable || after.settings.size > 0 || empty !== undefined))
-    yield { blocks: wasDeliverable, text: `machines would refuse ${name}, because ${refusal}` };
+  const delivery = deliveryFindings(`${listOf([facts.name])} in ${name}`, {
+    refusal: refusalAfter(before, after),
+    refusalBefore: before?.refusal,
+    unread: after.unread,
+  });
+  // A definition comes before its settings, and no machine can depend on it until then.
+  const isInUse =
+    before !== undefined && before.settings.size > 0 && before.emptyPrefixes.length === 0;
+  yield* delivery.map((each) => ({ ...each, blocks: each.blocks && isInUse }));
   if (before === undefined) return;
   if (facts.versions.changes.length > 0 && altered.length > 0)
     yield blocking(`the move would alter ${listOf(altered.map((each) => each.name))} in ${name}`);
   yield* accessFindings(facts, before.environment, after.environment);
 }
 
-function* overlapFindings({ versions, others, access }: Facts): Generator<DefinitionFinding> {
+function* overlapFindings({ versions, others, access }: Facts): Generator<Finding> {
   const earlier = versions.before === undefined ? [] : prefixesOf(versions.before);
   const added = (versions.after === undefined ? [] : prefixesOf(versions.after)).filter(
     (prefix) => !earlier.includes(prefix),
@@ -128,14 +119,14 @@ async function machineFindings(
   etcd: Etcd,
   { name: app, versions, effects }: Facts,
   { permissions, signal }: ReadAtOptions,
-): Promise<DefinitionFinding[]> {
+): Promise<Finding[]> {
   const movesSecrets = versions.changes.length > 0;
   const exposed = effects.filter(({ before, after }) => before && (!after || movesSecrets));
   if (exposed.length === 0) return [];
   const fleet = await Fleet.read(etcd, { permissions, signal });
   if (fleet.mayBeMore)
     return [blocking("not all statuses can be read, so machines may be affected")];
-  const findings: DefinitionFinding[] = [];
+  const findings: Finding[] = [];
   for (const { name: env, after } of exposed) {
     const { rows } = await fleet.judge({ kind: "current", environment: { app, env } });
     const harmed = rows.filter(
@@ -157,7 +148,7 @@ export async function findingsOf(
   etcd: Etcd,
   facts: Facts,
   options: ReadAtOptions,
-): Promise<DefinitionFinding[]> {
+): Promise<Finding[]> {
   return [
     ...facts.effects.flatMap((effect) => [...environmentFindings(facts, effect)]),
     ...(await machineFindings(etcd, facts, options)),
