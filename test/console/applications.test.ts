@@ -367,6 +367,14 @@ async function declares({ releaser, write, state }: Scene): Promise<void> {
   assert.match(typed.warnings!.join(), /^Nothing will be checked for mail/);
   await write({ [definitionKey]: JSON.stringify(definition, undefined, 2) });
   const { modRevision } = await call(releaser, "application", { name: "shop" });
+  const emptied = JSON.stringify(definition).replace("prod/shop/", "prod/shpo/");
+  for (const [text, kind] of [
+    [emptied, "undeliverable"],
+    ["{", "definition"],
+  ] as const) {
+    const edited = await preview(releaser, "put", { ...newKey(definitionKey, text), modRevision });
+    assert.deepEqual([edited.isRefused, found(edited, kind).length], [true, 1]);
+  }
   const unchanged = { ...definition, name: "shop", format: "json", modRevision };
   assert.equal((await preview(releaser, "declareApplication", unchanged)).count, 0);
   const before = await state();

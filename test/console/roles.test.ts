@@ -217,3 +217,21 @@ for (const kind of kinds)
         await checkGainsNothing(office, actor, role);
       });
   });
+
+test("an undo that brings back a definition shows and narrows the roles that it reaches", async () => {
+  await using office = await startOffice("quorate", { releaser: {} });
+  const admin = (...words: string[]) =>
+    outputOf(office.root, `--user=root:${passwordOf("root")}`, ...words);
+  await admin("app", "create", "shop", "--env=prod");
+  await admin("app", "create", "cron", "--env=prod", "--prefixes=shop/prod/queue/", "--yes");
+  await admin("app", "delete", "cron", "--yes");
+  const revision = await office.revision();
+  await admin("app", "grant", "shop", "--env=prod", "--as=releaser", "releaser", "--yes");
+  const undo = await (await office.signIn("root")).review("undo", { selection: { prefix: "_quorate/applications/" }, revision });
+  assert.match(JSON.stringify(undo), /releaser: read _quorate\/applications\/cron\//);
+  await undo.confirm();
+  const grants = await office.root.auth.permissionsOf("shop/prod/releaser");
+  const accessTo = (prefix: string) =>
+    grants.find(({ key }) => Buffer.from(key).toString() === prefix)?.access;
+  assert.deepEqual(["_quorate/applications/cron/", "shop/prod/"].map(accessTo), ["read", "read"]);
+});

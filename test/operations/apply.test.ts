@@ -314,6 +314,8 @@ test("a part of a path never chooses the key of a whole file", async (t) => {
   for (const path of [file, "-"]) assert.match(await errorOf(path), /names no key for/);
   await outputOf(etcd, "app", "edit", "shop", "--files=raw/site.yaml,site.yaml", "--yes");
   assert.match(await errorOf(file), /pass raw\/site\.yaml=\S+ or site\.yaml=/);
+  assert.match(await errorOf(`web.yaml=${file}`), /files do not list web\.yaml\n/);
+  assert.match(await errorOf("site.yaml="), /lacks its path/);
   assert.match(await errorOf(named, named), /two files would be/);
   assert.match(await errorOf(dirname(file)), /is a directory/);
   await outputOf(etcd, ...command, named);

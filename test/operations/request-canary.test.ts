@@ -10,18 +10,20 @@ import { startCluster } from "./shop.ts";
 const schema = z.object({ pool: z.int().max(50) });
 
 async function startShop(t: TestContext, kind: (typeof kinds)[number]) {
-  const { root, run, admin, clientOf } = await startCluster(t, kind, ["rel", "web"]);
+  const { root, run, admin, clientOf } = await startCluster(t, kind, ["dev", "rel", "web"]);
   await admin("app", "create", "shop", "--env=prod", "--yes");
   await admin("app", "grant", "shop", "--env=prod", "--as=releaser", "rel", "--yes");
   await admin("app", "grant", "shop", "--env=prod", "--as=machine", "web", "--yes");
+  await admin("app", "grant", "shop", "--env=prod", "--as=developer", "dev", "--yes");
   const said = async (status: number, ...words: (string | number)[]) => {
     const result = await run("rel", ...words);
     assert.equal(result.status, status, result.out + result.err);
     return result;
   };
-  const request = async (pool: number): Promise<string[]> => {
+  // A user's next `apply` would withdraw their request.
+  const request = async (user: string, pool: number): Promise<string[]> => {
     const words = applying(`pool: ${pool}`, schemaFlag(99), "--request", "--reason=load", "--json");
-    const printed = JSON.parse((await said(0, ...words)).out) as Record<string, string>;
+    const printed = JSON.parse((await run(user, ...words)).out) as Record<string, string>;
     return [printed["request"]!, `--revision=${printed["requestRevision"]}`];
   };
   const start = (report: string) =>
@@ -38,7 +40,7 @@ for (const kind of kinds)
     await using web2 = await start("web2");
     await said(0, ...applying("pool: 5", "--wait", "--machines=2"));
 
-    const refused = await request(70);
+    const refused = await request("root", 70);
     assert.match(
       (await said(128, "request", "canary", ...refused)).err,
       /--machine web1, --machine web2/,
@@ -49,7 +51,7 @@ for (const kind of kinds)
     );
     assert.equal(await root.count({ prefix: "_quorate/canaries/" }), 0);
 
-    const good = await request(20);
+    const good = await request("dev", 20);
     const passed = await said(
       0,
       "request",

@@ -2,6 +2,7 @@
 //
 // It compares each key's modification revision with the one that the user reviewed, and writes everything or
 // nothing.
+import { hasPrefix } from "../../base/index.ts";
 import { type Condition, type Etcd, op, type Operation, when } from "../../client/index.ts";
 import { flatOperationsMax, isTooLarge, isTooManyOperations } from "./batches.ts";
 import { type Guard, isFailedGuard, nest } from "./nested-txn.ts";
@@ -20,7 +21,7 @@ export interface Transaction {
   readonly writes: readonly Write[];
   /** Keys that must be unchanged, although they are not written. */
   readonly guards?: readonly Guard[];
-  /** No key with this prefix may have been written after this revision. `changed` cannot name such a key. */
+  /** No key with this prefix may have been written after this revision, at which the new ones were absent. */
   readonly unchanged?: { readonly prefix: Uint8Array; readonly revision: number };
   /** An absent key, which is compared only to make the transaction larger. */
   readonly padding?: Uint8Array;
@@ -107,7 +108,11 @@ export async function tryCommit(
   { overwrites } = { overwrites: false },
 ): Promise<Outcome> {
   const guards = overwrites ? others : [...writes, ...others];
-  const conditions = padding === undefined ? guards : [...guards, { key: padding, replaces: 0 }];
+  // The prefix's condition covers its new keys, and a server may allow only a few conditions.
+  const compared = guards.filter(
+    ({ key, replaces }) => !(unchanged && replaces === 0 && hasPrefix(key, unchanged.prefix)),
+  );
+  const conditions = padding === undefined ? compared : [...compared, { key: padding, replaces: 0 }];
   const ofPrefix = unchanged
     ? [when.modRevision({ prefix: unchanged.prefix }, "<", unchanged.revision + 1)]
     : [];

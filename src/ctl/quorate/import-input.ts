@@ -1,6 +1,7 @@
 // Reads one file of an import, and stops as soon as it is known to be too large.
 import { open } from "node:fs/promises";
 import { checkFileSize } from "../../configuration/transfer/index.ts";
+import type { Call } from "../../io/command-line/index.ts";
 
 export async function readStream(chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
   const received: Uint8Array[] = [];
@@ -25,3 +26,7 @@ export async function readPath(path: string): Promise<Uint8Array> {
     await file.close();
   }
 }
+
+/** The path `-` is standard input. */
+export const readInput = (call: Call, path: string): Promise<Uint8Array> =>
+  path === "-" ? readStream(call.input?.() ?? process.stdin) : readPath(path);

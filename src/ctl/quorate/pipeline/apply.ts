@@ -22,7 +22,7 @@ import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { settingKeysOf } from "../../../settings/index.ts";
 import { isJson, jsonLine } from "../../printing/index.ts";
 import { Refusal, withErrorsApart } from "../exit-codes.ts";
-import { readPath } from "../import-input.ts";
+import { readInput } from "../import-input.ts";
 import { changeJson } from "../json.ts";
 import { linesOf } from "../run-plan.ts";
 import { findingsJson, printFindings, reviewOf } from "../run/review.ts";
@@ -50,8 +50,8 @@ function checkFlags(call: Call): void {
   checkReasonFlags(call);
 }
 
-const contentOf = (path: string): Promise<Uint8Array> =>
-  readPath(path).catch((error: unknown) => {
+const contentOf = (call: Call, path: string): Promise<Uint8Array> =>
+  readInput(call, path).catch((error: unknown) => {
     throw new ExitError(2, escapeForTerminal(`${path}: ${errorText(error)}`));
   });
 
@@ -63,7 +63,7 @@ async function schemaChangesOf(
 ): Promise<Change[]> {
   const path = call.flags.string("schema");
   if (path === "") return [];
-  const value = await contentOf(path);
+  const value = await contentOf(call, path);
   const schema = parseSchema(value);
   if ("problem" in schema)
     throw new ExitError(
@@ -79,7 +79,7 @@ async function schemaChangesOf(
 async function readWholeFile(call: Call, path: string, key: string): Promise<Imported> {
   const origin = escapeForTerminal(path);
   call.err(`reading ${origin} as the whole value of ${escapeForTerminal(key)}\n`);
-  const keys = [{ key: Buffer.from(key), value: await contentOf(path), origin }];
+  const keys = [{ key: Buffer.from(key), value: await contentOf(call, path), origin }];
   return { name: path, format: "list", keys, omitted: [], notes: [], profiles: [] };
 }
 

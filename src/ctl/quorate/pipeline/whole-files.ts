@@ -4,7 +4,7 @@ import { stat } from "node:fs/promises";
 import { basename, posix, relative, sep } from "node:path";
 import { escapeForTerminal } from "../../../base/index.ts";
 import { hasSettings, type Imported } from "../../../configuration/transfer/index.ts";
-import type { Call } from "../../../io/command-line/index.ts";
+import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import type { Definition } from "../../../settings/index.ts";
 import { escapeBytes, textOf } from "../../../values/index.ts";
 import { Refusal } from "../exit-codes.ts";
@@ -23,10 +23,12 @@ const refusal = (why: string, hint: string): Refusal =>
 
 async function sourceOf(call: Call, path: string, { files, format }: Definition): Promise<Source> {
   const named = files.find((keyName) => path.startsWith(`${keyName}=`));
+  if (named !== undefined && path === `${named}=`)
+    throw new ExitError(128, `${escapeForTerminal(path)} lacks its path`);
   if (named !== undefined) return { path: path.slice(named.length + 1), keyName: named };
   if (call.flags.isChanged("format") || (files.length === 0 && format !== "raw")) return { path };
-  // A path that does not exist is reported when it is read.
-  if ((await stat(path).catch(() => undefined))?.isDirectory() === true)
+  const found = await stat(path).catch(() => undefined);
+  if (found?.isDirectory() === true)
     throw refusal(
       `this application stores whole files, and ${path} is a directory`,
       "pass each of its files",
@@ -35,6 +37,8 @@ async function sourceOf(call: Call, path: string, { files, format }: Definition)
   if (files.includes(keyName)) return { path, keyName };
   const similar = files.filter((each) => posix.basename(each) === basename(path));
   const listing = "add its key to the definition with `quorate app edit NAME --files KEY,KEY`";
+  if (found === undefined && path.includes("="))
+    throw refusal(`the definition's files do not list ${path.split("=", 1)[0]}`, listing);
   if (similar.length > 0)
     throw refusal(
       `${path} is not one of the definition's files, but has the name of one`,

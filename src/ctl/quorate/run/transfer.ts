@@ -35,7 +35,7 @@ import { suggestedCommand } from "../../printing/index.ts";
 import { choiceOf } from "../arguments.ts";
 import { withEtcd } from "../cluster.ts";
 import { readDirectory } from "../import-directory.ts";
-import { readPath, readStream } from "../import-input.ts";
+import { readInput } from "../import-input.ts";
 import { exportPages } from "../export-pages.ts";
 import { bytesJson } from "../json.ts";
 import { checkWritable, planOptionsOf, runPlan } from "../run-plan.ts";
@@ -195,8 +195,7 @@ export async function readImport(
   // If this fails, reading the file reports why.
   const stats = path === "-" ? undefined : await stat(path).catch(() => undefined);
   if (stats?.isDirectory() === true) return readImportDirectory(call, path, options);
-  const reading = path === "-" ? readStream(call.input?.() ?? process.stdin) : readPath(path);
-  const bytes = await reading.catch((error: unknown) => {
+  const bytes = await readInput(call, path).catch((error: unknown) => {
     throw new ExitError(1, escapeForTerminal(`${name}: ${errorText(error)}`));
   });
   const imported = parseImport(bytes, options);
