@@ -1,10 +1,12 @@
 // Checks the files of a release as a user gets them.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
+import { execFile, execFileSync } from "node:child_process";
 import { existsSync, mkdirSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { promisify } from "node:util";
 import { connect, type Etcd } from "../../src/client/index.ts";
+import { longTimeouts } from "../../test/e2e/command.ts";
 import { ServerProcess } from "../../test/e2e/server-process.ts";
 import { waitMsMax } from "../../test/wait-limit.ts";
 
@@ -36,6 +38,27 @@ export async function connectInstalled(installed: string, server: ServerProcess)
   const url = pathToFileURL(join(installed, "dist/client.js")).href;
   const client = (await import(url)) as { connect: typeof connect };
   return client.connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
+}
+
+interface Commands {
+  readonly quorate: (...args: string[]) => Promise<string>;
+  /** Runs the command as a request, and returns the arguments that name that request. */
+  readonly request: (...args: string[]) => Promise<string[]>;
+}
+
+/** These do not block the process, so a service can run in it. */
+export function installedCommands(installed: string, server: ServerProcess): Commands {
+  const at = [`--endpoints=${server.endpoint}`, ...longTimeouts];
+  const quorate = async (...args: string[]): Promise<string> =>
+    (await promisify(execFile)(join(installed, "bin/quorate"), [...args, ...at])).stdout;
+  return {
+    quorate,
+    async request(...args) {
+      const printed = await quorate(...args, "--request", "--reason=load", "--json");
+      const made = JSON.parse(printed) as { request: string; requestRevision: number };
+      return [made.request, `--revision=${made.requestRevision}`];
+    },
+  };
 }
 
 export const tarFlags = ["--owner=0", "--group=0", "--numeric-owner", "--sparse", "-czf"];

@@ -1,12 +1,9 @@
 // Records an application that was made by commands, and a service that follows its definition.
 // test/released/README.md describes the files.
-import { execFile } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { promisify } from "node:util";
-import { longTimeouts } from "../../test/e2e/command.ts";
 import { freePorts } from "../../test/e2e/server-process.ts";
-import { connectInstalled, packFolder, startInstalled } from "./installed.ts";
+import { connectInstalled, installedCommands, packFolder, startInstalled } from "./installed.ts";
 
 const environment = { app: "shop", env: "prod" };
 const flags = ["--app=shop", "--env=prod"];
@@ -26,24 +23,13 @@ export async function recordEnvironments({
   scratch,
 }: Record<"installed" | "folder" | "scratch", string>): Promise<void> {
   await using server = await startInstalled(installed, await freePorts(2));
-  const at = [`--endpoints=${server.endpoint}`, ...longTimeouts];
-  // A command must not block this process, in which the service runs.
-  const quorate = async (...args: string[]): Promise<string> =>
-    (await promisify(execFile)(join(installed, "bin/quorate"), [...args, ...at])).stdout;
+  const { quorate, request } = installedCommands(installed, server);
   const file = (name: string, text: string): string => {
     writeFileSync(join(scratch, name), text);
     return join(scratch, name);
   };
-  const request = async (value: number): Promise<string[]> => {
-    const words = ["apply", file("limits.json", limitsOf(value)), "--request", "--reason=load"];
-    const { request: id, requestRevision } = JSON.parse(
-      await quorate(...words, ...flags, "--json"),
-    ) as {
-      request: string;
-      requestRevision: number;
-    };
-    return [id, `--revision=${requestRevision}`];
-  };
+  const requestLimits = (value: number): Promise<string[]> =>
+    request("apply", file("limits.json", limitsOf(value)), ...flags);
   await quorate("app", "create", "shop", "--env=staging,prod");
   await quorate("ctl", "user", "add", "ann:pw");
   await quorate("app", "grant", "shop", "ann", "--env=prod", "--as=developer", "--yes");
@@ -55,12 +41,12 @@ export async function recordEnvironments({
     "--not-secret=pin",
     ...flags,
   );
-  await quorate("request", "approve", ...(await request(1)));
+  await quorate("request", "approve", ...(await requestLimits(1)));
   await using etcd = await connectInstalled(installed, server);
   const cache = join(folder, "environment.cache");
   await using _settings = await etcd.settings({ ...environment, report: "web1", cache });
   await quorate("app", "status", "shop", "--env=prod", "--wait");
-  await quorate("request", "canary", ...(await request(2)), "--machine=web1", "--hold=0s");
+  await quorate("request", "canary", ...(await requestLimits(2)), "--machine=web1", "--hold=0s");
   // The member stops first, because the service would report its stop.
   await server.end("SIGTERM");
   packFolder(server.dataDirectory, join(folder, "environments.tar.gz"));
