@@ -43,7 +43,7 @@ for (const release of releasesSince("0.9.0")) {
     const { rows } = await (await Fleet.read(etcd)).judge(question);
     // The reports of 0.9.0 do not say enough, so their machines count as unknown.
     assert.partialDeepStrictEqual(rows, [
-      { name: "web1", state: release.commit === "89e309b6" ? "unreadable" : "delivered" },
+      { name: "web1", state: release.commit === "89e309b6" ? "unreadable" : "canary" },
     ]);
     await using settings = await etcd.settings("prod/", { report: "web2", canary: "prod/first" });
     assert.deepEqual(settings.value, { ...stored, pool: 20 });

@@ -141,7 +141,7 @@ export async function recordData(folders: Folders): Promise<void> {
   );
   save("key-1.history", quorate("history", "key/1", "--show-secrets"));
   for (const format of ["csv", "ndjson", "yaml"])
-    save(`export.${format}`, quorate("export", `--format=${format}`));
+    save(`export.${format}`, quorate("export", `--format=${format}`, "--skip-leased=false"));
   await server.end("SIGTERM");
   const database = join(server.dataDirectory, "member/snap/db");
   cpSync(server.dataDirectory, join(scratch, "piloted"), { recursive: true });
