@@ -174,13 +174,16 @@ async function uploadsSlowly({ site, judge, etcd, round, signal }: Client): Prom
 }
 
 /** Signs in at a member's console, and opens some of its views. */
-export async function browses(origin: string, signal?: AbortSignal): Promise<void> {
+async function browses({ site, round, signal }: Client): Promise<void> {
+  // The routes belong to today's page, so the console of the last release may have others.
+  if (site.members[round % 3]!.program !== undefined) return;
+  const origin = site.consoleUrls[round % 3]!;
   async function call(name: string, args: object, login = ""): Promise<unknown> {
     const options = {
       method: "POST",
       headers: { origin, "quorate-login": login },
       body: JSON.stringify({ args }),
-      signal: signal ?? null,
+      signal,
     };
     const line = await fetch(`${origin}/api/${name}`, options)
       .then((response) => response.text())
@@ -264,8 +267,5 @@ export const habits: Readonly<Record<string, Habit>> = {
   "is killed": { pauseMs: 2000, run: dies },
   "is suspended": { pauseMs: 500, run: freezes },
   "uploads slowly": { pauseMs: 1000, run: uploadsSlowly },
-  "uses the console": {
-    pauseMs: 4000,
-    run: ({ site, round, signal }) => browses(site.consoleUrls[round % 3]!, signal),
-  },
+  "uses the console": { pauseMs: 4000, run: browses },
 };

@@ -11,7 +11,6 @@ import { untilTrue } from "../../until.ts";
 import { Clients, count, witness } from "./clients.ts";
 import { readGauges } from "./gauges.ts";
 import { type Reading, trendsOf } from "./growth.ts";
-import { browses } from "./habits.ts";
 import { askDoctor, expectNothingLeft, inspect } from "./inspection.ts";
 import { lastRelease } from "../../released/releases.ts";
 import { releasedServer } from "../released-build.ts";
@@ -35,8 +34,6 @@ export interface Verdict {
 }
 
 const readingMs = 5000;
-/** A console keeps a connection for each of this many sign-ins. */
-const consoleClientsMax = 32;
 /** In less time, the warm-up and the cycles of compaction look like growth. */
 const gaugedMsMin = 30 * 60_000;
 
@@ -108,9 +105,6 @@ class Life {
     await this.#round(allTasks, Infinity);
     while (this.#elapsedMs < totalMs / 4) await this.#round(allTasks, totalMs / 4);
     this.#operator = { ...this.#operator, stoppable: site.members.slice(1) };
-    // Filling the console's pool would look like growth, for as long as the machine needs for it.
-    const signIn = (): Promise<void> => browses(site.consoleUrls[0]!);
-    await Promise.allSettled(Array.from({ length: consoleClientsMax }, signIn));
     this.#say("m0 and the proxy keep running from now on, and the gauges are read");
     const reading = this.#guarded(this.#readUntil(totalMs));
     while (this.#elapsedMs < totalMs) await this.#round(dailyTasks, totalMs);

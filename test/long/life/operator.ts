@@ -98,7 +98,9 @@ async function restoresCopy({ site, judge, random }: Operator): Promise<void> {
   await using copy = await ServerProcess.start({
     kind: backingKind,
     prepare: async ({ dataDirectory, peerUrl }) => {
-      const flags = [`--data-dir=${dataDirectory}`, `--initial-cluster=default=${peerUrl}`];
+      const member = [`--data-dir=${dataDirectory}`, `--initial-cluster=default=${peerUrl}`];
+      // A bump would compact the revision that is read below.
+      const flags = [...member, "--bump-revision=0"];
       if (isNewest) revision = await restore(site, ...flags);
       else await restore(site, ...flags, `--at=${revision}`);
     },
