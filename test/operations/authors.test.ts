@@ -57,6 +57,10 @@ test("puts, transactions, deletions and revocations have their authors", async (
     lines.map((line) => (JSON.parse(line) as { author: unknown }).author),
     [user("ann"), user("bob"), user("ann"), { kind: "lease" }],
   );
+  const { after } = JSON.parse(lines[0]!) as { after: object };
+  assert.deepEqual(Object.keys(after), ["value", "lease", "modRevision", "version"]);
+  assert.deepEqual(endsOf(await historyAs("ann", "app/a/2", "--no-authors")), ["y"]);
+  assert.doesNotMatch(await historyAs("ann", "app/a/2", "--no-authors", "--json"), /author/);
 });
 
 test("a deletion that is applied in steps has its author, and a long history has all of them", async () => {

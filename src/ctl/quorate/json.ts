@@ -46,7 +46,6 @@ export function versionsJson(
           ...stateJson({ value: pair.bytes, lease: pair.lease }, { isSecret }),
           modRevision: pair.modRevision,
           version: pair.version,
-          type: pair.type,
         };
   return { before: versionJson(before), after: versionJson(after) };
 }

@@ -41,6 +41,7 @@ const history: CommandSpec = {
       "also show who requested and approved each change, and why, if you may read its decision",
     ),
     string("since", "begin at this revision or time"),
+    bool("no-authors", "do not show who made each change"),
     ...valueFlags,
     json,
   ],

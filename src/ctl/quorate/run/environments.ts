@@ -77,7 +77,9 @@ function printLeased(call: Call, count: number): void {
 function differenceText(call: ValueCall, { name, source, target }: Comparison): string {
   if (isJson(call)) {
     const { before, after } = versionsJson(call, source, target);
-    return jsonLine({ ...bytesJson("name", name), first: before, second: after });
+    const first = before && { ...before, type: source?.type };
+    const second = after && { ...after, type: target?.type };
+    return jsonLine({ ...bytesJson("name", name), first, second });
   }
   const shown = shownVersions(call, versionsOf(source, target));
   const isSameText =

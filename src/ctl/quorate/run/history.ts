@@ -50,8 +50,8 @@ async function firstRevision(call: Call, etcd: Etcd): Promise<number> {
 export const history = (call: Call): Promise<number | void> =>
   withValues(call, async (call, etcd, settings) => {
     const since = await firstRevision(call, etcd);
-    const reader = new AuthorReader(etcd);
-    const [timeOf, probe] = await Promise.all([timesFrom(etcd, since), reader.read([])]);
+    const reader = call.flags.bool("no-authors") ? undefined : new AuthorReader(etcd);
+    const [timeOf, probe] = await Promise.all([timesFrom(etcd, since), reader?.read([])]);
     if (timeOf === undefined) call.err(`${noTimes}\n`);
     const onCompacted = (oldest: number): void =>
       call.err(`history before revision ${oldest} is compacted\n`);
@@ -78,7 +78,7 @@ export const history = (call: Call): Promise<number | void> =>
     const versions = storedVersions(etcd, targetOf(call), { since, onCompacted });
     for await (const batch of inBatches(versions)) {
       const changes = batch.map((one) => ({ key: one.keyBytes, revision: one.modRevision }));
-      const found = probe.unavailable === undefined ? await reader.read(changes) : undefined;
+      const found = probe?.unavailable === undefined ? await reader?.read(changes) : undefined;
       const reasons = await readReasons(changes);
       call.out(
         batch.map((version, at) => textOf(version, found?.authors[at], reasons[at])).join(""),
