@@ -26,7 +26,13 @@ export async function recordApplications({
   await using _settings = await etcd.settings("prod/", { report: "web1", canary: group, cache });
   await quorate("app", "status", "shop", "--env=prod", "--wait");
   await etcd.put("staging/pool", "20");
-  await quorate("request", "canary", ...(await request(...promote)), `--group=${group}`, "--hold=0s");
+  await quorate(
+    "request",
+    "canary",
+    ...(await request(...promote)),
+    `--group=${group}`,
+    "--hold=0s",
+  );
   // The member stops first, because the service would report its stop.
   await server.end("SIGTERM");
   packFolder(server.dataDirectory, join(folder, "applications.tar.gz"));
