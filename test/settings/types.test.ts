@@ -105,8 +105,7 @@ test("types survive a request, a canary, a promotion, an undo, a copy and an exp
     await etcd.delete({ prefix: target });
     // The export must also replace the types that are stored.
     await importing(target, retyped(next) as Data, "a.json");
-    const hasMarks = space.read(`export.${format}`)!.includes("~");
-    await outputOf(etcd, "import", space.path(`export.${format}`), `--as-written=${!hasMarks}`);
+    await outputOf(etcd, "import", space.path(`export.${format}`));
     await assertArrives(target, next, `export as ${format}`);
   });
   await fc.assert(property, { numRuns: scaled(12), endOnFailure: true });
@@ -125,22 +124,14 @@ test("an export gives no type to a key that its import leaves out", async () => 
   assert.match(err, /overwrote 2 stored values/);
 });
 
-test("records without any mark keep the stored types, unless they are imported as written", async () => {
+test("an import says that a record without its mark has changed a type", async () => {
   await importing("unmarked/", { pin: "123", port: "80" }, "a.json");
   space.write(
     "a.ndjson",
     '{"key":"unmarked/pin","value":"456"}\n{"key":"unmarked/port","value":"any"}',
   );
   const { err } = await quorate(etcd, "import", space.path("a.ndjson"));
-  assert.match(err, /keep their stored type.*: "unmarked\/pin"\n/);
-  await assertArrives("unmarked/", { pin: "456", port: "any" }, "records");
-  const [key, value] = [btoa("unmarked/pin"), btoa("789")];
-  space.write("get.json", JSON.stringify({ header: {}, kvs: [{ key, value }], count: 1 }));
-  await outputOf(etcd, "import", space.path("get.json"));
-  await assertArrives("unmarked/", { pin: "789", port: "any" }, "etcdctl");
-  const asWritten = await quorate(etcd, "import", space.path("a.ndjson"), "--as-written");
-  assert.match(asWritten.err, /changed the type of 1 value, .*: "unmarked\/pin"\n/);
-  await assertArrives("unmarked/", { pin: 456, port: "any" }, "as written");
+  assert.match(err, /changed the type of 1 value, .*: "unmarked\/pin"\n/);
 });
 
 test("an import refuses another separator than that of the application", async () => {

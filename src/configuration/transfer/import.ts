@@ -116,25 +116,15 @@ function parseFile(bytes: Uint8Array, options: ImportOptions): Imported {
   return {
     name,
     format,
-    keys: hasAllMarks(format, file.keys, options) ? withExportedTypes(file.keys) : file.keys,
+    keys: formatsWithMarks.has(format) ? withExportedTypes(file.keys) : file.keys,
     omitted: file.omitted,
     notes,
     profiles: [...file.profiles],
   };
 }
 
-/**
- * A dump of a prefix has its marks too, so a key without one has the type of its spelling. Records without
- * any mark may be written by hand, or be the output of `etcdctl get KEY`, so their keys keep the stored marks.
- */
-function hasAllMarks(
-  format: ImportFormat,
-  keys: readonly WantedKey[],
-  { asWritten = false }: ImportOptions,
-): boolean {
-  if (format === "csv") return true;
-  return (format === "list" || format === "etcdctl") && (asWritten || keys.some(isMark));
-}
+/** A dump of keys has their marks too, so a key without one has the type of its spelling. */
+const formatsWithMarks = new Set<ImportFormat>(["list", "csv", "etcdctl"]);
 
 /** Gives each key its type, from which the plan writes its mark. A mark that has no effect stays a record. */
 function withExportedTypes(keys: readonly WantedKey[]): WantedKey[] {

@@ -71,9 +71,7 @@ export async function compareWithStored(
   options: StoredOptions,
 ): Promise<StoredComparison> {
   const { keys, settings } = combined;
-  if (options.asWritten === true) return { deletions: [], notes: [] };
-  if (settings.length === 0)
-    return { deletions: [], notes: await keptTypeNotes(etcd, keys, options) };
+  if (settings.length === 0 || options.asWritten === true) return { deletions: [], notes: [] };
   const stored = await readStored(etcd, settings, options);
   if (typeof stored === "string") {
     const hasItems = settings.some(({ path }) => /\[\d+\]/.test(propertyOf(path)));
@@ -97,31 +95,13 @@ export async function compareWithStored(
   };
 }
 
-/** An export that needed no marks looks like records that were written by hand, so the user is told. */
-async function keptTypeNotes(
-  etcd: Etcd,
-  records: readonly WantedKey[],
-  { ifAbsent, revision, signal }: StoredOptions,
-): Promise<Note[]> {
-  const untyped = records.filter((record) => record.type === undefined && !isMark(record));
-  if (untyped.length === 0 || ifAbsent === true) return [];
-  const marks = await readMarks(etcd, untyped, { revision, signal });
-  const kept = untyped.filter(({ key, value }) => {
-    const type = value && marks.typeOf(key, value);
-    return type !== undefined && type !== storedTypeOf({ value: value! });
-  });
-  const text =
-    "the file has no types, so these keys keep their stored type; with quorate import --as-written, their spelling decides";
-  return listNote("stored", text, kept);
-}
-
 /** Names the stored values that an import has replaced or deleted, which may be a profile's values or someone's edits. */
 export function overwriteNotes(plan: Plan, { done, uncertain, revisions }: Report): string[] {
   const changes = foldMarkChanges([...done, ...uncertain]);
   const overwritten = changes.filter(
     ({ current, wanted }) => current && wanted && !isSameValue(current, wanted),
   );
-  // A file with marks also removes those that it lacks.
+  // A file of records may lack the marks, as the output of `etcdctl get KEY` does.
   const unmarked = overwritten.filter(
     ({ current, wanted }) =>
       current!.type !== undefined &&
