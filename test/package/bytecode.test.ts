@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
-import { cpSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { cpSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { brotliDecompressSync } from "node:zlib";
 import { bytecodeFlags } from "../../tools/package/image.mjs";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { projectRoot } from "../project-root.ts";
@@ -18,7 +20,6 @@ const commands = {
   },
 };
 
-/** Leaves out Node's own cache, whose name begins with its version. */
 const scriptsIn = (folder: string): string[] =>
   readdirSync(folder).flatMap((name) => /^(.+)-v\d+\./.exec(name)?.[1] ?? []);
 
@@ -53,6 +54,45 @@ for (const [command, { script, ...how }] of Object.entries(commands)) {
     assert.deepEqual(missing, [], "tools/package/bytecode.ts leaves out scripts of the start");
   });
 }
+
+/** The source files of the named scripts. The table leaves out scripts that hold only libraries. */
+function sourcesOf(scripts: readonly string[]): string[] {
+  const table = brotliDecompressSync(readFileSync(built("source-lines.json.br")));
+  const steps = JSON.parse(table.toString()) as Record<string, (number | string)[][]>;
+  return scripts
+    .flatMap((name) => steps[`${name}.js`]?.flat() ?? [])
+    .filter((item) => typeof item === "string");
+}
+
+test("run and render load neither the server's code nor the parsers", async (context) => {
+  const cache = newFolder();
+  context.after(() => rmSync(cache, { recursive: true }));
+  await using server = await ServerProcess.start({ kind: "quorate" });
+  const quorate = (...args: string[]): string =>
+    execFileSync(process.execPath, [built("quorate.js"), ...args], {
+      encoding: "utf8",
+      env: { NODE_COMPILE_CACHE: cache, ETCDCTL_ENDPOINTS: server.endpoint },
+    });
+  quorate("ctl", "put", "app/PORT", "80");
+  const print = [process.execPath, "--print", "process.env.PORT"];
+  for (const _start of ["from the source", "from the cache"]) {
+    assert.equal(quorate("run", "app/", "--allow=PORT", "--", ...print), "80\n");
+    assert.deepEqual(JSON.parse(quorate("render", "app/", "--format=json")), { PORT: 80 });
+  }
+  for (const command of ["run", "render"]) {
+    // The client has its own bundle, and the import rules keep the server out of it.
+    const scripts = scriptsIn(join(cache, `quorate-${command}`)).filter(
+      (name) => name !== "client-script",
+    );
+    const sources = sourcesOf(scripts);
+    assert.ok(sources.includes(`src/ctl/quorate/render/${command}.ts`));
+    const unused =
+      /^src\/(?:server|offline|core\/(?!errors)|io\/(?:backend|bbolt|http2)|values\/kubernetes)/;
+    assert.deepEqual([...new Set(sources.filter((path) => unused.test(path)))], []);
+    const bytes = scripts.reduce((sum, name) => sum + statSync(built(`${name}.js`)).size, 0);
+    assert.ok(bytes <= 512 * 1024, `${command} loads ${bytes} bytes beside the client`);
+  }
+});
 
 test("the image's bytecode is the same in each build, and is taken without its flags", (context) => {
   const folder = newFolder();

@@ -3,6 +3,7 @@ import { dirname, join } from "node:path";
 import { rolldown } from "rolldown";
 import { root } from "../runtime.mjs";
 import { ownUrls } from "./own-urls.mjs";
+import { lazyBuiltins } from "./quick-loading.mjs";
 
 /** Bundles the `entries`, each a name and a path from the root. Common code is shared. */
 export async function bundle(entries, ...plugins) {
@@ -20,7 +21,7 @@ export async function bundle(entries, ...plugins) {
     },
     // The comments that name each module only take space. Stack traces use source-lines.mjs instead.
     experimental: { attachDebugInfo: "none" },
-    plugins: [ownUrls(root), ...plugins],
+    plugins: [ownUrls(root), lazyBuiltins(), ...plugins],
     transform: {
       target: "node20.19",
       // Node 20 lacks this function. Injecting it leaves the importing program's globals untouched.

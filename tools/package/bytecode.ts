@@ -4,7 +4,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { CachedModules } from "../../src/cli/code-cache/index.ts";
-import { setV8Flags } from "../../src/io/node-internals/index.ts";
+import { compileEagerly, setV8Flags } from "../../src/io/node-internals/index.ts";
 
 const scripts = new Set([
   "./run-etcd.js",
@@ -20,6 +20,6 @@ for (const script of scripts) {
 
 // V8 takes bytecode only under the flags with which it was stored.
 setV8Flags();
-const modules = new CachedModules("dist", "dist/bytecode");
+const modules = new CachedModules("dist", "dist/bytecode", compileEagerly);
 for (const script of scripts) modules.compile(script);
 while (modules.saveNext());

@@ -19,3 +19,23 @@ export const inAscii = (code) =>
     /[\u0080-\uffff]/g,
     (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,
   );
+
+/** Each of these takes Node a millisecond or more to load, and most commands never call them. */
+const slowBuiltin =
+  /^let (\w+) = (require\("node:(?:child_process|crypto|fs\/promises|os|v8)"\));$/gm;
+
+/** A plugin for the bundler. A chunk loads those of Node's modules at their first use, instead of at its top. */
+export const lazyBuiltins = () => ({
+  name: "lazy-builtins",
+  renderChunk(code) {
+    let changed = code;
+    for (const [declaration, name, load] of code.matchAll(slowBuiltin)) {
+      // The bundler assigns the variable again for a default import.
+      if (code.includes(`\n${name} = `)) continue;
+      changed = changed
+        .replace(declaration, `let ${name};`)
+        .replaceAll(new RegExp(String.raw`\b${name}(?=\.)`, "g"), `(${name} ??= ${load})`);
+    }
+    return { code: changed, map: null };
+  },
+});

@@ -37,7 +37,7 @@ test("bytecode has the functions that never ran, and stays valid while V8's flag
     const source = `
       import { CachedModules } from "${import.meta.resolve("./cached-modules.ts")}";
       import * as flags from "${import.meta.resolve("../../io/node-internals/index.ts")}";
-      const modules = new CachedModules(...process.argv.slice(1));
+      const modules = new CachedModules(...process.argv.slice(1), flags.compileEagerly);
       ${beforeLoad};
       console.log(modules.compile("./main.js").cachedDataRejected === false);
       ${beforeSave};

@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import { sep } from "node:path";
 import type { Script } from "node:vm";
-import { compileEagerly, withStartFlags } from "../../io/node-internals/index.ts";
-import { compileCached, loaderOf, type Require } from "./code-cache.ts";
+import { withStartFlags } from "../../io/node-internals/index.ts";
+import { type CompileForCache, compileCached, loaderOf, type Require } from "./code-cache.ts";
 
 type Define = (exports: object, require: Require, ...paths: string[]) => void;
 
@@ -14,9 +14,12 @@ const closing = Buffer.from("\n})");
 export class CachedModules {
   readonly #folder: string;
   readonly #cacheFolder: string;
+  readonly #compileForCache: CompileForCache | undefined;
   readonly #saves: (() => void)[] = [];
 
-  constructor(folder: string, cacheFolder: string) {
+  /** Without `compileForCache`, the cache gets the functions that have run when it is saved. */
+  constructor(folder: string, cacheFolder: string, compileForCache?: CompileForCache) {
+    this.#compileForCache = compileForCache;
     this.#folder = folder;
     this.#cacheFolder = cacheFolder;
   }
@@ -32,9 +35,8 @@ export class CachedModules {
     const source = Buffer.concat([opening, readFileSync(file), closing]);
     const cacheName = `${name.slice("./".length, -".js".length)}-${process.version}-${process.arch}`;
     const cacheFile = this.#cacheFolder + sep + cacheName;
-    // The cache gets all functions. A restart and the first requests call many that a first start does not.
     const { script, save } = withStartFlags(() =>
-      compileCached(source, file, cacheFile, compileEagerly),
+      compileCached(source, file, cacheFile, this.#compileForCache),
     );
     this.#saves.push(() => withStartFlags(save));
     return script;

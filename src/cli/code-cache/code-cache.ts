@@ -19,6 +19,8 @@ import { crc32 } from "node:zlib";
 
 const checksumBytes = 4;
 
+export type CompileForCache = (compile: () => Script) => Script;
+
 export interface CachedScript {
   readonly script: Script;
   /** Stores the bytecode of all functions that have been compiled. It does nothing when the cache was used. */
@@ -33,7 +35,7 @@ export function compileCached(
   source: Buffer,
   filename: string,
   cacheFile: string,
-  compileForCache?: (compile: () => Script) => Script,
+  compileForCache?: CompileForCache,
 ): CachedScript {
   // Check the source and the cache with our own checksums. V8 compares only the source's length,
   // and crashes on damaged bytecode.

@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { nodeClock } from "../../io/host/node/index.ts";
-import { setV8Flags } from "../../io/node-internals/index.ts";
+import { compileEagerly, setV8Flags } from "../../io/node-internals/index.ts";
 import { CachedModules } from "./cached-modules.ts";
 import type { Require } from "./code-cache.ts";
 
@@ -24,7 +24,8 @@ export async function runFromBytecode(
   const released = join(dirname(file), "bytecode");
   const folder = existsSync(released) ? released : cacheFolder;
   if (!folder) return start(process.getBuiltinModule("node:module").createRequire(file));
-  const modules = new CachedModules(dirname(file), folder);
+  // The cache gets all functions. A restart and the first requests call many that a first start does not.
+  const modules = new CachedModules(dirname(file), folder, compileEagerly);
   await start(modules.load);
   const save = (): void => {
     if (modules.saveNext()) nodeClock.after(savePauseMs, save);

@@ -2,22 +2,20 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Script } from "node:vm";
-import { compileCached, loaderOf, type Require } from "../code-cache/index.ts";
+import { cacheNameOf, compileCached, loaderOf, type Require } from "../code-cache/index.ts";
 import { launch } from "../launch/index.ts";
 
 /** The bundle that tools/package/one-script.mjs writes. */
 type Modules = Readonly<Record<string, (exports: object, require: Require) => void>>;
 
-/** Each has a cache file of its own, because a small cache loads faster than a complete one. */
-const commonCommands = new Set(["get", "put", "del", "txn", "lease", "member", "endpoint"]);
+const commonCommands = ["get", "put", "del", "txn", "lease", "member", "endpoint"];
 
 function compile(cacheFolder: string | undefined): Script {
   const filename = join(import.meta.dirname, "etcdctl-script.js");
   const source = readFileSync(filename);
   if (!cacheFolder) return new Script(source.toString("latin1"), { filename });
-  const isHelp = process.argv.some((word) => ["-h", "--help", "help", "__complete"].includes(word));
-  const command = isHelp ? "help" : process.argv.find((word) => commonCommands.has(word));
-  const name = `etcdctl-${command ?? "other"}-${process.version}-${process.arch}`;
+  const cacheName = cacheNameOf("etcdctl", commonCommands, process.argv.slice(2));
+  const name = `${cacheName}-${process.version}-${process.arch}`;
   const { script, save } = compileCached(source, filename, join(cacheFolder, name));
   // Save the cache only after a success, because a failed command has compiled too little of its
   // code.

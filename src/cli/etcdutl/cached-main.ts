@@ -1,4 +1,6 @@
 // dist/etcdutl.js: runs main.ts, which the build names dist/run-etcdutl.js.
-import { launchScript } from "../launch/index.ts";
+import { runCommandFromBytecode } from "../code-cache/index.ts";
+import { launch } from "../launch/index.ts";
 
-launchScript("etcdutl", import.meta.filename);
+const start = { program: "etcdutl", file: import.meta.filename, commonCommands: [] };
+launch(start.program, start.file, (cacheFolder) => runCommandFromBytecode(start, cacheFolder));

@@ -48,16 +48,6 @@ function restartWithFlags(): void {
   }
 }
 
-/** Runs dist/run-PROGRAM.js with Node's own compile cache, which Node 20 lacks. */
-export function launchScript(program: string, file: string): void {
-  launch(program, file, (cache) => {
-    const loader = process.getBuiltinModule("node:module");
-    const { enableCompileCache } = loader as { enableCompileCache?: (folder: string) => void };
-    if (cache !== undefined) enableCompileCache?.(cache);
-    loader.createRequire(file)(join(dirname(file), `run-${program}.js`));
-  });
-}
-
 const signalNumbers = { SIGHUP: 1, SIGINT: 2, SIGQUIT: 3, SIGTERM: 15 } as const;
 
 /**

@@ -1,7 +1,7 @@
-// dist/quorate.js: runs main.ts, which the build names dist/run-quorate.js. The server runs from cached
-// bytecode, as it does under the name etcd.
-import { type Require, runFromBytecode } from "../code-cache/index.ts";
-import { launch, launchScript } from "../launch/index.ts";
+// dist/quorate.js: runs main.ts, which the build names dist/run-quorate.js. The server starts as it does
+// under the name etcd.
+import { type Require, runCommandFromBytecode, runFromBytecode } from "../code-cache/index.ts";
+import { launch } from "../launch/index.ts";
 import type { serve } from "./serve.ts";
 
 const start = (load: Require): Promise<void> =>
@@ -10,4 +10,19 @@ const start = (load: Require): Promise<void> =>
 const file = import.meta.filename;
 if (process.argv[2] === "serve")
   launch("quorate", file, (cacheFolder) => void runFromBytecode(file, cacheFolder, start));
-else launchScript("quorate", file);
+else {
+  const commonCommands = [
+    "run",
+    "render",
+    "apply",
+    "import",
+    "export",
+    "diff",
+    "promote",
+    "restore",
+    "ctl",
+  ];
+  launch("quorate", file, (cacheFolder) =>
+    runCommandFromBytecode({ program: "quorate", file, commonCommands }, cacheFolder),
+  );
+}

@@ -4,7 +4,8 @@
 export { type ApplyOptions, applyPlan } from "./apply-plan.ts";
 export { type Author, AuthorReader, describeAuthor, readAuthors } from "./authors.ts";
 export { commit, type Transaction, type Write, writeOf } from "./guarded-write.ts";
-export { changedKeysError, RefusedWrite, whyTooLarge } from "./refusals.ts";
+export { changedKeysError, whyTooLarge } from "./refusals.ts";
+export { RefusedWrite } from "./refused-write.ts";
 export { checkLimits } from "./limits.ts";
 export type { Change, KeyState, Plan, PlanOptions, Report, WantedKey } from "./plan.ts";
 export { contains, isOneKey, type KeyRange, rangeOf, scan, withPairs } from "./ranges.ts";

@@ -6,18 +6,9 @@ import { fitsOneTransaction } from "./batches.ts";
 import { keyCount, keyList, namedKeysMax } from "./notes.ts";
 import type { Change } from "./plan.ts";
 import { isRecordKey } from "./record-keys.ts";
+import { RefusedWrite } from "./refused-write.ts";
 
 type Keys = readonly { readonly key: Uint8Array }[];
-
-/** The write certainly did not happen. */
-export class RefusedWrite extends OperationError {
-  readonly reason: string;
-
-  constructor(reason: string, options?: ErrorOptions) {
-    super(`nothing was written, because ${reason}`, options);
-    this.reason = reason;
-  }
-}
 
 /** A longer list is cut short like any other. */
 const changedKeysShownMax = 128;

@@ -25,13 +25,7 @@ export { refuseUpgrade, WebSocketConnection, type WebSocketOptions } from "./web
 export { peerListener } from "./peer-server.ts";
 export { type CertificateTemplate, writeCertificate } from "./tls/certificate.ts";
 export { clientCommonName } from "./tls/common-name.ts";
-export {
-  type ClientTls,
-  clientTls,
-  defaultRoots,
-  defaultTls,
-  requireEmptyCommonName,
-} from "./tls/client-tls.ts";
+export { type ClientTls, clientTls, defaultTls, requireEmptyCommonName } from "./tls/client-tls.ts";
 export { checkCipherSuites } from "./tls/cipher-suites.ts";
 export {
   refusalsByPeers,
@@ -52,5 +46,5 @@ export {
   tlsInfoText,
   type TlsVersion,
 } from "./tls/tls-info.ts";
-export { systemPool } from "./tls/system-pool.ts";
+export { defaultRoots, systemPool } from "./tls/system-pool.ts";
 export { sendProgressOf } from "../node-internals/index.ts";

@@ -1,11 +1,9 @@
 // A command's connection to the cluster. It applies the flags' limits, reports failures with
 // etcdctl's texts and prints responses in the chosen format.
-import { errorText, escapeForTerminal } from "../../../base/index.ts";
-import { Code, codeName, errorByMessage, errors } from "../../../core/errors/index.ts";
+import { Code, codeName, errorByMessage } from "../../../core/errors/index.ts";
 import {
   type AttemptFailure,
   type CallError,
-  connectionFailureOf,
   methods,
   type UnaryMethod,
   Wire,
@@ -13,8 +11,8 @@ import {
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { logText } from "../client-log.ts";
 import { loadDescriptions, render, type Style, type View } from "../print/view.ts";
+import { hintFor } from "./hints.ts";
 import { loadTls, readSettings, type Settings } from "./settings.ts";
-import { withConnection } from "../../printing/index.ts";
 
 export interface AskOptions {
   /** Default: `--command-timeout`. An explicit undefined means no limit. */
@@ -170,24 +168,4 @@ export async function clientFor(call: Call, settings: Settings): Promise<Client>
     throw new ExitError(2, "etcdclient: no available endpoints");
   }
   return new Client(call, settings, { endpoints, tls, ...login });
-}
-
-/** Advice that is printed on a line of its own after etcd's error. */
-const hints: ReadonlyMap<string, string> = new Map([
-  [
-    errors.noSpace().message,
-    "a member's database has reached its quota; `quorate space recover` compacts as much history as needed, " +
-      "defragments it, and allows writes again",
-  ],
-  [
-    errors.corrupt().message,
-    "a member's data differs from that of the other members; " +
-      "find the member with `etcdctl alarm list` and `etcdctl endpoint hashkv --cluster`",
-  ],
-]);
-
-/** Returns the line that follows a failed call's error, if there is more to say. */
-export function hintFor(call: Call, error: unknown): string | undefined {
-  const hint = connectionFailureOf(error) ?? hints.get(errorText(error));
-  return hint === undefined ? undefined : withConnection(call, escapeForTerminal(hint));
 }

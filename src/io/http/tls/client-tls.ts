@@ -1,5 +1,4 @@
 // TLS of our own calls to other members (TLSInfo.ClientConfig).
-import { existsSync } from "node:fs";
 import type { SecureContext } from "node:tls";
 import { X509Certificate } from "node:crypto";
 import { nodeTls } from "../node-tls.ts";
@@ -14,7 +13,7 @@ import {
 } from "../../x509/index.ts";
 import { protocolOptions, WatchedFiles } from "./secure-context.ts";
 import { checkAllowed } from "./server-tls.ts";
-import { systemPool } from "./system-pool.ts";
+import { defaultRoots } from "./system-pool.ts";
 import { checkTlsInfo, isEmptyTls, noTls, type TlsInfo } from "./tls-info.ts";
 
 /** Returns the options for a new connection. It is called each time, so renewed files apply at once. */
@@ -56,12 +55,6 @@ export function clientTls(info: TlsInfo, log: Log): ClientTls {
       }),
     };
   };
-}
-
-/** The machine's roots, which Go trusts without a CA file, and NODE_EXTRA_CA_CERTS. */
-export function defaultRoots(): string[] {
-  const extra = process.env["NODE_EXTRA_CA_CERTS"] ?? "";
-  return [...systemPool(), ...(existsSync(extra) ? [readPem(extra).toString()] : [])];
 }
 
 let defaultPool: CertificatePool | undefined;

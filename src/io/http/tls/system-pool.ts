@@ -1,7 +1,7 @@
-import { readdirSync, realpathSync, statSync } from "node:fs";
+import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { nodeTls } from "../node-tls.ts";
-import { readValidCertificates } from "./pem-files.ts";
+import { readPem, readValidCertificates } from "./pem-files.ts";
 
 let system: string[] | undefined;
 
@@ -12,6 +12,12 @@ export function systemPool(): string[] {
   system ??= (hasOwnStore ? getCACertificates?.("system") : undefined) ?? unixPool(process.env);
   if (system.length === 0) system = getCACertificates?.("default") ?? [...rootCertificates];
   return system;
+}
+
+/** The machine's roots, which Go trusts without a CA file, and NODE_EXTRA_CA_CERTS. */
+export function defaultRoots(): string[] {
+  const extra = process.env["NODE_EXTRA_CA_CERTS"] ?? "";
+  return [...systemPool(), ...(existsSync(extra) ? [readPem(extra).toString()] : [])];
 }
 
 /** Node has `getCACertificates` from 22.15 on. */
