@@ -3,7 +3,7 @@
 import { compareBytes, hasPrefix, latin1FromBytes } from "../../base/index.ts";
 import { type Environment, isFolder, isMark } from "../../settings/index.ts";
 import { textOf } from "../../values/index.ts";
-import { effectiveOf, type EffectiveSettings } from "./effective.ts";
+import { effectiveOf, type EffectiveSettings, readEffective } from "./effective.ts";
 import type { Application } from "./list.ts";
 import { settingNameOf } from "./naming.ts";
 import type { PrefixContent, PrefixKey, PrefixReader } from "./prefixes.ts";
@@ -98,11 +98,12 @@ export async function readTransition(
 ): Promise<Transition> {
   const prefixes = layerPrefixesOf(environment);
   const contents = await reader.read(prefixes);
-  const changed = contents.map((content, at) =>
-    contentAfter(content, Buffer.from(prefixes[at]!), changes),
-  );
+  const changed = (): PrefixContent[] =>
+    contents.map((content, at) => contentAfter(content, Buffer.from(prefixes[at]!), changes));
+  // Without changes, these are the inputs of `readEffective`, and the result is the same.
+  const inputs = [definition, environment, ...changes.flatMap(({ key, wanted }) => [key, wanted])];
   return {
-    before: effectiveOf(definition, environment, contents),
-    after: effectiveOf(definition, environment, changed),
+    before: await readEffective(reader, definition, environment),
+    after: reader.derive(inputs, () => effectiveOf(definition, environment, changed())),
   };
 }

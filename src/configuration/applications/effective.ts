@@ -130,6 +130,7 @@ export function effectiveOf(
     const isInherited = prefix !== ownPrefixOf(environment) && prefix !== secrets;
     settings.set(name, { ...origin, name, path: first.path, value, type, isInherited });
   }
+  let rendered: { readonly refusal: string | undefined } | undefined;
   return {
     environment,
     settings,
@@ -144,17 +145,25 @@ export function effectiveOf(
       (prefix, at) =>
         typeof contents[at] !== "string" && layers[at]!.length === 0 && !optional.includes(prefix),
     ),
-    // An unread prefix may override the key that an earlier one would be refused for.
-    refusal: refusalOf(definition, layers.slice(lastUnread + 1)),
+    // This renders all settings, and few callers ask for it.
+    get refusal() {
+      // An unread prefix may override the key that an earlier one would be refused for.
+      rendered ??= { refusal: refusalOf(definition, layers.slice(lastUnread + 1)) };
+      return rendered.refusal;
+    },
   };
 }
 
-export const readEffective = async (
+export async function readEffective(
   reader: PrefixReader,
   definition: Definition,
   environment: Environment,
-): Promise<EffectiveSettings> =>
-  effectiveOf(definition, environment, await reader.read(layerPrefixesOf(environment)));
+): Promise<EffectiveSettings> {
+  const contents = await reader.read(layerPrefixesOf(environment));
+  return reader.derive([definition, environment], () =>
+    effectiveOf(definition, environment, contents),
+  );
+}
 
 export const isStoredAsSecret = ({ secrets }: Environment, { prefix }: EffectiveSetting): boolean =>
   prefix === secrets;

@@ -118,8 +118,8 @@ export async function readEffects(
   known: KnownApplications,
   changes: readonly KeyChange[],
   options: ReadAtOptions,
+  reader = new PrefixReader(etcd, options),
 ): Promise<EnvironmentEffect[]> {
-  const reader = new PrefixReader(etcd, options);
   const effects: EnvironmentEffect[] = [];
   const reached = changedEnvironments(known.applications, changes);
   for (const changed of reached) {
@@ -142,7 +142,9 @@ export async function readEffects(
       equalized: await equalizedSettings(changed, altered, transitionOf),
       overridden: overriddenKeys(changed, transition.after),
       refusal: refusalAfter(transition.before, transition.after),
-      refusalBefore: transition.before.refusal,
+      get refusalBefore() {
+        return transition.before.refusal;
+      },
       unread: transition.after.unread,
     });
   }

@@ -22,6 +22,7 @@ export class PrefixReader {
   readonly #etcd: Etcd;
   readonly #options: ReadAtOptions;
   readonly #contents = new Map<string, PrefixContent>();
+  readonly #derived: { readonly inputs: readonly unknown[]; readonly result: unknown }[] = [];
   #keysLeft: number;
   #bytesLeft: number;
 
@@ -41,6 +42,17 @@ export class PrefixReader {
       contents.push(content);
     }
     return contents;
+  }
+
+  /** Computes something from the contents only once for the same inputs, which are compared by identity. */
+  derive<Result>(inputs: readonly unknown[], compute: () => Result): Result {
+    let found = this.#derived.find(
+      (each) =>
+        each.inputs.length === inputs.length &&
+        each.inputs.every((input, at) => input === inputs[at]),
+    );
+    if (found === undefined) this.#derived.push((found = { inputs, result: compute() }));
+    return found.result as Result;
   }
 
   async #list(prefix: string): Promise<PrefixContent> {

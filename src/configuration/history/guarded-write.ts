@@ -112,7 +112,8 @@ export async function tryCommit(
   const compared = guards.filter(
     ({ key, replaces }) => !(unchanged && replaces === 0 && hasPrefix(key, unchanged.prefix)),
   );
-  const conditions = padding === undefined ? compared : [...compared, { key: padding, replaces: 0 }];
+  const conditions =
+    padding === undefined ? compared : [...compared, { key: padding, replaces: 0 }];
   const ofPrefix = unchanged
     ? [when.modRevision({ prefix: unchanged.prefix }, "<", unchanged.revision + 1)]
     : [];

@@ -57,10 +57,8 @@ export function schemaFindings({ schemas, keys, missing }: Check): Finding[] {
 type Delivery = Pick<EnvironmentEffect, "refusal" | "refusalBefore" | "unread">;
 
 /** A fault that was there before blocks no other change. `place` must be safe to print. */
-export function deliveryFindings(
-  place: string,
-  { refusal, refusalBefore, unread }: Delivery,
-): Finding[] {
+export function deliveryFindings(place: string, delivery: Delivery): Finding[] {
+  const { refusal, unread } = delivery;
   const findings = unread.map(({ prefix, why }) => {
     const cause = why === "denied" ? "is not readable for you" : "is too large";
     return unchecked(
@@ -68,7 +66,7 @@ export function deliveryFindings(
     );
   });
   if (refusal === undefined) return findings;
-  const isNew = refusalBefore === undefined;
+  const isNew = delivery.refusalBefore === undefined;
   const text = `the machines of ${place} would ${isNew ? "" : "still "}refuse all settings: ${refusal}`;
   return [
     { kind: isNew ? "undeliverable" : "still-undeliverable", blocks: isNew, text },
@@ -144,7 +142,7 @@ export async function storedMisfits(
       const stored = [...transition.before.settings.values()]
         .filter(({ key }) => !changed.has(latin1FromBytes(key)))
         .map(({ key, value }) => ({ key, wanted: { value } }));
-      const check = await checkChanges(etcd, known, [...stored, ...changes], options);
+      const check = await checkChanges(etcd, known, [...stored, ...changes], options, reader);
       for (const each of check.keys) {
         const isOwn =
           each.application === application.name && each.environments.includes(environment.name);

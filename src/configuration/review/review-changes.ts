@@ -268,8 +268,8 @@ export async function reviewChanges(
     options,
   });
   const { changes } = draft;
-  const check = await checkChanges(etcd, known, changes, options);
-  const effects = await readEffects(etcd, known, changes, options);
+  const check = await checkChanges(etcd, known, changes, options, reader);
+  const effects = await readEffects(etcd, known, changes, options, reader);
   const isRestore = proposal.kind === "restore";
   // `quorate app` and its forms have already passed `reviewDefinition`.
   const ofDefinitions = proposal.kind === "final" ? [] : changes;

@@ -110,8 +110,10 @@ function newlyMissing(
   { application: { name, definition }, environment }: ChangedEnvironment,
   { before, after }: Transition,
 ): NewlyMissing[] {
+  const missing = missingSettings(schema, definition, after) ?? [];
+  if (missing.length === 0) return [];
   const earlier = new Set(missingSettings(schema, definition, before)?.map((each) => each.name));
-  return (missingSettings(schema, definition, after) ?? [])
+  return missing
     .filter((each) => !earlier.has(each.name))
     .map((each) => ({
       ...each,
@@ -130,8 +132,8 @@ export async function checkChanges(
   known: KnownApplications,
   changes: readonly KeyChange[],
   options: ReadAtOptions,
+  reader = new PrefixReader(etcd, options),
 ): Promise<Check> {
-  const reader = new PrefixReader(etcd, options);
   const schemaReader = new SchemaReader(etcd, options, changes);
   const schemas = new Map<string, Check["schemas"][number]>();
   const tasks = new Tasks();

@@ -84,6 +84,7 @@ export function subjectsOf(
 
 /** Leaves out an empty map or null that has settings below it, because no program gets it. */
 function withoutFilled(items: readonly Subject[], { settings }: EffectiveSettings): Subject[] {
+  if (!items.some(isPlaceholder)) return [...items];
   const filled = new Set<string>();
   treeOf([...settings.values()], ({ path }) => filled.add(JSON.stringify(path)));
   return items.filter((item) => !filled.has(JSON.stringify(item.path)) || !isPlaceholder(item));
