@@ -8,6 +8,7 @@ import { positiveInteger } from "../flags.ts";
 import { machineText, minuteNow, writeResults } from "../results.ts";
 import { chosen } from "../side-by-side.ts";
 import { client } from "./client-rows.ts";
+import { machines } from "./machine-rows.ts";
 import { type Group, type Measured, measureRow } from "./row.ts";
 import { proxy, server } from "./server-rows.ts";
 import { settings } from "./settings-rows.ts";
@@ -25,7 +26,7 @@ const { values: options } = parseArgs({
 const runs = positiveInteger("runs", options.runs);
 const sizes = chosen([{ name: "small" }, { name: "large" }] as const, options.size);
 // A group's rows get only the stage that the same group has started.
-const groups = [server, proxy, tools, client, settings] as unknown as Group<unknown>[];
+const groups = [server, proxy, tools, client, settings, machines] as unknown as Group<unknown>[];
 const wanted = chosen([...groups, ...groups.flatMap(({ rows }) => rows)], options.only);
 
 const date = minuteNow();

@@ -7,6 +7,9 @@ import type { Goal } from "../side-by-side.ts";
 export type Side = "peer" | "ours";
 export type Size = "small" | "large";
 
+/** The peer of a row that measures only our side. */
+export const noPeer = "none";
+
 export interface Sample {
   /** CPU time in ms, unless the row's title names another unit. */
   readonly cost: number;
@@ -53,10 +56,11 @@ export async function measureRow<Stage>(
   { stage, size, runs }: { stage: Stage; size: Size; runs: number },
 ): Promise<Measured> {
   const n = (row.sizes ?? group.sizes)[size]!;
+  const sides: Side[] = row.peer === noPeer ? ["ours"] : ["peer", "ours"];
   const samples: Record<Side, Sample[]> = { peer: [], ours: [] };
   for (let run = -group.warmUps[size]; run < runs; run++) {
     const results: unknown[] = [];
-    for (const side of run % 2 === 0 ? (["peer", "ours"] as const) : (["ours", "peer"] as const)) {
+    for (const side of run % 2 === 0 ? sides : sides.toReversed()) {
       const { result, ...sample } = await row.sample(stage, side, n);
       if (result !== undefined) results.push(result);
       if (run >= 0) samples[side].push(sample);

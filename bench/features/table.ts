@@ -10,7 +10,10 @@ const medians = (row: Measured, figure: (sample: Sample) => number | undefined):
   [row.peer, row.ours].map((samples) => median(samples.flatMap((one) => figure(one) ?? [])));
 
 const pairText = (pair: readonly number[]): string =>
-  pair.some(Number.isNaN) ? "" : pair.map(figureText).join(" / ");
+  pair
+    .filter((figure) => !Number.isNaN(figure))
+    .map(figureText)
+    .join(" / ");
 
 export function tableLines(rows: readonly Measured[]): string[] {
   const lines = rows.map((row) => {

@@ -1,5 +1,5 @@
-// etcdctl, etcdutl, backups and starts against Go's programs. All of them talk to Go's etcd.
-import type { Group } from "./row.ts";
+// etcdctl, etcdutl, backups and the test server against Go's programs. All of them talk to Go's etcd.
+import { type Group, noPeer } from "./row.ts";
 import { fill, scripted, Shell, startServer, watchUntil } from "./stage.ts";
 
 const sameOutput = "test -s out; cksum <out";
@@ -115,6 +115,16 @@ export const tools: Group<Shell> = {
         ours: "quorate restore --dir=backup --data-dir=data",
         theirs: restore,
         check: restored.check,
+      }),
+    },
+    {
+      name: "test-server",
+      title: "`quorate test-server` for an empty test",
+      peer: noPeer,
+      sizes: once,
+      sample: scripted({
+        ours: "quorate test-server -- printenv ETCD_ADDR",
+        check: "grep -c ^127.0.0.1: out",
       }),
     },
     {
