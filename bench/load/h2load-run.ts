@@ -1,5 +1,5 @@
 // Runs a row of h2load. Both servers start once for the row, warm up, and are then loaded in turn.
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import {
   encodePutRequest,
   encodeRangeRequest,
@@ -36,7 +36,6 @@ interface Servers {
 
 type Target = Servers & { readonly row: H2loadRow; readonly args: readonly string[] };
 type Latencies = Pick<Sample, "p50Milliseconds" | "p99Milliseconds" | "p999Milliseconds">;
-type Run = Omit<Sample, keyof Latencies>;
 
 async function start(row: H2loadRow, kind: Kind, owner: AsyncDisposableStack): Promise<Servers> {
   const parent = workFolder();
@@ -96,13 +95,13 @@ const callsOf = async (url: string): Promise<number> =>
 async function measure(
   { row, args, members, loaded, httpUrl = `http://${loaded.endpoint}` }: Target,
   requests: number,
-  ...more: string[]
-): Promise<Run> {
+): Promise<Sample> {
+  const logFile = `${loaded.dataDirectory}.latencies`;
   const earlier = await callsOf(httpUrl);
   const before = members.map((member) => member.usage());
   const { answers, bodyBytes, requestsPerSecond } = await h2load([
     `-n${requests}`,
-    ...more,
+    `--log-file=${logFile}`,
     ...args,
   ]).catch((error: Error) => {
     throw new Error(`${loaded.kind}: ${error.message}`);
@@ -117,14 +116,15 @@ async function measure(
   return {
     requestsPerSecond,
     seconds: requests / requestsPerSecond,
+    ...takeLatencies(logFile),
     ...costOf(before, after, succeeded),
   };
 }
 
-async function latencies(target: Target, requests: number): Promise<Latencies> {
-  const file = `${target.loaded.dataDirectory}.latencies`;
-  await measure(target, requests, `--log-file=${file}`);
+/** Removes the file, because h2load would append the next run to it. */
+function takeLatencies(file: string): Latencies {
   const lines = readFileSync(file, "latin1").trimEnd().split("\n");
+  rmSync(file);
   const times = lines.map((line) => Number(line.slice(line.lastIndexOf("\t"))) / 1000);
   return {
     p50Milliseconds: quantile(times, 0.5),
@@ -154,14 +154,9 @@ export async function compareByH2load(row: H2loadRow, plan: Plan): Promise<Sampl
     return [target, await warmUp(target, runSeconds(row) * plan.scale)];
   };
   const [theirs, ours] = [await warmed("etcd"), await warmed(plan.subject)];
-  const runs = await alternated(
+  return await alternated(
     plan.pairs,
     () => measure(...theirs),
     () => measure(...ours),
   );
-  const [theirTimes, ourTimes] = [await latencies(...theirs), await latencies(...ours)];
-  return {
-    etcd: runs.etcd.map((run) => ({ ...run, ...theirTimes })),
-    quorate: runs.quorate.map((run) => ({ ...run, ...ourTimes })),
-  };
 }

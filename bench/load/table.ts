@@ -22,7 +22,7 @@ export const legend = `- Each cell holds medians: etcd / Quorate.
 - CPU is processor time a request, of all members. MiB is the resident memory of the largest member.
 - Cores is how many cores etcd needs to match one core of Quorate, if it scales perfectly.
 - h2load repeats one key and runs equally long on both, so the faster server holds more revisions.
-- Logging slows h2load down, so its latencies come from one extra run.`;
+- Rates and latencies come from the same runs. Logging each latency slows h2load down.`;
 
 const cell = (value: number, unit = ""): string =>
   Number.isFinite(value) ? formatFigure(value) + unit : "–";
