@@ -1,7 +1,7 @@
 // Processor time and memory at a fixed rate. Both sides run at the same time, so they share the machine's noise
 // (duet benchmarking). That works while they leave the cores partly idle.
 //
-//   npm run bench -- cost [--only=idle,small,pods] [--sides=etcd,quorate] [--runs=3] [--seconds=240] [--charts]
+//   npm run bench -- cost [--only=idle,small,aged,pods] [--sides=etcd,quorate] [--runs=3] [--seconds=240] [--charts]
 //
 // A side is etcd, quorate, node-20, or the bin/etcd of another build. --sides=quorate,quorate shows the error.
 import { parseArgs } from "node:util";
@@ -21,13 +21,21 @@ const { values: options } = parseArgs({
   },
 });
 
+const small: Load = {
+  name: "small",
+  title: "three members, 100 writes a second",
+  members: 3,
+  flags: ["-nodes=750", "-pods=2000", "-compact=5m"],
+};
+
 const loads: readonly Load[] = [
   { name: "idle", title: "three members, no clients", members: 3 },
+  small,
   {
-    name: "small",
-    title: "three members, 100 writes a second",
-    members: 3,
-    flags: ["-nodes=750", "-pods=2000", "-compact=5m"],
+    ...small,
+    name: "aged",
+    title: `${small.title}, after a minute at full speed with compactions`,
+    earlierFlags: ["-writers=20", "-pods=2000", "-compact=6s", "-warm-up=0", "-length=60s"],
   },
   {
     name: "pods",

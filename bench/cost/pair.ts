@@ -23,6 +23,8 @@ export interface Load {
   readonly members: number;
   /** The flags of kubeload. Without them no client connects. */
   readonly flags?: readonly string[];
+  /** The flags of a run of kubeload that comes first, and is not measured. */
+  readonly earlierFlags?: readonly string[];
 }
 
 export function sideNamed(name: string): Side {
@@ -46,7 +48,9 @@ export async function measurePair(
     startMembers(kind, { count: load.members, hasPeerTls: true, ...how });
   await using first = await start(sides[0]);
   await using second = await start(sides[1]);
-  const { flags } = load;
+  const { flags, earlierFlags } = load;
+  if (earlierFlags !== undefined)
+    await Promise.all([first, second].map((members) => members.load(earlierFlags)));
   const measure = async (members: Members): Promise<Figures> => {
     using meter = new Meter(members.cluster.members.map(({ pid }) => pid));
     const report = await (flags === undefined
