@@ -227,7 +227,9 @@ test("an undo that brings back a definition shows and narrows the roles that it 
   await admin("app", "delete", "cron", "--yes");
   const revision = await office.revision();
   await admin("app", "grant", "shop", "--env=prod", "--as=releaser", "releaser", "--yes");
-  const undo = await (await office.signIn("root")).review("undo", { selection: { prefix: "_quorate/applications/" }, revision });
+  const undo = await (
+    await office.signIn("root")
+  ).review("undo", { selection: { prefix: "_quorate/applications/" }, revision });
   assert.match(JSON.stringify(undo), /releaser: read _quorate\/applications\/cron\//);
   await undo.confirm();
   const grants = await office.root.auth.permissionsOf("shop/prod/releaser");
