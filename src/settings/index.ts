@@ -50,6 +50,7 @@ export {
   type StoredKey,
   tooLargeError,
 } from "./layers.ts";
+export { memoized } from "./memoized.ts";
 export {
   indexesOf,
   conditionKindOf,

@@ -6,6 +6,8 @@ import {
   type EnvironmentName,
   isPicked,
   type Layer,
+  memoized,
+  type Patch,
   patchedKeys,
   reachOfPatch,
   readsPatch,
@@ -20,7 +22,7 @@ import type { RenderHost } from "./keep-current.ts";
 import { layersOf } from "./layout.ts";
 import type { DeliveryProgress } from "./progress.ts";
 import { type CanaryReadOptions, type FoundCanary, readCanary } from "./read-canary.ts";
-import { readFailureOf, watchTarget } from "./read-layers.ts";
+import { followWatch, readFailureOf } from "./read-layers.ts";
 import type { Accepted, Receiver, SettingsRead } from "./receiver.ts";
 import { pollMs, type RenderFailure } from "./schedule.ts";
 
@@ -35,6 +37,13 @@ interface MemberOptions {
   readonly warn: (message: string) => void;
 }
 
+const patchedLayersOf = memoized(({ layout, keys }: SettingsRead, patch: Patch) =>
+  layersOf(
+    layout,
+    layout.sources.map((source, at) => patchedKeys(source, keys[at]!, patch)),
+  ),
+);
+
 export class CanaryMember {
   readonly group: string | undefined;
   readonly #options: MemberOptions;
@@ -43,6 +52,8 @@ export class CanaryMember {
   #watchedId: Uint8Array | undefined;
   #watches = new AbortController();
   #lastMessage: string | undefined;
+  /** How much of the last canary has reached the program. */
+  #reach: { readonly layers: readonly Layer[]; readonly state: string } | undefined;
 
   private constructor(options: MemberOptions, slot: string) {
     this.group = options.group;
@@ -72,7 +83,7 @@ export class CanaryMember {
     progress: DeliveryProgress,
   ): Promise<Accepted | undefined> {
     const { log, warn } = this.#options;
-    const { revision, version, layout, canary = { kind: "none" } } = read;
+    const { revision, version, canary = { kind: "none" } } = read;
     const { reading } = receiver;
     const findingOf = (state: string): CanaryFinding => ({
       revision: canary.pointer?.revision ?? 0,
@@ -84,13 +95,10 @@ export class CanaryMember {
       return undefined;
     }
     const subject = `the canary of the request ${escapeBytes(canary.pointer.id)}`;
-    const keys = layout.sources.map((source, at) =>
-      patchedKeys(source, read.keys[at]!, canary.patch),
-    );
-    let layers: Layer[] = [];
+    let layers: readonly Layer[] = [];
     let result: Accepted;
     try {
-      layers = layersOf(layout, keys);
+      layers = patchedLayersOf(read, canary.patch);
       result = await receiver.accept(layers, "canary");
     } catch (error) {
       result = refusalOf(error);
@@ -100,7 +108,9 @@ export class CanaryMember {
       this.#say(warn, `${subject} is refused: ${result.reason}`);
       return undefined;
     }
-    const taken = findingOf(reachOfPatch(reading, layers, canary.patch).state);
+    if (this.#reach?.layers !== layers)
+      this.#reach = { layers, state: reachOfPatch(reading, layers, canary.patch).state };
+    const taken = findingOf(this.#reach.state);
     // The status's other fields describe the stored keys, so that the approval counts as a change.
     const content = this.#storedContent(read, receiver);
     progress.fileIsCurrent({ revision, version, reading, content }, taken);
@@ -127,7 +137,7 @@ export class CanaryMember {
         id === undefined ? [] : [requestKeyOf(id), { prefix: targetOf(id) }];
       const keepWatching = async (target: Target): Promise<void> => {
         while (!round.aborted) {
-          await watchTarget(etcd, target, () => onChange(), round);
+          await followWatch(etcd.watch(target, { signal: round }), () => onChange());
           if (!round.aborted) await pause(pollMs, round);
         }
       };

@@ -22,6 +22,7 @@ const withoutRounding = (setting: Setting): Setting =>
 export class SettingsDocument {
   /** The output of `render --format json`, except that a number which JavaScript would round is text. */
   readonly json: string;
+  readonly bytes: Uint8Array;
   readonly separator: string;
   readonly #settings: readonly Setting[];
   #tree: Tree<Setting> | undefined;
@@ -32,6 +33,7 @@ export class SettingsDocument {
     const { settings } = settingsOf(layers, { separator, nameOf: (property) => property });
     this.#settings = settings.map(withoutRounding);
     this.json = jsonText(this.#settings, { isAllStrings: false });
+    this.bytes = Buffer.from(this.json);
     const inexact = this.#settings.find(wouldRound);
     if (inexact !== undefined)
       refuse(inexact, "has an integer beyond 2^53, which JavaScript would round. Put it in quotes");

@@ -1,13 +1,14 @@
 // Keeps a destination up to date with its sources, and reports how far it has come.
 import type { Reading, Source } from "../../settings/index.ts";
 import type { Kv } from "../kv.ts";
-import type { Batch } from "../watch/watch.ts";
+import type { Batch, Watch } from "../watch/watch.ts";
 import { keepCurrent, type RenderHost } from "./keep-current.ts";
 import { DeliveryProgress } from "./progress.ts";
-import { targetOfSource, watchTarget } from "./read-layers.ts";
+import { followWatch } from "./read-layers.ts";
 import type { SettingsReader } from "./reader.ts";
 import { Reporter, type ReportOptions } from "./reporter.ts";
 import type { RenderResult, ScheduleOptions } from "./schedule.ts";
+import { targetOfSource } from "./source-keys.ts";
 
 const watchRetryMsDefault = 1000;
 
@@ -36,14 +37,19 @@ interface FollowerOptions extends ScheduleOptions {
   readonly host: Pick<RenderHost, "nowMs" | "pause" | "log">;
 }
 
+interface SourceWatch {
+  readonly stop: AbortController;
+  /** It is replaced some time after it has ended. */
+  newest?: Watch;
+}
+
 export class Follower {
   readonly #destination: Destination;
   readonly #options: FollowerOptions;
   readonly #progress: DeliveryProgress;
   readonly #reporter: Reporter | undefined;
   readonly #tasks = new Set<Promise<void>>();
-  /** Ends the watch of each source. */
-  readonly #watches = new Map<string, AbortController>();
+  readonly #watches = new Map<string, SourceWatch>();
   #onChange = (): void => {};
 
   constructor(destination: Destination, options: FollowerOptions) {
@@ -61,6 +67,7 @@ export class Follower {
 
   /** Has the sources read again, as if they had changed. */
   requestRender(): void {
+    this.#options.reader.changed();
     this.#onChange();
   }
 
@@ -73,6 +80,7 @@ export class Follower {
     const destination = this.#destination;
     const progress = this.#progress;
     this.#updateWatches(signal);
+    reader.relyOn((revision) => this.#hasSeen(revision));
     if (this.#reporter !== undefined) this.#tasks.add(this.#reporter.run(signal));
     const onChange = (): void => this.requestRender();
     if (reader.canary) this.#tasks.add(reader.canary.watch(onChange, host.pause, signal));
@@ -96,27 +104,34 @@ export class Follower {
     await this.#reporter?.close(ending);
   }
 
+  /** It asks one watch after the other, because one progress notification advances all of a stream. */
+  async #hasSeen(revision: number): Promise<boolean> {
+    for (const { newest } of this.#watches.values())
+      if ((await newest?.reaches(revision)) !== true) return false;
+    return true;
+  }
+
   #updateWatches(signal: AbortSignal): void {
     if (signal.aborted) return;
     const wanted = new Map(
       this.#options.reader.watched.map((each) => [each.kind + each.key, each]),
     );
-    for (const [id, stop] of this.#watches) {
+    for (const [id, { stop }] of this.#watches) {
       if (wanted.has(id)) continue;
       stop.abort();
       this.#watches.delete(id);
     }
     for (const [id, source] of wanted) {
       if (this.#watches.has(id)) continue;
-      const stop = new AbortController();
-      this.#watches.set(id, stop);
-      const task = this.#watch(source, AbortSignal.any([signal, stop.signal]));
+      const watch = { stop: new AbortController() };
+      this.#watches.set(id, watch);
+      const task = this.#watch(source, watch, AbortSignal.any([signal, watch.stop.signal]));
       this.#tasks.add(task);
       void task.then(() => this.#tasks.delete(task));
     }
   }
 
-  async #watch(source: Source, signal: AbortSignal): Promise<void> {
+  async #watch(source: Source, watch: SourceWatch, signal: AbortSignal): Promise<void> {
     const { etcd, host, watchRetryMs = watchRetryMsDefault } = this.#options;
     const onChange = (batch?: Batch): void => {
       if (batch === undefined) this.#reporter?.doubtCluster();
@@ -128,7 +143,8 @@ export class Follower {
       this.requestRender();
     };
     while (!signal.aborted) {
-      await watchTarget(etcd, targetOfSource(source), onChange, signal);
+      watch.newest = etcd.watch(targetOfSource(source), { signal });
+      await followWatch(watch.newest, onChange);
       await host.pause(watchRetryMs, signal);
     }
   }

@@ -5,6 +5,7 @@ import {
   type EnvironmentName,
   type Layer,
   layerOf,
+  memoized,
   NoKeysError,
   parseDefinition,
   type Source,
@@ -60,14 +61,15 @@ export function layoutOf(selection: Selection, bytes: Uint8Array | undefined): L
   };
 }
 
+type Keys = readonly (readonly StoredKey[])[];
+
 /** @throws OperationError if a source has too many keys, or if keys that are needed are missing. */
-export function layersOf(
-  { sources, application }: Layout,
-  keys: readonly (readonly StoredKey[])[],
-): Layer[] {
+export const layersOf = (layout: Layout, keys: Keys): Layer[] => checkedLayersOf(keys, layout);
+
+const checkedLayersOf = memoized((keys: Keys, { sources, application }: Layout): Layer[] => {
   const layers = sources.map((source, index) => layerOf(source, keys[index]!));
   const count = application?.sourceCount;
   if (count === undefined || layers.slice(0, count).some(({ length }) => length > 0)) return layers;
   const names = sources.slice(0, count).map(({ key }) => `"${escapeForTerminal(key)}"`);
   throw new NoKeysError(`the environment has no settings: there is nothing in ${names.join(", ")}`);
-}
+});

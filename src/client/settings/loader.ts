@@ -4,6 +4,7 @@ import { Code } from "../../core/errors/index.ts";
 import {
   type KeysVersion,
   type Layer,
+  memoized,
   type Reading,
   reportedSourcesOf,
 } from "../../settings/index.ts";
@@ -72,6 +73,10 @@ function nameOf({ environment, sources }: Selection): string {
     return `the settings of ${quoted(environment.app)} in ${quoted(environment.env)}`;
   return `the settings of ${sources.map(({ key }) => quoted(key)).join(", ")}`;
 }
+
+const documentOf = memoized(
+  (layers: readonly Layer[], separator: string) => new SettingsDocument(layers, separator),
+);
 
 export class SettingsLoader<Value> implements Destination {
   /** The last valid object. */
@@ -167,7 +172,7 @@ export class SettingsLoader<Value> implements Destination {
   }
 
   #documentOf(layout: Layout, layers: readonly Layer[]): SettingsDocument {
-    return new SettingsDocument(layers, this.#readingOf(layout).separator);
+    return documentOf(layers, this.#readingOf(layout).separator);
   }
 
   async #load(progress: DeliveryProgress): Promise<RenderSuccess | Failure> {
@@ -179,7 +184,7 @@ export class SettingsLoader<Value> implements Destination {
       this.#record({ kind: "read" });
       const receiver: Receiver = {
         reading: this.#readingOf(read.layout),
-        contentOf: (layers) => Buffer.from(this.#documentOf(read.layout, layers).json),
+        contentOf: (layers) => this.#documentOf(read.layout, layers).bytes,
         accept: (layers, origin) => this.#accept(read, layers, origin),
       };
       // The only failures that `deliver` returns are those of `#accept`.
@@ -207,7 +212,7 @@ export class SettingsLoader<Value> implements Destination {
     }
     if (origin === "canary") await this.#cacheStoredKeys(read);
     else if (this.#isNewToCache(layout, json)) this.#deps.cache?.save({ revision, layout, layers });
-    return { outcome: "delivered", content: Buffer.from(json) };
+    return { outcome: "delivered", content: document.bytes };
   }
 
   #isNewToCache({ application }: Layout, json: string): boolean {

@@ -1,5 +1,4 @@
 // Works out what a renderer has delivered, from its reads and their results. It does no I/O.
-import { equalBytes } from "../../base/index.ts";
 import type { DeliveryState, KeysVersion, Reading } from "../../settings/index.ts";
 import { type CanaryFinding, CanaryProgress } from "./canary-progress.ts";
 import type { RenderStatus } from "./keep-current.ts";
@@ -90,7 +89,8 @@ export class DeliveryProgress {
     const last = this.#file;
     // Only a restore lowers the revision, and the old numbers mean nothing after it.
     const isSameHistory = last !== undefined && last.revision <= revision;
-    const isSameContent = isSameHistory && equalBytes(last.content, content);
+    const isSameContent =
+      isSameHistory && (last.content === content || Buffer.compare(last.content, content) === 0);
     // Equal content is not enough, because a change without effect must be reported too. The version
     // shows every put and deletion, except for a key that came and went between the two reads. Only
     // its event shows that. An event after this read is left for the next one.

@@ -1,9 +1,7 @@
 // Reads and watches the keys that settings come from.
 import { escapeForTerminal, OperationError } from "../../base/index.ts";
-import type { Target } from "../keys.ts";
 import type { Kv } from "../kv.ts";
-import type { Pair } from "../pair.ts";
-import type { Batch } from "../watch/watch.ts";
+import type { Batch, Watch } from "../watch/watch.ts";
 import { Code, errors } from "../../core/errors/index.ts";
 import {
   type KeysVersion,
@@ -19,11 +17,9 @@ import { EtcdError, isPermissionDenied, op } from "./client.ts";
 import { explainDenied } from "./denied.ts";
 import { DefinitionError, layersOf } from "./layout.ts";
 import type { RenderFailure } from "./schedule.ts";
+import { listSource, type SourceKeys, targetOfSource } from "./source-keys.ts";
 
 const overloadRetryMs = 1000;
-
-export const targetOfSource = ({ kind, key }: Source): Target =>
-  kind === "prefix" ? { prefix: key } : key;
 
 /** The keys of each source at one revision, before any rule has been applied to them. */
 export interface StoredRead {
@@ -37,7 +33,8 @@ export async function readLayers(
   sources: readonly Source[],
   signal?: AbortSignal,
 ): Promise<{ revision: number; layers: Layer[] }> {
-  const { revision, keys } = await readKeys(etcd, sources, signal);
+  const { revision, results } = await readKeys(etcd, sources, { signal });
+  const keys = results.map((each) => each.keys);
   return { revision, layers: layersOf({ sources }, keys) };
 }
 
@@ -48,21 +45,26 @@ const receiveBytesMax = layerBytesMax + 64 * layerKeysMax;
 const isResponseTooLarge = (error: unknown): boolean =>
   error instanceof EtcdError && error.message.includes("message larger than max");
 
-interface Pairs {
+export interface Listing {
   readonly revision: number;
-  readonly results: readonly (readonly Pair[])[];
+  readonly results: readonly SourceKeys[];
 }
 
-function readPairs(
+interface ReadOptions {
+  readonly signal: AbortSignal | undefined;
+  /** The results of an earlier read. */
+  readonly earlier?: readonly SourceKeys[];
+}
+
+function readTogether(
   etcd: Kv,
   sources: readonly Source[],
-  { revision, signal }: { revision?: number | undefined; signal: AbortSignal | undefined },
-): Promise<Pairs> {
-  const options = { limit: layerKeysMax + 1, revision };
-  const reads = sources.map((source) => op.list(targetOfSource(source), options));
+  { signal, earlier = [] }: ReadOptions,
+  revision?: number,
+): Promise<Listing> {
   return etcd
     .txn()
-    .then(...reads)
+    .then(...sources.map((source) => listSource(source, revision, earlier)))
     .commit({ signal, receiveBytesMax });
 }
 
@@ -70,12 +72,12 @@ function readPairs(
 async function readSeparately(
   etcd: Kv,
   sources: readonly Source[],
-  signal: AbortSignal | undefined,
-): Promise<Pairs> {
+  options: ReadOptions,
+): Promise<Listing> {
   let revision: number | undefined;
-  const results: (readonly Pair[])[] = [];
+  const results: SourceKeys[] = [];
   for (const source of sources) {
-    const read = await readPairs(etcd, [source], { revision, signal }).catch((error: unknown) => {
+    const read = await readTogether(etcd, [source], options, revision).catch((error: unknown) => {
       throw isResponseTooLarge(error) ? tooLargeError(source) : error;
     });
     revision ??= read.revision;
@@ -85,30 +87,35 @@ async function readSeparately(
 }
 
 /** One transaction reads all sources, so no write or compaction can come between two of them. */
-export async function readKeys(
+export function readKeys(
   etcd: Kv,
   sources: readonly Source[],
-  signal?: AbortSignal,
-): Promise<StoredRead> {
-  const { revision, results } = await readPairs(etcd, sources, { signal }).catch(
-    async (error: unknown) => {
-      if (isResponseTooLarge(error)) return readSeparately(etcd, sources, signal);
-      if (isPermissionDenied(error)) await checkReadable(etcd, sources, signal);
-      throw error;
-    },
-  );
-  const keys = sources.map((source, index) => {
-    const prefixBytes = Buffer.byteLength(source.key);
-    return results[index]!.map(({ keyBytes, bytes }) => ({
-      key: keyBytes,
-      name: keyBytes.subarray(prefixBytes),
-      value: bytes,
-    }));
+  options: ReadOptions,
+): Promise<Listing> {
+  return readTogether(etcd, sources, options).catch(async (error: unknown) => {
+    if (isResponseTooLarge(error)) return readSeparately(etcd, sources, options);
+    if (isPermissionDenied(error)) await checkReadable(etcd, sources, options.signal);
+    throw error;
   });
-  const pairs = results.flat();
-  const modRevisionMax = pairs.reduce((max, { modRevision }) => Math.max(max, modRevision), 0);
-  const keyCounts = results.map(({ length }) => length);
-  return { revision, keys, version: { keyCounts, modRevisionMax } };
+}
+
+/**
+ * Returns the cluster's revision, or undefined if the user may not read all sources. Like their read, it
+ * needs a quorum. etcd checks the permissions of both branches, but reads nothing in the second.
+ */
+export async function readRevision(
+  etcd: Kv,
+  sources: readonly Source[],
+  signal: AbortSignal | undefined,
+): Promise<number | undefined> {
+  try {
+    const reads = sources.map((source) => op.count(targetOfSource(source)));
+    const txn = etcd.txn().else(...reads);
+    return (await txn.commit({ signal })).revision;
+  } catch (error) {
+    if (!isPermissionDenied(error)) throw error;
+    return undefined;
+  }
 }
 
 /**
@@ -153,18 +160,15 @@ export function readFailureOf(error: unknown, endpoints: readonly string[]): Ren
 }
 
 /**
- * Calls `onChange` whenever the target may have changed, with the events if it is known to have changed.
+ * Calls `onChange` whenever the watched keys may have changed, with the events if they are known to have changed.
  * Returns when the watch has failed or was aborted.
  * The failure is not reported, because only a read can tell whether the file is stale.
  */
-export async function watchTarget(
-  etcd: Pick<Kv, "watch">,
-  target: Target,
-  onChange: (batch?: Batch) => void,
-  signal: AbortSignal,
-): Promise<void> {
+export async function followWatch(watch: Watch, onChange: (batch?: Batch) => void): Promise<void> {
   try {
-    await using watch = etcd.watch(target, { signal });
+    await using _ = watch;
+    // A restore breaks the connection, and the resumed watch does not always notice it.
+    watch.onResume(onChange);
     await watch.ready;
     // A write may have come between the last read and the start of this watch.
     onChange();

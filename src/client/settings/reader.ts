@@ -1,17 +1,22 @@
 // Reads a machine's definition, keys and canary at one revision, and hands them to their receiver.
+import { isDeepStrictEqual } from "node:util";
 import { OperationError } from "../../base/index.ts";
-import { definitionKeyOf, type Source } from "../../settings/index.ts";
+import { definitionKeyOf, memoized, type Source } from "../../settings/index.ts";
 import type { Kv } from "../kv.ts";
 import type { CanaryMember } from "./canary-member.ts";
 import { isCompacted } from "./client.ts";
 import { layersOf, type Layout, layoutOf, type Selection } from "./layout.ts";
 import type { DeliveryProgress } from "./progress.ts";
-import { readKeys, type StoredRead } from "./read-layers.ts";
+import { type Listing, readKeys, readRevision } from "./read-layers.ts";
 import type { Receiver, SettingsRead } from "./receiver.ts";
 import { pollMs, type RenderResult } from "./schedule.ts";
+import type { SourceKeys } from "./source-keys.ts";
 
 /** How often a read is tried if compactions keep overtaking it. */
 const attemptsMax = 5;
+
+/** Resolves with true if it is certain that every change up to this revision was passed to `changed`. */
+type HasSeen = (revision: number) => Promise<boolean>;
 
 export class SettingsReader {
   readonly canary: CanaryMember | undefined;
@@ -20,6 +25,12 @@ export class SettingsReader {
   readonly #definition: Source | undefined;
   /** The sources of the last valid definition. */
   #sources: readonly Source[];
+  readonly #layoutOf = memoized((bytes: Uint8Array) => layoutOf(this.#selection, bytes));
+  #listed: readonly SourceKeys[] = [];
+  #last: SettingsRead | undefined;
+  /** False from a possible change or a failed read until the next read of all keys begins. */
+  #mayBeCurrent = false;
+  #hasSeen: HasSeen | undefined;
 
   constructor(etcd: Kv, selection: Selection, canary?: CanaryMember) {
     const { environment, sources } = selection;
@@ -39,12 +50,27 @@ export class SettingsReader {
     return this.#definition === undefined ? this.#sources : [this.#definition, ...this.#sources];
   }
 
+  /** From now on, the caller watches the sources, so a read can ask it whether they have changed. */
+  relyOn(hasSeen: HasSeen): void {
+    this.#hasSeen = hasSeen;
+  }
+
+  /** Makes the next read fetch all keys. */
+  changed(): void {
+    this.#mayBeCurrent = false;
+  }
+
+  /** Returns the last read again if nothing has changed since. */
   async read(signal?: AbortSignal): Promise<SettingsRead> {
     for (let attempt = 1; ; attempt++) {
       try {
+        if (this.#last && (await this.#isCurrent(this.#last, signal))) return this.#last;
+        this.#mayBeCurrent = true;
         const read = await this.#readStored(signal);
-        return { ...read, canary: await this.canary?.read({ revision: read.revision, signal }) };
+        const canary = await this.canary?.read({ revision: read.revision, signal });
+        return (this.#last = { ...read, canary });
       } catch (error) {
+        this.changed();
         if (!isCompacted(error) || attempt === attemptsMax) throw error;
       }
     }
@@ -69,27 +95,52 @@ export class SettingsReader {
     return canary?.pointer === undefined ? result : { retryMs: pollMs, ...result };
   }
 
+  /** Neither this nor the server does any work for each key. */
+  async #isCurrent(last: SettingsRead, signal: AbortSignal | undefined): Promise<boolean> {
+    if (!this.#mayBeCurrent || this.#hasSeen === undefined) return false;
+    const revision = await readRevision(this.#etcd, this.watched, signal);
+    if (revision === undefined || revision < last.revision) return false;
+    if (!(await this.#hasSeen(revision))) return false;
+    const canary = await this.canary?.read({ revision, signal });
+    return isDeepStrictEqual(canary, last.canary) && this.#mayBeCurrent;
+  }
+
   /** Reads the definition together with the sources that it last had, which are nearly always still right. */
   async #readStored(signal: AbortSignal | undefined): Promise<SettingsRead> {
+    const list = async (sources: readonly Source[]): Promise<Listing> => {
+      const listing = await readKeys(this.#etcd, sources, { signal, earlier: this.#listed });
+      this.#listed = listing.results;
+      return listing;
+    };
     if (this.#definition === undefined)
-      return { ...(await readKeys(this.#etcd, this.#sources, signal)), layout: this.#selection };
+      return this.#readOf(await list(this.#sources), this.#selection);
     const definition = this.#definition;
-    const readWith = (sources: readonly Source[]): Promise<StoredRead & Pick<Layout, "sources">> =>
-      readKeys(this.#etcd, [definition, ...sources], signal).then((read) => ({ ...read, sources }));
+    const readWith = (sources: readonly Source[]): Promise<Listing & Pick<Layout, "sources">> =>
+      list([definition, ...sources]).then((listing) => ({ ...listing, sources }));
     let read = await readWith(this.#sources).catch((error: unknown) => {
       // A prefix that is refused may no longer be in the definition.
       if (error instanceof OperationError && this.#sources.length > 0) return readWith([]);
       throw error;
     });
     for (;;) {
-      const { revision, keys, version, sources } = read;
-      const layout = layoutOf(this.#selection, keys[0]![0]?.value);
+      const { revision, results, sources } = read;
+      const bytes = results[0]!.keys[0]?.value;
+      const layout = bytes ? this.#layoutOf(bytes) : layoutOf(this.#selection, undefined);
       this.#sources = layout.sources;
-      if (JSON.stringify(layout.sources) === JSON.stringify(sources)) {
-        const keyCounts = version.keyCounts.slice(1);
-        return { revision, keys: keys.slice(1), version: { ...version, keyCounts }, layout };
-      }
+      if (JSON.stringify(layout.sources) === JSON.stringify(sources))
+        return this.#readOf({ revision, results }, layout);
       read = await readWith(layout.sources);
     }
+  }
+
+  #readOf({ revision, results }: Listing, layout: Layout): SettingsRead {
+    const listed = results.slice(this.#definition ? 1 : 0).map((each) => each.keys);
+    const last = this.#last?.keys;
+    const isSame = last?.length === listed.length && last.every((keys, at) => keys === listed[at]);
+    const version = {
+      keyCounts: listed.map(({ length }) => length),
+      modRevisionMax: Math.max(0, ...results.map((each) => each.modRevisionMax)),
+    };
+    return { revision, keys: isSame ? last : listed, version, layout };
   }
 }

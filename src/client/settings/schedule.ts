@@ -24,7 +24,7 @@ type Step =
   | { readonly action: "render" | "reload" }
   | { readonly action: "wait"; readonly ms: number };
 
-/** A watch does not report an outage, a revoked permission or every restore, so the keys are also polled. */
+/** A watch does not report an outage, a revoked permission or every restore, so the cluster is also polled. */
 export const pollMs = 5000;
 /** Changes that never pause are rendered after this many settle times. */
 export const settleTimesMax = 10;

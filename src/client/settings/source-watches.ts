@@ -3,7 +3,7 @@ import type { Source } from "../../settings/index.ts";
 import type { Scope, Target } from "../keys.ts";
 import type { Session } from "../session.ts";
 import { Watch, type WatchOptions } from "../watch/watch.ts";
-import { targetOfSource } from "./read-layers.ts";
+import { targetOfSource } from "./source-keys.ts";
 
 interface WatchesDeps {
   readonly session: Session;

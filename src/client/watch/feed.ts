@@ -53,6 +53,7 @@ export class Feed implements Watcher, Disposable {
   readonly ready: Promise<number>;
   /** The server's last response, if it has canceled the watch. */
   cancelResponse: WatchResponse | undefined;
+  onResume: (() => void) | undefined;
   readonly #hub: ClientWatchHub;
   readonly #onInterruption: FeedOptions["onInterruption"];
   readonly #retries: Retries;
@@ -144,6 +145,12 @@ export class Feed implements Watcher, Disposable {
     this.#hub.streamOf(this)?.requestProgress();
   }
 
+  /** Resolves with true if a member soon confirms that all events up to this revision were taken. */
+  async reaches(revision: number): Promise<boolean> {
+    const isReached = await this.#hub.streamOf(this)?.reaches(this, revision);
+    return isReached === true && this.#waiting.length === 0;
+  }
+
   /**
    * Ends the feed. With an error, the reader gets the unread responses and then the error. Without
    * one, it gets nothing more.
@@ -169,6 +176,7 @@ export class Feed implements Watcher, Disposable {
   }
 
   onCreated(revision: number): void {
+    if (this.#wasCreated) this.onResume?.();
     this.#wasCreated = true;
     if (this.#outlastsRefusals) this.#retries.hasStarted = true;
     if (this.#onInterruption !== "fail") this.#retries.succeeded();

@@ -39,6 +39,8 @@ const backoff = { minMs: 40, maxMs: 2000 };
  * that may be compacted, and a missing response reveals a frozen member.
  */
 const progressMs = 5000;
+/** The waits for a progress notification with a given revision, which a follower may apply a little later. */
+const progressWaitsMs = [10, 40, 200, 750];
 
 export class WatchStream {
   readonly #wire: Wire;
@@ -63,6 +65,8 @@ export class WatchStream {
   #proxyCheck: ProxyCheck | undefined;
   /** True once a create request was dropped. All later ones would wait for its response. */
   #isBlocked = false;
+  /** Whether the current stream is served by a gRPC proxy. Undefined until that is known. */
+  #isAtProxy: boolean | undefined;
 
   constructor(wire: Wire, first: Watcher, handOver: (watcher: Watcher) => void, absence: Absence) {
     this.#absence = absence;
@@ -104,6 +108,35 @@ export class WatchStream {
     this.#stream?.send({ requestUnion: { case: "progressRequest", value: {} } });
   }
 
+  /**
+   * Resolves with true if the watcher has got all events up to this revision from a member. A proxy does
+   * not count, because it hides that a member was restarted, and perhaps restored.
+   */
+  async reaches(watcher: Watcher, revision: number): Promise<boolean> {
+    const stream = this.#stream;
+    const isOpen = (): boolean => this.#stream === stream && this.isHealthy(watcher);
+    if (!isOpen() || this.#ids.areKept !== true) return false;
+    const isAtProxy = this.#isAtProxy ?? (await this.#askForProxy());
+    if (!isOpen()) return false;
+    this.#isAtProxy = isAtProxy;
+    if (isAtProxy !== false) return false;
+    for (const waitMs of progressWaitsMs) {
+      if (watcher.nextRevision > revision || !isOpen()) break;
+      this.requestProgress();
+      await sleep(this.#wire.host, waitMs, this.#ended.signal);
+    }
+    return isOpen() && watcher.nextRevision > revision;
+  }
+
+  /** A proxy responds to MemberList itself, without a header. */
+  #askForProxy(): Promise<boolean | undefined> {
+    const options = { signal: this.#ended.signal, timeoutMs: progressMs };
+    return this.#wire.call(methods.memberList, { linearizable: false }, options).then(
+      ({ header }) => header === undefined,
+      () => undefined,
+    );
+  }
+
   /** Runs until the last watcher has left. It reports failures to the watchers, and never rejects. */
   async run(): Promise<void> {
     const { host } = this.#wire;
@@ -135,6 +168,7 @@ export class WatchStream {
     this.#sendCreates();
     this.#scheduleProgress();
     this.#isBlocked = false;
+    this.#isAtProxy = undefined;
     this.#proxyCheck = this.#checkProxy(stream);
     return stream;
   }

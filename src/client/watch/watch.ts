@@ -102,6 +102,22 @@ export class Watch implements AsyncIterable<WatchEvent>, AsyncDisposable {
     return this.isCurrent ? undefined : this.#feed.reason;
   }
 
+  /**
+   * Sets a function that is called whenever the watch has been created again after an interruption.
+   * @internal
+   */
+  onResume(listener: () => void): void {
+    this.#feed.onResume = listener;
+  }
+
+  /**
+   * Resolves with true if a member soon confirms that the loop has had all events up to this revision.
+   * @internal
+   */
+  reaches(revision: number): Promise<boolean> {
+    return this.#feed.reaches(revision);
+  }
+
   async *[Symbol.asyncIterator](): AsyncGenerator<WatchEvent, void, undefined> {
     for await (const events of this.#responses()) {
       for (const encoded of events) yield eventOf(encoded, this.#scope);

@@ -1,12 +1,13 @@
 // The file that render writes, with its check and reload commands.
 import { existsSync } from "node:fs";
 import { rm, writeFile } from "node:fs/promises";
-import { equalBytes, escapeForTerminal } from "../../../base/index.ts";
+import { escapeForTerminal } from "../../../base/index.ts";
 import { type Call, childEnvironment } from "../../../io/command-line/index.ts";
 import { OperationError } from "../../../connection/index.ts";
+import { cachedDigestOfFile, digestOfContent, digestOfFile } from "./digests.ts";
 import { type FileAccess, followLinks, replaceFile, siblingOf } from "./replace-file.ts";
 import { runShellCommand } from "./shell-command.ts";
-import { digestOf, digestOfFile, StateFile } from "./state-file.ts";
+import { StateFile } from "./state-file.ts";
 
 const advice: Readonly<Record<string, string>> = {
   ENOENT: ". Create its directory first",
@@ -28,6 +29,9 @@ export class OutputFile {
   /** The target of --output at the last update, after following symbolic links. */
   #path: string;
   #hasWarnedOfAcl = false;
+  readonly #digestOfOutput = cachedDigestOfFile();
+  /** What `inspect` has found in the file, until the update that follows it. */
+  #inspected: string | undefined;
   /** The file as the last successful update left it. */
   #last: { readonly content: Uint8Array; readonly access: FileAccess } | undefined;
   /** The digest of the last content that passed the check. One that compares with the old file cannot pass twice. */
@@ -71,13 +75,15 @@ export class OutputFile {
    */
   async inspect(next: Uint8Array | undefined): Promise<"own" | "foreign" | "missing"> {
     const output = this.#call.flags.string("output");
-    const digest = await followLinks(output).then(digestOfFile, () => undefined);
+    const digest = await followLinks(output).then(this.#digestOfOutput, () => undefined);
+    this.#inspected = digest;
     if (this.#last === undefined) {
       if (digest !== undefined && this.#state.needsReload(digest))
         await this.#state.setContent(this.#path, undefined);
       return "own";
     }
-    if ([this.#last.content, next].some((own) => own && digestOf(own) === digest)) return "own";
+    if ([this.#last.content, next].some((own) => own && digestOfContent(own) === digest))
+      return "own";
     if (digest === undefined) return "missing";
     await this.#state.setContent(this.#path, undefined);
     return "foreign";
@@ -89,10 +95,13 @@ export class OutputFile {
   ): Promise<{ outcome: "written" | "unchanged"; needsReload: boolean }> {
     const { flags } = this.#call;
     const hasReload = flags.string("reload") !== "";
+    const isKnownEqual =
+      this.#inspected !== undefined && this.#inspected === digestOfContent(content);
+    this.#inspected = undefined;
     const beforeRename = async (candidate: string): Promise<void> => {
       const failure = await this.#run("check", candidate);
       if (failure !== undefined) throw new CheckFailedError(failure);
-      this.#checked = digestOf(content);
+      this.#checked = digestOfContent(content);
       if (!flags.bool("watch") && flags.string("check") !== "")
         await this.#state.recordPassedCheck(this.#path, this.#checked);
       if (hasReload && !existsSync(this.#marker)) await writeFile(this.#marker, "", { flag: "wx" });
@@ -107,7 +116,8 @@ export class OutputFile {
     try {
       this.#path = await followLinks(flags.string("output"));
       const mode = flags.isChanged("mode") ? Number.parseInt(flags.string("mode"), 8) : undefined;
-      const options = { mode, lastAccess: this.#last?.access, beforeRename, onUnknownAcl };
+      const lastAccess = this.#last?.access;
+      const options = { mode, lastAccess, isKnownEqual, beforeRename, onUnknownAcl };
       const { outcome, access } = await replaceFile(this.#path, content, options);
       if (outcome === "created" && this.#last !== undefined) this.#warnOfLoss(access);
       this.#countRewrites(content, { wasReplaced: outcome === "replaced" });
@@ -117,7 +127,7 @@ export class OutputFile {
       if (outcome !== "unchanged") return { outcome: "written", needsReload: hasReload };
       if (!hasReload) return { outcome, needsReload: false };
       if (flags.bool("watch")) await this.#state.setContent(this.#path, this.#state.content);
-      const needsReload = wasInterrupted || this.#state.needsReload(digestOf(content));
+      const needsReload = wasInterrupted || this.#state.needsReload(digestOfContent(content));
       return { outcome, needsReload };
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
@@ -138,7 +148,7 @@ export class OutputFile {
 
   #countRewrites(content: Uint8Array, { wasReplaced }: { wasReplaced: boolean }): void {
     const isRewrite =
-      wasReplaced && this.#last !== undefined && equalBytes(this.#last.content, content);
+      wasReplaced && this.#last !== undefined && Buffer.compare(this.#last.content, content) === 0;
     this.#rewrites = isRewrite ? this.#rewrites + 1 : 0;
     if (this.#rewrites !== rewritesBeforeWarning) return;
     this.#call.err(
@@ -164,7 +174,8 @@ export class OutputFile {
       this.#state.setContent(this.#path, digest === undefined ? undefined : { stage, digest });
     if (isWatcher && rejection === undefined) await reach("checked");
     const failure = rejection ?? (await this.#run("reload", this.#path));
-    if (this.#last !== undefined && digest !== digestOf(this.#last.content)) onOtherContent?.();
+    if (this.#last !== undefined && digest !== digestOfContent(this.#last.content))
+      onOtherContent?.();
     if (failure !== undefined) return failure;
     await reach("reloaded");
     await rm(this.#marker, { force: true }).catch((error: Error) =>

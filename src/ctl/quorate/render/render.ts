@@ -23,6 +23,7 @@ import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import {
   type Identity,
   type Layer,
+  memoized,
   type Reading,
   reportedSourcesOf,
 } from "../../../settings/index.ts";
@@ -38,6 +39,10 @@ interface Job {
   readonly selection: Selection;
   /** The notes of the last render of the stored keys, and of a canary. They are not printed again. */
   readonly notes: Record<Origin, readonly string[]>;
+  readonly renderLayers: (
+    layers: readonly Layer[],
+    layout: Layout,
+  ) => ReturnType<typeof renderLayers>;
 }
 
 interface Rendered {
@@ -59,7 +64,13 @@ export function render(call: Call): Promise<number | void> {
       "warning: --check does not mention $QUORATE_FILE, so it may check the old file instead of the new one\n",
     );
   return withEtcd(call, async (etcd) => {
-    const job: Job = { call, etcd, selection, notes: { stored: [], canary: [] } };
+    const job: Job = {
+      call,
+      etcd,
+      selection,
+      notes: { stored: [], canary: [] },
+      renderLayers: memoized((layers, layout) => renderLayers(layers, optionsOf(job, layout))),
+    };
     if (flags.string("output") === "") return call.out((await readContent(job)).content);
     return flags.bool("watch") ? watch(job, identity) : writeOnce(job);
   });
@@ -74,13 +85,9 @@ function optionsOf({ call }: Job, { application }: Layout): RenderOptions {
   }
 }
 
-function contentOf(
-  job: Job,
-  layers: readonly Layer[],
-  options: RenderOptions,
-  origin: Origin,
-): Uint8Array {
-  const { content, notes } = renderLayers(layers, options);
+function contentOf(job: Job, layers: readonly Layer[], layout: Layout, origin: Origin): Uint8Array {
+  const { content, notes } = job.renderLayers(layers, layout);
+  if (notes === job.notes[origin]) return content;
   const printed = new Set([...job.notes.stored, ...job.notes.canary]);
   for (const note of notes) if (!printed.has(note)) job.call.err(`${note}\n`);
   job.notes[origin] = notes;
@@ -89,7 +96,7 @@ function contentOf(
 
 async function readContent(job: Job, signal?: AbortSignal): Promise<Rendered> {
   const { revision, layout, keys } = await new SettingsReader(job.etcd, job.selection).read(signal);
-  const content = contentOf(job, layersOf(layout, keys), optionsOf(job, layout), "stored");
+  const content = contentOf(job, layersOf(layout, keys), layout, "stored");
   return { content, revision };
 }
 
@@ -138,7 +145,7 @@ async function renderWatched(watcher: Watcher, progress: DeliveryProgress): Prom
     const { revision, layout } = read;
     const options = optionsOf(job, layout);
     const accept = async (layers: readonly Layer[], origin: Origin): Promise<Accepted> => {
-      const content = contentOf(job, layers, options, origin);
+      const content = contentOf(job, layers, layout, origin);
       findings.add(await file.inspect(content));
       return update(job, file, { content, revision }).then(
         (result) => ({ ...result, content }),
@@ -149,7 +156,7 @@ async function renderWatched(watcher: Watcher, progress: DeliveryProgress): Prom
     const receiver = {
       reading,
       accept,
-      contentOf: (layers: readonly Layer[]) => renderLayers(layers, options).content,
+      contentOf: (layers: readonly Layer[]) => job.renderLayers(layers, layout).content,
     };
     return reader.deliver(read, receiver, progress);
   };

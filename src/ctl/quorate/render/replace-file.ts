@@ -26,6 +26,8 @@ interface ReplaceOptions {
   readonly mode: number | undefined;
   /** The mode and owner that the file last had. They are used if it has disappeared since. */
   readonly lastAccess: FileAccess | undefined;
+  /** True if the caller has just seen the content in the file, which then is not read again. */
+  readonly isKnownEqual?: boolean;
   /** Gets the path of the complete new file. If it throws, the old file is kept. */
   readonly beforeRename: (candidate: string) => Promise<void>;
   /** Called if the old file may have an ACL that could not be copied. */
@@ -78,7 +80,10 @@ export async function replaceFile(
 ): Promise<Replacement> {
   const old = await stat(path).catch(ignoreMissing);
   if (old?.isFile() === false) throw new OperationError("--output is not a regular file");
-  if (old?.size === content.length && (await readFile(path)).equals(content)) {
+  if (
+    old?.size === content.length &&
+    (options.isKnownEqual === true || (await readFile(path)).equals(content))
+  ) {
     const { mode = old.mode & 0o777 } = options;
     if (mode !== (old.mode & 0o777)) await chmod(path, mode);
     return { outcome: "unchanged", access: { mode, uid: old.uid, gid: old.gid } };

@@ -1,36 +1,16 @@
 // What a watcher must remember about its output after a restart. The output cannot tell, because others may
 // write it too. No problem with this file stops a render.
-import { createHash } from "node:crypto";
-import { constants } from "node:fs";
-import { open, rm } from "node:fs/promises";
+import { rm } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import * as v from "valibot";
 import { escapeForTerminal } from "../../../base/index.ts";
 import type { Call } from "../../../io/command-line/index.ts";
 import { jsonOf } from "../../../settings/index.ts";
+import { digestOf, digestOfFile, readRegularFile } from "./digests.ts";
 import { ignoreMissing, writePrivateFile } from "./replace-file.ts";
 import { stateDirectory } from "./state-directory.ts";
 
 const stateBytesMax = 1024;
-
-export const digestOf = (content: Uint8Array | string): string =>
-  createHash("sha256").update(content).digest("hex");
-
-/** The flags keep a link or a named pipe from redirecting or blocking the read. */
-async function readRegularFile(path: string, bytesMax = Infinity): Promise<Buffer> {
-  const file = await open(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
-  try {
-    const stats = await file.stat();
-    if (!stats.isFile() || stats.size > bytesMax) throw new Error("unexpected type or size");
-    return await file.readFile();
-  } finally {
-    await file.close();
-  }
-}
-
-/** Returns undefined if the file cannot be read. */
-export const digestOfFile = (path: string): Promise<string | undefined> =>
-  readRegularFile(path).then(digestOf, () => undefined);
 
 const stateShape = v.object({
   /** The digest of the watcher's reload command. */

@@ -1,0 +1,95 @@
+// An idle renderer does not read its keys again, and still notices everything that such a read would show.
+import assert from "node:assert/strict";
+import { createWriteStream, rmSync, statSync, utimesSync } from "node:fs";
+import { pipeline } from "node:stream/promises";
+import { describe, test, type TestContext } from "node:test";
+import { connect, type Etcd } from "../../src/client/index.ts";
+import { counterparts, kinds, nameOf, restore, startCounterpart } from "../client/servers.ts";
+import type { Kind, ServerProcess } from "../e2e/server-process.ts";
+import { untilTrue } from "../until.ts";
+import { waitMsMax } from "../wait-limit.ts";
+import { Workspace } from "./render-workspace.ts";
+
+const clientOf = ({ endpoint }: ServerProcess): Etcd =>
+  connect({ endpoints: endpoint, timeoutMs: waitMsMax });
+
+async function trafficOf({ endpoint }: ServerProcess): Promise<{ txns: number; bytes: number }> {
+  const text = await (await fetch(`http://${endpoint}/metrics`)).text();
+  const sample = (pattern: RegExp): number => Number(pattern.exec(text)![1]);
+  return {
+    txns: sample(/^grpc_server_msg_sent_total\{grpc_method="Txn".* (\S+)$/m),
+    bytes: sample(/^etcd_network_client_grpc_sent_bytes_total (\S+)$/m),
+  };
+}
+
+/** Waits for a transaction whose response is smaller than the settings. */
+async function untilIdle(member: ServerProcess, settingsBytes: number): Promise<void> {
+  let before = await trafficOf(member);
+  await untilTrue("polls that read no keys", async () => {
+    const now = await trafficOf(member);
+    if (now.bytes - before.bytes >= settingsBytes) before = now;
+    // The second transaction shows that the first was not followed by a read.
+    return now.txns >= before.txns + 2;
+  });
+}
+
+async function idles(t: TestContext, kind: Kind): Promise<void> {
+  const { member } = await startCounterpart(t, { kind });
+  await using etcd = clientOf(member);
+  await using space = new Workspace(member.endpoint);
+  const value = "x".repeat(100_000);
+  await etcd.put("prod/a", value);
+  const job = space.start("exec quorate render prod/ -o a.env --watch");
+  await job.prints(/wrote/);
+  // Other keys raise the revision, so the watch must confirm its progress.
+  await etcd.put("other", "");
+  utimesSync(space.path("a.env"), 1, 1);
+  await untilIdle(member, value.length);
+  // The edit keeps the inode, the size and the time of modification.
+  space.write("a.env", `B=${value}\n`);
+  utimesSync(space.path("a.env"), 1, 1);
+  assert.equal(statSync(space.path("a.env")).size, value.length + 3);
+  await space.becomes("a.env", `A=${value}\n`);
+  rmSync(space.path("a.env"));
+  await space.becomes("a.env", `A=${value}\n`);
+}
+
+/** Both histories have the same cluster ID, counts and revisions, and the same last change. */
+async function followsTwin(t: TestContext, counterpart: (typeof counterparts)[number]): Promise<void> {
+  const { member, endpoint } = await startCounterpart(t, counterpart);
+  await using etcd = clientOf(member);
+  await using space = new Workspace(endpoint);
+  const save = (name: string) =>
+    pipeline(etcd.maintenance.snapshot(), createWriteStream(space.path(name)));
+  const goBackTo = async (name: string): Promise<void> => {
+    await member.kill();
+    await restore(member, space.path(name));
+  };
+  const write = async (value: string): Promise<[bigint, number]> => {
+    await etcd.count("prod/a");
+    await etcd.put("prod/a", value);
+    return [await etcd.cluster.id(), (await etcd.put("prod/b", "same")).revision];
+  };
+  await save("empty.db");
+  await goBackTo("empty.db");
+  const twin = await write("twin");
+  await save("twin.db");
+  await goBackTo("empty.db");
+  assert.deepEqual(await write("first"), twin);
+  const job = space.start("exec quorate render prod/ -o a.env --watch --reload true");
+  await job.prints(/reload command succeeded/);
+  // Once a poll has repaired the file, the reads that follow the start are over.
+  space.write("a.env", "");
+  await space.becomes("a.env", "A=first\nB=same\n");
+  await goBackTo("twin.db");
+  await space.becomes("a.env", "A=twin\nB=same\n");
+}
+
+// These tests mostly wait for the next poll.
+describe("an idle renderer", { concurrency: true }, () => {
+  for (const kind of kinds)
+    test(`reads no keys, and repairs an edited or deleted file (${kind})`, (t) => idles(t, kind));
+  for (const counterpart of counterparts)
+    test(`follows a restore that changes only a value (${nameOf(counterpart)})`, (t) =>
+      followsTwin(t, counterpart));
+});
