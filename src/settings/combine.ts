@@ -1,5 +1,6 @@
 // The rule for overrides. The documents of a file, the files of an import and the prefixes of a render
 // are all layers, and a later layer overrides an earlier one as a later source does in Spring.
+import { memoized } from "./memoized.ts";
 import {
   type Entry,
   indexesOf,
@@ -40,14 +41,37 @@ export interface Combined<Source extends Entry> {
   readonly warnings: readonly Warning<Source>[];
 }
 
-/** A later layer overrides each setting that has the same name, replaces a list as a whole, and adds to a map. */
+/** How the path of an entry is compared. */
+export interface Spelling {
+  readonly property: string;
+  readonly name: string;
+  /** The name up to its first index, if it has one. */
+  readonly stem: string | undefined;
+}
+
+export function spellingOf(path: readonly string[], nameOf: NameOf): Spelling {
+  const property = propertyOf(path);
+  const [index] = indexesOf(property);
+  return { property, name: nameOf(property), stem: index && nameOf(index.stem) };
+}
+
+/**
+ * A later layer overrides each setting that has the same name, replaces a list as a whole, and adds to a map.
+ * A caller that already has the spellings passes `spell`.
+ */
 export function combineLayers<Source extends Entry>(
   layers: readonly (readonly Source[])[],
   nameOf: NameOf = (property) => property,
+  spell = (entry: Source): Spelling => spellingOf(entry.path, nameOf),
 ): Combined<Source> {
-  const combination = new Combination<Source>(nameOf);
-  for (const [index, layer] of layers.entries()) combination.add(layer, index);
-  return combination.result();
+  const members = layers.map((entries, layer) =>
+    entries.map((entry): Member<Source> => {
+      const spelling = spell(entry);
+      const setting = { entry, first: entry, name: spelling.name, layer };
+      return { setting, spelling, isCurrent: true, twin: undefined };
+    }),
+  );
+  return new Combination(members, nameOf).result();
 }
 
 /** Says whether these numbers could be the indexes of a list, which count from 0 without a gap. */
@@ -68,12 +92,17 @@ function replacesList(earlier: ReadonlySet<number>, later: ReadonlySet<number>):
 
 /** A setting together with the spelling under which it is compared. */
 interface Member<Source extends Entry> {
-  readonly setting: Setting<Source>;
-  readonly property: string;
+  setting: Setting<Source>;
+  /** The entry's own while its layer is added, and then that of `first`. */
+  spelling: Spelling;
+  /** False once it is overridden or removed. */
+  isCurrent: boolean;
+  /** An earlier member of the same layer that has the same name. */
+  twin: Member<Source> | undefined;
 }
 
-const numberAt = ({ property }: Member<Entry>, depth: number): number | undefined =>
-  indexesOf(property)[depth]?.number;
+const numberAt = ({ spelling }: Member<Entry>, depth: number): number | undefined =>
+  indexesOf(spelling.property)[depth]?.number;
 
 const numbersAt = (members: readonly Member<Entry>[], depth: number): Set<number> =>
   new Set(members.flatMap((member) => numberAt(member, depth) ?? []));
@@ -84,53 +113,84 @@ function append<Item>(groups: Map<string, Item[]>, name: string, item: Item): vo
   else group.push(item);
 }
 
+/** The spellings of a name and of its stems, each with its relaxed form. */
+const relaxedSpellingsOf = memoized((_: Entry, name: string) =>
+  [...indexesOf(name).map(({ stem }) => stem), name].map((spelling) => ({
+    spelling,
+    relaxed: relaxedName(spelling),
+  })),
+);
+
 class Combination<Source extends Entry> {
   readonly #nameOf: NameOf;
-  /** The current settings, in the order of their layers. */
-  readonly #current = new Set<Setting<Source>>();
+  readonly #layers: readonly (readonly Member<Source>[])[];
   /** These two indexes make the time for a layer independent of the other settings. */
-  readonly #byName = new Map<string, Setting<Source>[]>();
+  readonly #byName = new Map<string, Member<Source>>();
+  /** It has only the stems that have an index in some layer. Other settings are overridden by name alone. */
   readonly #byStem = new Map<string, Member<Source>[]>();
   readonly #removals: Removal<Source>[] = [];
   readonly #warnings: Warning<Source>[] = [];
 
-  constructor(nameOf: NameOf) {
+  constructor(layers: readonly (readonly Member<Source>[])[], nameOf: NameOf) {
     this.#nameOf = nameOf;
-  }
-
-  add(entries: readonly Source[], layer: number): void {
-    const later = entries.map((entry): Member<Source> => {
-      const property = propertyOf(entry.path);
-      const name = this.#nameOf(property);
-      const first = this.#byName.get(name)?.at(-1)?.first ?? entry;
-      return { setting: { entry, first, name, layer }, property };
-    });
-    for (const { setting } of later) {
-      for (const overridden of this.#byName.get(setting.name) ?? [])
-        this.#current.delete(overridden);
-    }
-    if (this.#byStem.size > 0) {
-      for (const [stem, group] of this.#groupsAt(later, 0))
-        this.#override(this.#byStem.get(stem) ?? [], group, 0);
-    }
-    const stems = new Set(later.map(({ property }) => this.#stemAt(property, 0)));
-    for (const { setting } of later) this.#byName.delete(setting.name);
-    for (const stem of stems) {
-      const kept = this.#byStem.get(stem)?.filter(({ setting }) => this.#current.has(setting));
-      if (kept !== undefined) this.#byStem.set(stem, kept);
-    }
-    for (const { setting } of later) {
-      const property = propertyOf(setting.first.path);
-      this.#current.add(setting);
-      append(this.#byName, setting.name, setting);
-      append(this.#byStem, this.#stemAt(property, 0), { setting, property });
-    }
+    this.#layers = layers;
+    const filled = layers.filter(({ length }) => length > 0);
+    if (filled.length < 2) return;
+    for (const members of filled)
+      for (const { spelling } of members)
+        if (spelling.stem !== undefined) this.#byStem.set(spelling.stem, []);
+    for (const members of filled) this.#add(members);
   }
 
   result(): Combined<Source> {
-    const settings = [...this.#current];
-    const warnings = [...this.#warnings, ...this.#spellingWarnings(settings)];
-    return { settings, removals: this.#removals, warnings };
+    const settings: Setting<Source>[] = [];
+    for (const members of this.#layers)
+      for (const { setting, isCurrent } of members) if (isCurrent) settings.push(setting);
+    const warningsOf = () => [...this.#warnings, ...this.#spellingWarnings(settings)];
+    let warnings: Warning<Source>[] | undefined;
+    return {
+      settings,
+      removals: this.#removals,
+      get warnings() {
+        return (warnings ??= warningsOf());
+      },
+    };
+  }
+
+  #add(later: readonly Member<Source>[]): void {
+    const firstSpellings = later.map((member) => this.#inheritSpelling(member));
+    for (const { setting } of later)
+      for (let each = this.#byName.get(setting.name); each; each = each.twin) each.isCurrent = false;
+    const groups = new Map<string, Member<Source>[]>();
+    for (const member of later) {
+      const { name, stem = name } = member.spelling;
+      if (this.#byStem.has(stem)) append(groups, stem, member);
+    }
+    for (const [stem, group] of groups) {
+      const earlier = this.#byStem.get(stem)!;
+      this.#override(earlier, group, 0);
+      this.#byStem.set(
+        stem,
+        earlier.filter(({ isCurrent }) => isCurrent),
+      );
+    }
+    for (const [at, member] of later.entries()) {
+      member.spelling = firstSpellings[at]!;
+      const { name, stem = name } = member.spelling;
+      const other = this.#byName.get(name);
+      if (other?.isCurrent === true) member.twin = other;
+      this.#byName.set(name, member);
+      this.#byStem.get(stem)?.push(member);
+    }
+  }
+
+  /** Returns the spelling of the first entry that has this name. */
+  #inheritSpelling(member: Member<Source>): Spelling {
+    let last = this.#byName.get(member.setting.name);
+    while (last?.isCurrent === false) last = last.twin;
+    if (last === undefined) return member.spelling;
+    member.setting = { ...member.setting, first: last.setting.first };
+    return last.spelling;
   }
 
   /** Returns the name up to the index with this position, or the whole name if it has fewer indexes. */
@@ -140,7 +200,8 @@ class Combination<Source extends Entry> {
 
   #groupsAt(members: readonly Member<Source>[], depth: number): Map<string, Member<Source>[]> {
     const groups = new Map<string, Member<Source>[]>();
-    for (const member of members) append(groups, this.#stemAt(member.property, depth), member);
+    for (const member of members)
+      append(groups, this.#stemAt(member.spelling.property, depth), member);
     return groups;
   }
 
@@ -182,9 +243,10 @@ class Combination<Source extends Entry> {
   /** Returns the entries that it has removed. A setting that was overridden by name is already gone. */
   #remove(members: readonly Member<Source>[], by: Setting<Source>): Source[] {
     const entries: Source[] = [];
-    for (const { setting } of members) {
-      if (!this.#current.delete(setting)) continue;
-      this.#byName.delete(setting.name);
+    for (const member of members) {
+      if (!member.isCurrent) continue;
+      const { setting } = member;
+      member.isCurrent = false;
       this.#removals.push({ removed: setting, by });
       entries.push(setting.entry);
     }
@@ -203,11 +265,10 @@ class Combination<Source extends Entry> {
     for (const setting of settings) {
       const { entry, layer, name } = setting;
       let conflict: Source | undefined;
-      for (const spelling of [...indexesOf(name).map(({ stem }) => stem), name]) {
-        const relaxed = relaxedName(spelling);
-        const other = earliest.get(relaxed) ?? { setting, spelling };
-        earliest.set(relaxed, other);
-        if (other.setting.layer < layer && other.spelling !== spelling)
+      for (const { spelling, relaxed } of relaxedSpellingsOf(entry, name)) {
+        const other = earliest.get(relaxed);
+        if (other === undefined) earliest.set(relaxed, { setting, spelling });
+        else if (other.setting.layer < layer && other.spelling !== spelling)
           conflict = other.setting.entry;
       }
       if (conflict === undefined) continue;

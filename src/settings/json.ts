@@ -1,5 +1,6 @@
 // Arranges settings as one JSON object, and refuses those that do not fit into one.
 import { textOf } from "../io/text/index.ts";
+import { memoized } from "./memoized.ts";
 import { depthMax, quotedKey } from "./names.ts";
 import { refuse, type Setting, typedTextOf } from "./settings.ts";
 import { type Tree, treeOf } from "./tree.ts";
@@ -38,7 +39,8 @@ function checkPlaceholder(leaf: Setting, below: Setting): void {
 /** Returns the value as tokens of JSON. */
 export function tokensOf(setting: Setting, { isAllStrings }: NestedOptions): string[] {
   const typed = typedTextOf(setting);
-  const tokens = jsonTokens(jsonValueOf(isAllStrings ? { ...typed, type: "string" } : typed));
+  const json = jsonValueOf(isAllStrings ? { ...typed, type: "string" } : typed);
+  const tokens = json.startsWith("[") || json.startsWith("{") ? jsonTokens(json) : [json];
   let depth = setting.path.length;
   for (const token of tokens) {
     if (token === "[" || token === "{") depth++;
@@ -52,13 +54,27 @@ function checkDepth(setting: Setting, depth: number): void {
   if (depth > depthMax) refuse(setting, `is nested more than ${depthMax} levels deep`);
 }
 
-export function jsonText(settings: readonly Setting[], options: NestedOptions): string {
-  const write = (tree: Tree<Setting>, indent: string): string => {
-    const members = [...tree].map(([name, { setting, children }]) => {
-      const value = children ? write(children, `${indent}  `) : tokensOf(setting, options).join("");
-      return `\n${indent}  ${JSON.stringify(name)}: ${value}`;
-    });
-    return `{${members.join(",")}\n${indent}}`;
+const memberOf = memoized(
+  (setting: Setting, isAllStrings: boolean): string =>
+    `${JSON.stringify(setting.path.at(-1))}: ${tokensOf(setting, { isAllStrings }).join("")}`,
+);
+
+/** `root` comes from `checkedTreeOf`. */
+export function jsonText(root: Tree<Setting>, { isAllStrings }: NestedOptions): string {
+  const pieces: string[] = [];
+  const write = (tree: Tree<Setting>, lineStart: string): void => {
+    const inner = `${lineStart}  `;
+    const between = `,${inner}`;
+    let before = inner;
+    pieces.push("{");
+    for (const [name, { setting, children }] of tree) {
+      pieces.push(before, children ? `${JSON.stringify(name)}: ` : memberOf(setting, isAllStrings));
+      if (children) write(children, inner);
+      before = between;
+    }
+    pieces.push(lineStart, "}");
   };
-  return `${write(checkedTreeOf(settings), "")}\n`;
+  write(root, "\n");
+  pieces.push("\n");
+  return pieces.join("");
 }

@@ -44,7 +44,7 @@ export const prefixesOverlap = (one: string, other: string): boolean =>
 
 /** Consul and some editors store a folder as an empty key whose name ends in a slash. */
 export const isFolder = ({ key, value }: Omit<StoredKey, "name">): boolean =>
-  key.at(-1) === slash && value.length === 0;
+  value.length === 0 && key.at(-1) === slash;
 
 /** Returns the keys that are settings, each with the type that its mark names. */
 export const settingKeysOf = <Key extends Omit<StoredKey, "name">>(

@@ -29,6 +29,7 @@ export function quotedKeys(entries: readonly Pick<Entry, "key">[]): string {
 
 /** Spring writes a name that contains special characters in brackets, as in `cors/[/api/**]/origin`. */
 export function pathOf(name: string, separator: string): string[] {
+  if (!name.includes("[")) return name.split(separator);
   const path = [""];
   for (const [index, piece] of name.split(/(\[[^[\]]*\])/).entries()) {
     const [first, ...rest] = index % 2 === 1 ? [piece] : piece.split(separator);
@@ -46,7 +47,7 @@ export const propertyOf = (path: readonly string[]): string =>
 export function variableNameOf(property: string, { keepsCase } = { keepsCase: false }): string {
   const name = property.replaceAll(/\[(\d+)\]/g, "_$1").replaceAll(/[./-]/g, "_");
   // Only ASCII is converted, because the upper case of some other letters is ASCII, such as SS for ß.
-  return keepsCase ? name : name.replaceAll(/[a-z]+/g, (word) => word.toUpperCase());
+  return keepsCase ? name : name.replaceAll(/[ -~]+/g, (word) => word.toUpperCase());
 }
 
 /** A number in brackets, which is an item of a list or an entry of a map. */
@@ -65,6 +66,7 @@ const indexesMax = 16;
 /** `a[1].b[2]` has the index 1 after `a`, and the index 2 after `a[1].b`. */
 export function indexesOf(property: string): Index[] {
   const indexes: Index[] = [];
+  if (!property.includes("[")) return indexes;
   for (const match of property.matchAll(/\[(\d+)\]/g)) {
     indexes.push({ stem: property.slice(0, match.index), number: Number(match[1]) });
     if (indexes.length === indexesMax) break;

@@ -11,7 +11,8 @@ function isInexact(token: string): boolean {
 }
 
 /** True if valid JSON contains an integer beyond 2^53, which JavaScript would round. */
-export const hasInexactInteger = (json: string): boolean => jsonTokens(json).some(isInexact);
+export const hasInexactInteger = (json: string): boolean =>
+  !json.startsWith('"') && jsonTokens(json).some(isInexact);
 
 /** Returns the text of a number or boolean, and the JSON in an unmarked text. Other values have no second reading. */
 export function otherReadingOf(typed: TypedText): { readonly value: unknown } | undefined {

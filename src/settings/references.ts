@@ -7,6 +7,7 @@ interface Variable {
 
 /** Returns the names in `${NAME}` and `${NAME:-default}`, the only forms that python-dotenv expands. */
 export function referencesIn(value: string): string[] {
+  if (!value.includes("${")) return [];
   // Without a closing brace, the search would start again at each `${` and take quadratic time.
   const text = value.slice(0, value.lastIndexOf("}") + 1);
   return [...text.matchAll(/\$\{([^}]*)\}/g)].flatMap(
@@ -29,6 +30,7 @@ interface Visit {
  * without recursion, because a chain of references can be longer than the call stack.
  */
 export function orderedByReferences<Item extends Variable>(variables: readonly Item[]): Item[] {
+  if (!variables.some(({ value }) => value.includes("${"))) return [...variables];
   const unvisited = new Map(variables.map((variable) => [variable.name, variable]));
   const ordered: Item[] = [];
   const waiting: Item[] = [];

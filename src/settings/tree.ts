@@ -17,16 +17,19 @@ export function treeOf<Leaf extends Pick<Entry, "path">>(
   const root: Tree<Leaf> = new Map();
   // Shorter paths go first, so a collision always shows as a leaf on the way down.
   for (const setting of settings.toSorted((a, b) => a.path.length - b.path.length)) {
+    const { path } = setting;
     let tree = root;
-    for (const part of setting.path.slice(0, -1)) {
-      const node = tree.get(part);
-      if (node?.children === undefined) {
+    for (let at = 0; at < path.length - 1; at++) {
+      const node = tree.get(path[at]!);
+      let children = node?.children;
+      if (children === undefined) {
         if (node !== undefined) onCollision(node.setting, setting);
-        tree.set(part, { setting, children: new Map() });
+        children = new Map();
+        tree.set(path[at]!, { setting, children });
       }
-      tree = tree.get(part)!.children!;
+      tree = children;
     }
-    tree.set(setting.path.at(-1)!, { setting });
+    tree.set(path.at(-1)!, { setting });
   }
   return root;
 }

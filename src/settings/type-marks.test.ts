@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { jsonText } from "./json.ts";
+import { checkedTreeOf, jsonText } from "./json.ts";
 import { layerOf } from "./layers.ts";
 import { settingsOf } from "./settings.ts";
 import { markChangesOf } from "./type-marks.ts";
@@ -18,7 +18,7 @@ function rendered(...layers: Record<string, string>[]): string {
     ),
   );
   const { settings } = settingsOf(read, { separator: "/", nameOf: (name) => name });
-  return jsonText(settings, { isAllStrings: false }).replaceAll(/\s/g, "");
+  return jsonText(checkedTreeOf(settings), { isAllStrings: false }).replaceAll(/\s/g, "");
 }
 
 test("a mark gives its key a type, and is not a setting itself", () => {

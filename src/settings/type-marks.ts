@@ -6,6 +6,7 @@
 // the same transaction, so the key's revision guards and dates both.
 import { concatBytes, encodeUtf8, equalBytes, latin1FromBytes } from "../base/index.ts";
 import { textOf } from "../io/text/index.ts";
+import { memoized } from "./memoized.ts";
 import { readAs, typeOf, type ValueType, valueTypes } from "./typed-values.ts";
 
 export interface TypedBytes {
@@ -37,7 +38,7 @@ export const marksPrefixOf = (key: Uint8Array): Uint8Array => concatBytes([key, 
 
 /** Returns undefined for a key that is not a mark. */
 export function markOf({ key, value }: KeyValue): Mark | undefined {
-  if (key.at(-1) !== slash || (value !== undefined && value.length > 0)) return undefined;
+  if (key[key.length - 1] !== slash || (value !== undefined && value.length > 0)) return undefined;
   const start = key.lastIndexOf(tilde);
   const type = start > 0 ? suffixes.get(latin1FromBytes(key.subarray(start))) : undefined;
   return type === undefined ? undefined : { settingKey: key.subarray(0, start), type };
@@ -67,17 +68,33 @@ export function markedTypeOf(
   return valueTypes.find((type) => marks.includes(type) && readAs(text, type) !== undefined);
 }
 
+const idOf = memoized(({ key }: KeyValue): string => latin1FromBytes(key));
+
+const markedIdOf = memoized((stored: KeyValue) => {
+  const mark = markOf(stored);
+  return mark && { id: latin1FromBytes(mark.settingKey), type: mark.type };
+});
+
+const withMarks = memoized((stored: KeyValue & TypedBytes, ...marks: ValueType[]) => {
+  const type = markedTypeOf(stored.value, marks);
+  return type === undefined ? stored : { ...stored, type };
+});
+
 /** Leaves out the marks, and gives each marked key its type. */
 export function foldMarks<Key extends KeyValue & TypedBytes>(
   keys: readonly Key[],
 ): (Key & TypedBytes)[] {
-  const marksOf = marksIn(keys);
-  return keys
-    .filter((stored) => !isMark(stored))
-    .map((stored) => {
-      const type = markedTypeOf(stored.value, marksOf(stored.key));
-      return type === undefined ? stored : { ...stored, type };
-    });
+  const marks = new Map<string, ValueType[]>();
+  const others = keys.filter((stored) => {
+    const mark = stored.value.length === 0 ? markedIdOf(stored) : undefined;
+    if (mark !== undefined) marks.set(mark.id, [...(marks.get(mark.id) ?? []), mark.type]);
+    return mark === undefined;
+  });
+  if (marks.size === 0) return others;
+  return others.map((stored) => {
+    const types = marks.get(idOf(stored));
+    return types === undefined ? stored : (withMarks(stored, ...types) as Key);
+  });
 }
 
 /** Returns the type that readers get, which is undefined for bytes that are not text. */

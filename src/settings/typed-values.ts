@@ -81,7 +81,8 @@ export function typeOf({ text, type }: TypedText): ValueType {
 }
 
 /** Returns the value that every reader gets, as compact JSON. */
-export const jsonValueOf = (typed: TypedText): string => readAs(typed.text, typeOf(typed))!;
+export const jsonValueOf = ({ text, type }: TypedText): string =>
+  (type && readAs(text, type)) ?? (isTypedValue(text) ? text : JSON.stringify(text));
 
 /**
  * Returns the type that a writer gives a value, if a schema allows only `allowed`. The type changes only

@@ -39,13 +39,12 @@ export const wholeMapError = (map: Entry, other: Entry, remedy: string): Operati
 
 /** @throws OperationError if layers would have to be merged inside a map that is one value. */
 export function checkWholeMaps(layers: readonly (readonly Valued[])[], separator: string): void {
-  const entries = layers.flat();
-  const maps = entries.filter((entry) => isWholeMap(entry, separator));
+  const maps = layers.flatMap((layer) => layer.filter((entry) => isWholeMap(entry, separator)));
   if (maps.length === 0) return;
   const byName = new Map(maps.map((map) => [propertyOf(map.path), map]));
   const latest = new Map<string, Valued>();
   const remedy = "Give all of the map's entries in one place";
-  for (const entry of entries) {
+  for (const entry of layers.flat()) {
     for (let length = 1; length < Math.min(entry.path.length, depthMax); length++) {
       const map = byName.get(propertyOf(entry.path.slice(0, length)));
       if (map !== undefined) throw wholeMapError(map, entry, remedy);

@@ -55,7 +55,10 @@ async function idles(t: TestContext, kind: Kind): Promise<void> {
 }
 
 /** Both histories have the same cluster ID, counts and revisions, and the same last change. */
-async function followsTwin(t: TestContext, counterpart: (typeof counterparts)[number]): Promise<void> {
+async function followsTwin(
+  t: TestContext,
+  counterpart: (typeof counterparts)[number],
+): Promise<void> {
   const { member, endpoint } = await startCounterpart(t, counterpart);
   await using etcd = clientOf(member);
   await using space = new Workspace(endpoint);

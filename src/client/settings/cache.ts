@@ -9,6 +9,7 @@ import {
   type CachedKey,
   cacheVersion,
   type Layer,
+  memoized,
   parseCache,
   type StoredKey,
 } from "../../settings/index.ts";
@@ -40,6 +41,8 @@ function encodeKey({ name, value, type }: StoredKey): object {
   if (text !== undefined) return { name: textOf(name), value: text, type };
   return { name: textOf(name), valueBase64: Buffer.from(value).toString("base64") };
 }
+
+const jsonOfKey = memoized((key: StoredKey): string => JSON.stringify(encodeKey(key)));
 
 function decodeKey(prefix: string, cached: CachedKey): StoredKey {
   const names = { key: Buffer.from(prefix + cached.name), name: Buffer.from(cached.name) };
@@ -119,7 +122,7 @@ export class SettingsCache {
     this.#unwritten = undefined;
     try {
       const { endpoints } = this.#options;
-      const layers = keys.layers.map((layer) => layer.map(encodeKey));
+      const layers = keys.layers.map((layer) => `[${layer.map((key) => jsonOfKey(key)).join()}]`);
       const { revision, layout } = keys;
       const definition = layout.application && textOf(layout.application.bytes);
       const fields = {
@@ -128,9 +131,8 @@ export class SettingsCache {
         endpoints,
         definition,
         revision,
-        layers,
       };
-      await this.#replace(JSON.stringify(fields));
+      await this.#replace(`${JSON.stringify(fields).slice(0, -1)},"layers":[${layers.join()}]}`);
       this.#failure = undefined;
     } catch (error) {
       const failure = (error as NodeJS.ErrnoException).code ?? errorText(error);

@@ -5,6 +5,8 @@ import {
   jsonText,
   jsonValueOf,
   type Layer,
+  memoized,
+  nameInFormat,
   refuse,
   type Setting,
   settingsOf,
@@ -12,8 +14,11 @@ import {
   typedTextOf,
 } from "../../settings/index.ts";
 
-const wouldRound = (setting: Setting): boolean =>
-  hasInexactInteger(jsonValueOf(typedTextOf(setting)));
+const nameOf = nameInFormat({ format: "json", keepsCase: false });
+
+const wouldRound = memoized((setting: Setting): boolean =>
+  hasInexactInteger(jsonValueOf(typedTextOf(setting))),
+);
 
 /** A mark never makes a reader refuse, so a marked value that JavaScript would round stays text. */
 const withoutRounding = (setting: Setting): Setting =>
@@ -24,30 +29,25 @@ export class SettingsDocument {
   readonly json: string;
   readonly bytes: Uint8Array;
   readonly separator: string;
-  readonly #settings: readonly Setting[];
-  #tree: Tree<Setting> | undefined;
+  /** They include an empty map that a later layer has filled, which `tree` lacks. */
+  readonly settings: readonly Setting[];
+  readonly tree: Tree<Setting>;
 
   /** @throws OperationError for what `render` refuses, and for a list with an integer beyond 2^53. */
   constructor(layers: readonly Layer[], separator: string) {
     this.separator = separator;
-    const { settings } = settingsOf(layers, { separator, nameOf: (property) => property });
-    this.#settings = settings.map(withoutRounding);
-    this.json = jsonText(this.#settings, { isAllStrings: false });
+    this.settings = settingsOf(layers, { separator, nameOf }).settings.map(withoutRounding);
+    this.tree = checkedTreeOf(this.settings);
+    this.json = jsonText(this.tree, { isAllStrings: false });
     this.bytes = Buffer.from(this.json);
-    const inexact = this.#settings.find(wouldRound);
+    const inexact = this.settings.find((setting) => wouldRound(setting));
     if (inexact !== undefined)
       refuse(inexact, "has an integer beyond 2^53, which JavaScript would round. Put it in quotes");
   }
 
-  /** The settings that are in the object. An empty map that a later layer has filled is not. */
-  get settings(): Setting[] {
-    return this.#settings.filter((setting) => this.find(setting.path) === setting);
-  }
-
   /** Returns the setting at or above a path, or else says what the object has there. */
   find(path: readonly string[]): Setting | "map" | "nothing" {
-    this.#tree ??= checkedTreeOf(this.#settings);
-    let tree = this.#tree;
+    let { tree } = this;
     for (const part of path) {
       const node = tree.get(part);
       if (node === undefined) return "nothing";

@@ -239,9 +239,13 @@ export class SettingsLoader<Value> implements Destination {
   }
 
   async #valueOf(document: SettingsDocument): Promise<Value> {
-    const { schema, signal } = this.#deps;
+    const { schema, session, signal } = this.#deps;
+    // Each step takes some milliseconds for thousands of settings, so the program's own work runs between them.
+    const pause = (): Promise<void> => session.sleep(0, signal);
+    await pause();
     if (schema === undefined) return document.toObject() as Value;
-    const value = await abortable(validate(document, schema), signal);
+    const value = await abortable(validate(document, schema, pause), signal);
+    await pause();
     for (const text of spellingWarnings(document, value)) {
       const warned = this.#spellingWarnings;
       if (warned.has(text) || warned.size >= spellingWarningsMax) continue;

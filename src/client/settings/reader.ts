@@ -1,6 +1,6 @@
 // Reads a machine's definition, keys and canary at one revision, and hands them to their receiver.
 import { isDeepStrictEqual } from "node:util";
-import { OperationError } from "../../base/index.ts";
+import { OperationError, ownBytes } from "../../base/index.ts";
 import { definitionKeyOf, memoized, type Source } from "../../settings/index.ts";
 import type { Kv } from "../kv.ts";
 import type { CanaryMember } from "./canary-member.ts";
@@ -25,7 +25,7 @@ export class SettingsReader {
   readonly #definition: Source | undefined;
   /** The sources of the last valid definition. */
   #sources: readonly Source[];
-  readonly #layoutOf = memoized((bytes: Uint8Array) => layoutOf(this.#selection, bytes));
+  readonly #layoutOf = memoized((bytes: Uint8Array) => layoutOf(this.#selection, ownBytes(bytes)));
   #listed: readonly SourceKeys[] = [];
   #last: SettingsRead | undefined;
   /** False from a possible change or a failed read until the next read of all keys begins. */

@@ -36,6 +36,7 @@ function issueOf(issue: SchemaIssue): Issue {
 export async function validate<Value>(
   document: SettingsDocument,
   schema: StandardSchema<unknown, Value>,
+  betweenRounds?: () => Promise<void>,
 ): Promise<Value> {
   /** The settings that now have their other reading, with the issues of their first one. */
   const retried = new Map<Setting, Issue[]>();
@@ -62,6 +63,7 @@ export async function validate<Value>(
         firstIssuesOf(document, Array.from(result.issues, issueOf), retried),
       );
     for (const [setting, first] of next) retried.set(setting, first);
+    await betweenRounds?.();
   }
 }
 

@@ -3,6 +3,7 @@
 import { OperationError } from "../../connection/index.ts";
 import {
   type Layer,
+  memoized,
   orderedByReferences,
   quotedKeys,
   referencesIn,
@@ -50,6 +51,8 @@ function variablesToWrite(layers: readonly Layer[], options: EnvOptions) {
   );
 }
 
+const lineOf = memoized((variable: Variable) => `${variable.name}=${quotedValue(variable)}\n`);
+
 export function renderEnv(layers: readonly Layer[], options: EnvOptions): Rendered {
   const { variables, notes } = variablesToWrite(layers, options);
   const expandable = variables.filter(({ value }) => expansion.test(value));
@@ -59,7 +62,7 @@ export function renderEnv(layers: readonly Layer[], options: EnvOptions): Render
         `pass --refuse-expansion=false, or set the application's refuseExpansion to false. See ${expansionSection}`,
     );
   const ordered = orderedByReferences(variables);
-  const lines = ordered.map((variable) => `${variable.name}=${quotedValue(variable)}\n`);
+  const lines = ordered.map((variable) => lineOf(variable));
   return { content: Buffer.from(lines.join("")), notes: [...notes, ...referenceNotes(ordered)] };
 }
 
@@ -78,6 +81,7 @@ export function renderPlainEnv(layers: readonly Layer[], options: EnvOptions): R
 
 /** The notes do not quote the name in a reference, which may be part of a password. */
 function referenceNotes(ordered: readonly Variable[]): string[] {
+  if (ordered.every(({ value }) => referencesIn(value).length === 0)) return [];
   const written = new Map<string, Variable>();
   const referring: Variable[] = [];
   const unresolved: Variable[] = [];

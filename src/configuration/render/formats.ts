@@ -1,12 +1,14 @@
 // Turns layers into the content of a file.
 import { OperationError } from "../../connection/index.ts";
 import {
+  checkedTreeOf,
   conditionKindOf,
   configImportNotes,
   isList,
   isTextByAccident,
   jsonText,
   type Layer,
+  memoized,
   nameInFormat,
   quotedKey,
   renderFormats,
@@ -50,34 +52,36 @@ export function renderLayers(layers: readonly Layer[], options: RenderOptions): 
   if (format === "plain-env") return renderPlainEnv(layers, options);
   const combined = settingsOf(layers, { separator, nameOf: nameInFormat(options) });
   const { settings } = combined;
-  const notes = [...combined.notes, ...settings.flatMap(springNotes)];
+  const notes = [...combined.notes, ...settings.flatMap((each) => springNotes(each))];
   if (format === "properties") {
-    for (const list of settings.filter((setting) => isList(valueText(setting))))
+    for (const list of settings.filter((setting) => hasList(setting)))
       notes.push(`${quotedKey(list)} is written as text, because only JSON and YAML have lists`);
     return { content: Buffer.from(propertiesText(settings)), notes };
   }
   const write = format === "json" ? jsonText : yamlText;
   return {
-    content: Buffer.from(write(settings, options)),
+    content: Buffer.from(write(checkedTreeOf(settings), options)),
     notes: [
       ...notes,
       ...replacedListNotes(combined),
-      ...(options.isAllStrings ? [] : settings.flatMap(typeNotes)),
+      ...(options.isAllStrings ? [] : settings.flatMap((each) => typeNotes(each))),
     ],
   };
 }
 
 /** A rendered file is a single document, so a condition or an import in any prefix affects the settings of all. */
-function springNotes(setting: Setting): string[] {
+const springNotes = memoized((setting: Setting): string[] => {
   if (setting.value.length === 0) return [];
   if (conditionKindOf(setting.name) === undefined) return configImportNotes(setting, setting.name);
   return [
     `${quotedKey(setting)} is a condition for the whole file, so Spring may ignore every setting ` +
       'or fail to start. See "Limits with Spring" in docs/reference/render.md',
   ];
-}
+});
 
-function typeNotes(setting: Setting): string[] {
+const hasList = memoized((setting: Setting): boolean => isList(valueText(setting)));
+
+const typeNotes = memoized((setting: Setting): string[] => {
   const text = valueText(setting);
   if (setting.type !== undefined || !isTextByAccident(text)) return [];
   const why = whyText(text)!;
@@ -87,10 +91,11 @@ function typeNotes(setting: Setting): string[] {
     number: "store it without spaces or a line break",
   }[why.resembles];
   return [`${quotedKey(setting)} is written as a string. To get a ${why.resembles}, ${advice}`];
-}
+});
 
 /** In JSON and YAML, only Spring reads the name `hosts[0]` as an item of the list `hosts`. */
 function replacedListNotes({ settings, removals }: Settings): string[] {
+  if (removals.length === 0) return [];
   const names = new Set(settings.map(({ name }) => name));
   return removals
     .filter(({ removed, by }) => by.name.startsWith(`${removed.name}[`) && names.has(by.name))

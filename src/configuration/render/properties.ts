@@ -1,5 +1,5 @@
 // Writes Java's properties in ASCII, so that it does not matter which encoding the reader assumes.
-import { type Setting, valueText } from "../../settings/index.ts";
+import { memoized, type Setting, valueText } from "../../settings/index.ts";
 
 const escapes: Readonly<Record<string, string>> = {
   "\\": "\\\\",
@@ -14,12 +14,12 @@ export const unicodeEscape = (unit: string): string =>
 const escaped = (text: string): string =>
   text.replaceAll(/\\|[^ -~]/g, (unit) => escapes[unit] ?? unicodeEscape(unit));
 
-function lineOf(setting: Setting): string {
+const lineOf = memoized((setting: Setting): string => {
   // An import would take a file that begins with a brace or a backtick for JSON or Markdown.
   const name = escaped(setting.name).replaceAll(/[ =:#!{`]/g, "\\$&");
   const value = escaped(valueText(setting)).replace(/^[ =:]/, "\\$&");
   return `${name}=${value}\n`;
-}
+});
 
 export const propertiesText = (settings: readonly Setting[]): string =>
-  settings.map(lineOf).join("");
+  settings.map((setting) => lineOf(setting)).join("");

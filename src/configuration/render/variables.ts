@@ -3,13 +3,15 @@ import { escapeForTerminal } from "../../base/index.ts";
 import {
   isList,
   type Layer,
+  memoized,
   nameInFormat,
-  type Naming,
+  type NameOf,
   pathOf,
   propertyOf,
   quotedKey,
   quotedKeys,
   refuse,
+  type Setting,
   settingsOf,
   type StoredKey,
   valueText,
@@ -84,38 +86,49 @@ export function variablesOf(layers: readonly Layer[], options: VariableOptions):
   return { variables, notes };
 }
 
+const prefixed = memoized(
+  (nameOf: NameOf, prefix: string): NameOf =>
+    (property) =>
+      prefix + nameOf(property),
+);
+
+/** Returns undefined for a key that is allowed. */
+const skipNoteOf = memoized(
+  (stored: StoredKey, separator: string, nameOf: NameOf, allowed: readonly string[]) => {
+    const path = pathOf(textOf(stored.name) ?? escapeBytes(stored.name), separator);
+    const name = nameOf(propertyOf(path));
+    if (allowed.some((pattern) => matches(pattern, name))) return undefined;
+    return `skipped ${quotedKey(stored)}: --allow does not list ${escapeForTerminal(name)}`;
+  },
+);
+
+const variableOf = memoized((setting: Setting): Variable & { readonly hasList: boolean } => {
+  const { key, name, layer } = setting;
+  if (!variableName.test(name))
+    refuse(setting, `becomes "${escapeForTerminal(name)}", which is not a variable name`);
+  const value = valueText(setting);
+  if (value.includes("\0"))
+    refuse(setting, "has a zero byte, which is not allowed in an environment variable");
+  return { key, name, value, layer, hasList: isList(value) };
+});
+
 /** A key that is not allowed is only reported, whatever its name and value are. */
 export function allowedVariables(layers: readonly Layer[], options: VariableOptions): Variables {
   const { allowed, separator, envPrefix, keepsCase } = options;
-  const variableOf = nameInFormat({ format: "env", keepsCase });
-  const naming: Naming = {
-    separator,
-    nameOf: (property) => envPrefix + variableOf(property),
-  };
+  const nameOf = prefixed(nameInFormat({ format: "env", keepsCase }), envPrefix);
   const notes: string[] = [];
   const admit = (stored: StoredKey): boolean => {
-    if (allowed.length === 0) return true;
-    const path = pathOf(textOf(stored.name) ?? escapeBytes(stored.name), separator);
-    const name = naming.nameOf(propertyOf(path));
-    if (allowed.some((pattern) => matches(pattern, name))) return true;
-    notes.push(`skipped ${quotedKey(stored)}: --allow does not list ${escapeForTerminal(name)}`);
-    return false;
+    const note = skipNoteOf(stored, separator, nameOf, allowed);
+    if (note !== undefined) notes.push(note);
+    return note === undefined;
   };
-  const admitted = layers.map((layer) => layer.filter(admit));
-  const combined = settingsOf(admitted, naming);
-  const variables = combined.settings.map((setting) => {
-    const { key, name, layer } = setting;
-    if (!variableName.test(name))
-      refuse(setting, `becomes "${escapeForTerminal(name)}", which is not a variable name`);
-    const value = valueText(setting);
-    if (value.includes("\0"))
-      refuse(setting, "has a zero byte, which is not allowed in an environment variable");
-    if (isList(value))
-      notes.push(
-        `${quotedKey(setting)} is a list, so ${name} contains JSON, and not a,b as Spring expects`,
-      );
-    return { key, name, value, layer };
-  });
+  const admitted = allowed.length === 0 ? layers : layers.map((layer) => layer.filter(admit));
+  const combined = settingsOf(admitted, { separator, nameOf });
+  const variables = combined.settings.map((setting) => variableOf(setting));
+  for (const list of variables.filter(({ hasList }) => hasList))
+    notes.push(
+      `${quotedKey(list)} is a list, so ${list.name} contains JSON, and not a,b as Spring expects`,
+    );
   for (const pattern of allowed)
     if (!variables.some(({ name }) => matches(pattern, name))) notes.push(`no key sets ${pattern}`);
   return { variables, notes: [...notes, ...combined.notes] };

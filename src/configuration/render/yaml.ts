@@ -1,6 +1,6 @@
 // Writes nested YAML. Every string is quoted, so YAML 1.1 and 1.2 read the same values.
 import {
-  checkedTreeOf,
+  memoized,
   type NestedOptions,
   refuse,
   type Setting,
@@ -12,19 +12,28 @@ import { unicodeEscape } from "./properties.ts";
 /** YAML allows 1,024 characters between the start of a name and its colon. */
 const yamlNameLengthMax = 1000;
 
-export function yamlText(settings: readonly Setting[], options: NestedOptions): string {
-  const write = (tree: Tree<Setting>, indent: string): string => {
-    const members = [...tree].map(([name, { setting, children }]) => {
-      const start = `${indent}${yamlName(setting, name)}:`;
-      if (children) return `${start}\n${write(children, `${indent}  `)}`;
-      const tokens = tokensOf(setting, options).map((token, index, all) =>
-        all[index + 1] === ":" ? yamlName(setting, JSON.parse(token) as string) : yamlToken(token),
+const lineOf = memoized((setting: Setting, isAllStrings: boolean): string => {
+  const name = yamlName(setting, setting.path.at(-1)!);
+  const tokens = tokensOf(setting, { isAllStrings }).map((token, index, all) =>
+    all[index + 1] === ":" ? yamlName(setting, JSON.parse(token) as string) : yamlToken(token),
+  );
+  return `${name}: ${tokens.join("")}\n`;
+});
+
+/** `root` comes from `checkedTreeOf`. */
+export function yamlText(root: Tree<Setting>, { isAllStrings }: NestedOptions): string {
+  const pieces: string[] = [];
+  const write = (tree: Tree<Setting>, indent: string): void => {
+    for (const [name, { setting, children }] of tree) {
+      pieces.push(
+        indent,
+        children ? `${yamlName(setting, name)}:\n` : lineOf(setting, isAllStrings),
       );
-      return `${start} ${tokens.join("")}\n`;
-    });
-    return members.join("");
+      if (children) write(children, `${indent}  `);
+    }
   };
-  return write(checkedTreeOf(settings), "") || "{}\n";
+  write(root, "");
+  return pieces.join("") || "{}\n";
 }
 
 function yamlName(setting: Setting, name: string): string {

@@ -39,10 +39,6 @@ interface Job {
   readonly selection: Selection;
   /** The notes of the last render of the stored keys, and of a canary. They are not printed again. */
   readonly notes: Record<Origin, readonly string[]>;
-  readonly renderLayers: (
-    layers: readonly Layer[],
-    layout: Layout,
-  ) => ReturnType<typeof renderLayers>;
 }
 
 interface Rendered {
@@ -64,29 +60,30 @@ export function render(call: Call): Promise<number | void> {
       "warning: --check does not mention $QUORATE_FILE, so it may check the old file instead of the new one\n",
     );
   return withEtcd(call, async (etcd) => {
-    const job: Job = {
-      call,
-      etcd,
-      selection,
-      notes: { stored: [], canary: [] },
-      renderLayers: memoized((layers, layout) => renderLayers(layers, optionsOf(job, layout))),
-    };
+    const job: Job = { call, etcd, selection, notes: { stored: [], canary: [] } };
     if (flags.string("output") === "") return call.out((await readContent(job)).content);
     return flags.bool("watch") ? watch(job, identity) : writeOnce(job);
   });
 }
 
 /** @throws OperationError if the definition does not suit the flags. It must not end a watcher. */
-function optionsOf({ call }: Job, { application }: Layout): RenderOptions {
+const optionsOf = memoized(({ call }: Job, { application }: Layout): RenderOptions => {
   try {
     return renderOptionsOf(call, application?.definition);
   } catch (error) {
     throw error instanceof ExitError ? new OperationError(error.message) : error;
   }
-}
+});
 
-function contentOf(job: Job, layers: readonly Layer[], layout: Layout, origin: Origin): Uint8Array {
-  const { content, notes } = job.renderLayers(layers, layout);
+const renderedOf = memoized(renderLayers);
+
+function contentOf(
+  job: Job,
+  layers: readonly Layer[],
+  options: RenderOptions,
+  origin: Origin,
+): Uint8Array {
+  const { content, notes } = renderedOf(layers, options);
   if (notes === job.notes[origin]) return content;
   const printed = new Set([...job.notes.stored, ...job.notes.canary]);
   for (const note of notes) if (!printed.has(note)) job.call.err(`${note}\n`);
@@ -96,7 +93,7 @@ function contentOf(job: Job, layers: readonly Layer[], layout: Layout, origin: O
 
 async function readContent(job: Job, signal?: AbortSignal): Promise<Rendered> {
   const { revision, layout, keys } = await new SettingsReader(job.etcd, job.selection).read(signal);
-  const content = contentOf(job, layersOf(layout, keys), layout, "stored");
+  const content = contentOf(job, layersOf(layout, keys), optionsOf(job, layout), "stored");
   return { content, revision };
 }
 
@@ -145,7 +142,7 @@ async function renderWatched(watcher: Watcher, progress: DeliveryProgress): Prom
     const { revision, layout } = read;
     const options = optionsOf(job, layout);
     const accept = async (layers: readonly Layer[], origin: Origin): Promise<Accepted> => {
-      const content = contentOf(job, layers, layout, origin);
+      const content = contentOf(job, layers, options, origin);
       findings.add(await file.inspect(content));
       return update(job, file, { content, revision }).then(
         (result) => ({ ...result, content }),
@@ -156,7 +153,7 @@ async function renderWatched(watcher: Watcher, progress: DeliveryProgress): Prom
     const receiver = {
       reading,
       accept,
-      contentOf: (layers: readonly Layer[]) => job.renderLayers(layers, layout).content,
+      contentOf: (layers: readonly Layer[]) => renderedOf(layers, options).content,
     };
     return reader.deliver(read, receiver, progress);
   };
