@@ -32,16 +32,3 @@ test("an advised grant shows no other team's values, or says that it does", asyn
   const grant = { role: "shop", access: "read", covers: "prefix", key: `${requests}prod/billing/` };
   assert.match((await admin.review("allow", grant)).warnings.join(), shows);
 });
-
-test("a copy says that it takes a secret to where developers can read it", async () => {
-  await using office = await startOffice("quorate", {});
-  const environments = [{ name: "prod", prefixes: ["prod/"], secrets: "hidden/prod/" }];
-  await office.write({
-    "_quorate/applications/shop/definition": JSON.stringify({ version: 1, environments }),
-    "hidden/prod/token": "hush",
-  });
-  const admin = await office.signIn("root");
-  const copy = { selection: { key: "hidden/prod/token" }, target: "prod/api-token" };
-  const { effects } = await admin.review("copy", copy);
-  assert.match(JSON.stringify(effects), /api-token may be a secret, but is stored among/);
-});

@@ -10,13 +10,13 @@ import { allOf } from "./test-console.ts";
 interface Preview {
   readonly at?: number;
   readonly fingerprint?: string;
-  readonly effects?: { readonly fingerprint: string };
+  readonly effects?: { readonly fingerprint: string; readonly overrideToken?: string };
   readonly deletedCount?: number;
   readonly outdated?: string;
   readonly isRefused: boolean;
   readonly warnings: string[];
   readonly minorWarnings?: string[];
-  readonly options: { warning: string }[];
+  readonly options: { name: string; warning: string }[];
 }
 
 async function review(visitor: Visitor, action: string, args: object) {

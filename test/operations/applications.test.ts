@@ -152,7 +152,7 @@ for (const kind of kinds) {
       [[...apply("a: { b: x }"), "--secret=shop/prod/a/*"], /matches no setting/],
       [[...apply("a: { b: x }"), "--secret=a.*"], /matches no setting/],
       [apply("pay: { live: x }"), /an environment has it as a secret/],
-      [["promote", "secrets/shop/staging/", "shop/prod/", "pay/live"], /has it as a secret/],
+      [["promote", "secrets/shop/staging/", "shop/prod/", "pay/live"], /from a prefix for secrets/],
       [share("licence: x"), /developers can read shop\/shared\//],
       [[...share("a: x"), "--secret=a"], /developers can read/],
       [share("password: x"), /may be a secret/],

@@ -100,14 +100,12 @@ test("a placeholder does not let a secret become a setting unnoticed", async (t)
   const yaml = "password: hush\nurl: postgres://app:hush@db/shop\n";
   const stopped = await quorate(etcd, ...applying(yaml));
   assert.equal(stopped.status, 1);
-  assert.match(stopped.err, /password gets a value that may be a secret[^]*url gets a value/);
+  assert.match(stopped.err, /password may be a secret[^]*url may be a secret/);
   await outputOf(etcd, ...applying(yaml, "--secret=*"));
   assert.deepEqual(await keysBelow(etcd, "shop/prod/"), { token: "changeme" });
-  const warning = /token may be a secret, but is stored among the settings/;
-  assert.match((await quorate(etcd, ...applying("token: a"))).err, warning);
-  assert.doesNotMatch((await quorate(etcd, ...applying("token: a"))).err, warning);
-  const answered = await quorate(etcd, ...applying("token: b", "--not-secret=token"));
-  assert.doesNotMatch(answered.err, warning);
+  await outputOf(etcd, ...applying("token: changeme"));
+  assert.equal((await quorate(etcd, ...applying("token: a"))).status, 1);
+  await outputOf(etcd, ...applying("token: b", "--not-secret=token"));
 });
 
 test("--secret is not ignored for a setting that exists", async (t) => {
@@ -117,8 +115,28 @@ test("--secret is not ignored for a setting that exists", async (t) => {
   await outputOf(etcd, ...applying("pay: { live: hush }", "--secret=pay/live"));
   assert.deepEqual(await keysBelow(etcd, "shop/prod/"), { bank: "old" });
   const file = fileOf("a.env", "bank=old");
-  const unchanged = await quorate(etcd, "import", file, "--prefix=shop/prod/", "--secret=bank");
-  assert.match(unchanged.err, /warning: shop\/prod\/bank stays among the settings/);
+  await outputOf(etcd, "import", file, "--prefix=shop/prod/", "--secret=bank");
+  assert.deepEqual(await keysBelow(etcd, "shop/prod/"), {});
+  assert.equal((await etcd.get("secrets/shop/prod/bank"))?.text, "old");
+  const unread = await quorate(etcd, "import", file, "--prefix=other/", "--secret=bank");
+  assert.match(unread.err, /no application that you can see reads these keys/);
+  await outputOf(etcd, "app", "create", "old", "--env=prod", "--prefixes=other/", "--yes");
+  const unplaced = await quorate(etcd, "import", file, "--prefix=other/", "--secret=bank");
+  assert.match(unplaced.err, /old has no prefix for secrets in prod/);
+  await outputOf(etcd, "import", fileOf("a.env", "password=a"), "--prefix=other/");
+  assert.deepEqual(await keysBelow(etcd, "other/"), { password: "a" });
+});
+
+test("a whole file that is a secret does not replace one with a similar name", async (t) => {
+  const etcd = await shopOn(t, { "secrets/shop/prod/tls/pem": "other" });
+  const environments = [{ name: "prod", prefixes: ["shop/prod/"], secrets: "secrets/shop/prod/" }];
+  const definition = { version: 1, environments, format: "raw", files: ["tls.pem", "tls/pem"] };
+  await etcd.put("_quorate/applications/shop/definition", JSON.stringify(definition));
+  await outputOf(etcd, "apply", fileOf("tls.pem", "hush"), "--app=shop", "--env=prod", "--secret=*");
+  assert.deepEqual(await keysBelow(etcd, "secrets/shop/prod/"), {
+    "tls.pem": "hush",
+    "tls/pem": "other",
+  });
 });
 
 test("a new name that only looks secret stops the change once", async (t) => {
@@ -128,7 +146,7 @@ test("a new name that only looks secret stops the change once", async (t) => {
   assert.deepEqual([stopped.status, await keysBelow(etcd, "shop/")], [1, {}]);
   assert.match(
     stopped.err,
-    /saltRounds is new, and may be a secret[^]*--secret NAME or --not-secret NAME/,
+    /saltRounds may be a secret[^]*--secret NAME or --not-secret NAME/,
   );
   const mistyped = await quorate(etcd, ...applying(yaml, "--secret=*,STRIP"));
   assert.match(mistyped.err, /--secret STRIP matches no setting/);

@@ -54,7 +54,7 @@ export { isWholeFile, nameOfPath, settingNameOf } from "./naming.ts";
 export { type PrefixKey, PrefixReader } from "./prefixes.ts";
 export type { ReadAtOptions, ReadOptions } from "./read-options.ts";
 export { differsOnPurpose, type Reader, readersOf } from "./readers.ts";
-export { helpOf, type SettingHelp } from "./schema/help.ts";
+export { helpOf, isDeclaredPlain, type SettingHelp } from "./schema/help.ts";
 export { type MissingSetting, missingSettings } from "./schema/missing.ts";
 export { parseSchema, type Schema } from "./schema/parse.ts";
 export { readSchema, SchemaReader, type StoredSchema } from "./schema/read.ts";

@@ -17,7 +17,7 @@ import type { Change, WantedKey } from "../history/index.ts";
 import { looksSecret, type WriteOnlyRule } from "../secrets/index.ts";
 import type { Draft, Finding } from "./finding.ts";
 import { currentOf, stemOf, surplusItemFinding } from "./lists.ts";
-import type { SecretAnswers } from "./secret-placement.ts";
+import type { SecretAnswers } from "./secret-verdict.ts";
 import { keyNameIn } from "./written-environments.ts";
 
 export interface Files {
@@ -51,7 +51,7 @@ function whyProtected(
     return "the definition lists it as a file";
   if (knowledge.isWriteOnly(key, value)) return "it may be a secret";
   // Only an exact name answers here, because a pattern was written with the files' names in mind.
-  const isPlain = knowledge.answers?.(textOf(name) ?? "", false) === "plain";
+  const isPlain = knowledge.answers?.(textOf(name) ?? "") === "plain";
   if (!isPlain && looksSecret(key, value, knowledge.isWriteOnly))
     return "it may be a secret. If it is none, name it in --not-secret";
   const other = readersOf(knowledge.known.applications, key).find(
@@ -68,8 +68,7 @@ export function answersBySpelling(
 ): SecretAnswers {
   const nameOf = ({ key }: { key: Uint8Array }) => keyNameIn(ownPrefixOf(environment), key);
   const spellings = new Map(keys.map((each, at) => [nameOf(changes[at]!), nameOf(each)]));
-  return (name, isDoubtful) =>
-    answers(name, false) ?? answers(spellings.get(name) ?? name, isDoubtful);
+  return (name, question) => answers(name) ?? answers(spellings.get(name) ?? name, question);
 }
 
 function unreadSecretsFinding({ secrets }: Environment): Finding {

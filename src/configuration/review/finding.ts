@@ -35,8 +35,10 @@ export type FindingKind =
   | "copied-item"
   | "retyped"
   | "stored-as-secret"
-  /** A new name looks like a secret, and the user must say whether it is one. */
+  /** A changed value looks like a secret, and the user must say whether it is one. */
   | "looks-secret"
+  /** The same, but it is a secret in another environment or at its source. */
+  | "secret-elsewhere"
   /** A secret would be written among the settings. */
   | "misplaced-secret"
   /** A request would carry a secret, or the user may not read the secrets. */
@@ -65,7 +67,6 @@ const failedChecks: ReadonlySet<FindingKind> = new Set([
   "missing",
   "unchecked",
   "definition",
-  "misplaced-secret",
 ]);
 
 /** An override passes a failed check. The other findings that block are questions, or have no way round. */

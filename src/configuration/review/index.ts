@@ -8,5 +8,5 @@ export { blockersOf, type Finding, type FindingKind, isOverridable } from "./fin
 export { obstacleOf, type Promotion, readPromotion, sourceKeysOf } from "./promotion.ts";
 export { missingSchemaFindings } from "./required-schema.ts";
 export { type ChangeReview, type Proposal, reviewChanges } from "./review-changes.ts";
-export type { SecretAnswers } from "./secret-placement.ts";
+export type { SecretAnswers } from "./secret-verdict.ts";
 export { whyWrongSeparator } from "./separator.ts";

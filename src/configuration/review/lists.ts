@@ -62,7 +62,7 @@ export const currentOf = ({
   type,
 });
 
-export const copyOf = (setting: EffectiveSetting, prefix: string): Change => ({
+const copyOf = (setting: EffectiveSetting, prefix: string): Change => ({
   key: Buffer.from(prefix + setting.keyName),
   current: undefined,
   wanted: { value: setting.value, lease: 0n, type: storedTypeOf(setting) },

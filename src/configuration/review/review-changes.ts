@@ -10,9 +10,17 @@ import {
   readAllowedTypes,
   type ReadAtOptions,
   readEffects,
+  readersOf,
   withSchemaTypes,
 } from "../applications/index.ts";
-import { type Change, foldMarkChanges, withMarkChanges } from "../history/index.ts";
+import {
+  type Change,
+  currentOf,
+  foldMarkChanges,
+  readMarks,
+  withMarkChanges,
+  withPairs,
+} from "../history/index.ts";
 import {
   combinedRule,
   type Rules,
@@ -25,16 +33,10 @@ import { writtenDefinitionFindings } from "./definition.ts";
 import { answersBySpelling, draftOfFiles, type Files } from "./files.ts";
 import type { Draft, Finding, FindingKind } from "./finding.ts";
 import { withCopiedItems } from "./lists.ts";
-import { draftOfPromotion, type Promotion } from "./promotion.ts";
-import {
-  misplacedSecrets,
-  type Placement,
-  requestedSecrets,
-  type SecretAnswers,
-  sharedSecrets,
-  withSecretsPlaced,
-} from "./secret-placement.ts";
-import { readWrittenEnvironments } from "./written-environments.ts";
+import { draftOfPromotion, type Promotion, sourceKeysOf } from "./promotion.ts";
+import { type Placement, requestedSecrets, withSecretsPlaced } from "./secret-placement.ts";
+import type { Knowledge, SecretAnswers } from "./secret-verdict.ts";
+import { keyNameIn, readWrittenEnvironments } from "./written-environments.ts";
 
 export type Proposal =
   /** `changes` is the environment's new schema, if there is one. */
@@ -46,9 +48,15 @@ export type Proposal =
       readonly kind: "import";
       readonly changes: readonly Change[];
       readonly ifAbsent?: boolean | undefined;
+      /** The keys of the files that keep their stored values. */
+      readonly kept?: readonly Uint8Array[];
     }
   /** These are only checked. A restore brings back earlier values, and is never blocked. */
-  | { readonly kind: "final" | "restore"; readonly changes: readonly Change[] };
+  | {
+      readonly kind: "final" | "restore";
+      readonly changes: readonly Change[];
+      readonly sourceOf?: Knowledge["sourceOf"];
+    };
 
 interface ReviewOptions {
   /** The changes will be requested instead of written. */
@@ -63,6 +71,8 @@ export interface ChangeReview {
   readonly findings: readonly Finding[];
   readonly effects: readonly EnvironmentEffect[];
   readonly check: Check;
+  /** The review can move a secret of this change to its prefix. */
+  readonly mayMove: boolean;
   /** The rule for hiding values, which includes the schemas that the change publishes. */
   readonly isWriteOnly: WriteOnlyRule;
 }
@@ -112,7 +122,7 @@ async function withTypes(
   };
 }
 
-interface Completion extends Pick<Placement, "ifUnread" | "givesWholeLists"> {
+interface Completion extends Omit<Placement, "known" | "rules" | "answers"> {
   /** If it is set, the other items of an inherited list are copied, except for these keys. */
   readonly dropped?: ReadonlySet<string> | undefined;
 }
@@ -122,30 +132,38 @@ const keysOfKinds = (findings: readonly Finding[], kinds: readonly FindingKind[]
     findings.filter(({ kind }) => kinds.includes(kind)).map(({ key }) => latin1FromBytes(key!)),
   );
 
-/**
- * One environment's own prefix may be inherited by another. A new secret then needs no second verdict, but
- * the move of a stored key does, because it takes the key from the other environment.
- */
-function unsettled(start: Draft, placed: Draft): Change[] {
-  const kept = new Set(placed.changes);
-  const refused = keysOfKinds(placed.findings, ["looks-secret", "forbidden-secret"]);
-  return start.changes.filter((change) =>
-    kept.has(change) ? !refused.has(latin1FromBytes(change.key)) : change.current !== undefined,
-  );
-}
-
 async function completed(
   start: Draft,
   { reader, known, rules, answers = () => undefined }: Reviewing,
   { dropped, ...placement }: Completion,
 ): Promise<Draft> {
   let draft = start;
-  for (const written of await readWrittenEnvironments(reader, known.applications, start.changes)) {
-    if (dropped !== undefined) draft = withCopiedItems(draft, written, dropped);
-    draft = withSecretsPlaced(draft, written, { rules, answers, ...placement });
+  if (dropped !== undefined)
+    for (const written of await readWrittenEnvironments(reader, known.applications, start.changes))
+      draft = withCopiedItems(draft, written, dropped);
+  return withSecretsPlaced(draft, reader, { known, rules, answers, ...placement });
+}
+
+/** Returns a change that keeps the value for each of these keys that the user names as a secret, so that it moves. */
+async function namedSecrets(
+  keys: readonly Uint8Array[],
+  { etcd, known, answers, options: { at: revision, signal } }: Reviewing,
+): Promise<Change[]> {
+  const isNamed = (key: Uint8Array): boolean =>
+    readersOf(known.applications, key).some(
+      ({ prefix }) => answers?.(keyNameIn(prefix, key) ?? "") === "secret",
+    );
+  const named = keys.filter(isNamed).map((key) => ({ key }));
+  if (named.length === 0) return [];
+  const marks = await readMarks(etcd, named, { revision, signal });
+  const changes: Change[] = [];
+  for await (const [{ key }, pair] of withPairs(etcd, named, { revision, signal })) {
+    const current = currentOf(pair);
+    if (current === undefined) continue;
+    const { value, lease } = current;
+    changes.push({ key, current, wanted: { value, lease, type: marks.storedTypeOf(key, value) } });
   }
-  const shared = await sharedSecrets(reader, unsettled(start, draft), { known, rules, answers });
-  return { ...draft, findings: [...draft.findings, ...shared] };
+  return changes;
 }
 
 const withMarks = async (
@@ -163,11 +181,12 @@ async function completedPlan(
   reviewing: Reviewing,
 ): Promise<Draft> {
   const { changes } = proposal;
-  const settings = foldMarkChanges(changes);
+  const unchanged = proposal.kind === "import" ? (proposal.kept ?? []) : [];
+  const settings = [...foldMarkChanges(changes), ...(await namedSecrets(unchanged, reviewing))];
   const dropped = proposal.kind === "edit" ? new Set<string>() : undefined;
   const draft = await completed({ changes: settings, findings: [] }, reviewing, {
     dropped,
-    ifUnread: "block",
+    mayMove: true,
     givesWholeLists: proposal.kind === "import" && proposal.ifAbsent !== true,
   });
   const planned = new Set(settings);
@@ -188,7 +207,7 @@ async function completedPlan(
 }
 
 async function draftOf(proposal: Proposal, reviewing: Reviewing): Promise<Draft> {
-  const { etcd, known, reader, rules, options } = reviewing;
+  const { etcd, reader, options } = reviewing;
   switch (proposal.kind) {
     case "files": {
       const typed = await withTypes(
@@ -201,7 +220,8 @@ async function draftOf(proposal: Proposal, reviewing: Reviewing): Promise<Draft>
         typed,
         { ...reviewing, answers },
         {
-          ifUnread: "leave-out",
+          mayMove: true,
+          skipsUnread: true,
           givesWholeLists: true,
         },
       );
@@ -211,23 +231,29 @@ async function draftOf(proposal: Proposal, reviewing: Reviewing): Promise<Draft>
     case "promotion": {
       const { dropped, ...chosen } = await draftOfPromotion(etcd, proposal.promotion, reviewing);
       const typed = await withTypes(chosen, reviewing, []);
-      const placed = await completed(typed, reviewing, {
-        dropped,
-        ifUnread: "block",
-        givesWholeLists: false,
-      });
+      const equal = [...proposal.promotion.named].filter(({ result }) => result === "same");
+      const named = await namedSecrets(
+        equal.map(({ targetKey }) => targetKey),
+        reviewing,
+      );
+      const placed = await completed(
+        { ...typed, changes: [...typed.changes, ...named] },
+        reviewing,
+        {
+          dropped,
+          mayMove: true,
+          sourceOf: sourceKeysOf(proposal.promotion),
+        },
+      );
       return withMarks(placed, reviewing, proposal.promotion.at);
     }
     case "edit":
     case "import":
       return completedPlan(proposal, reviewing);
     case "final": {
-      const draft = { changes: foldMarkChanges(proposal.changes), findings: [] };
-      const written = await readWrittenEnvironments(reader, known.applications, draft.changes);
-      const findings = written.flatMap((each) => misplacedSecrets(draft, each, rules));
-      const plain = { known, rules, answers: () => "plain" as const };
-      findings.push(...(await sharedSecrets(reader, draft.changes, plain)));
-      return { changes: proposal.changes, findings };
+      const { changes, sourceOf } = proposal;
+      const draft = { changes: foldMarkChanges(changes), findings: [] };
+      return { ...(await completed(draft, reviewing, { mayMove: false, sourceOf })), changes };
     }
     case "restore":
       return { changes: proposal.changes, findings: [] };
@@ -285,8 +311,15 @@ export async function reviewChanges(
     .map((each) => (isRestore ? { ...each, blocks: false } : each))
     .sort((a, b) => Number(b.blocks) - Number(a.blocks));
   // A key that moves to the secrets is deleted under its old name, and a refused one is still previewed.
-  const hidden = keysOfKinds(findings, ["stored-as-secret", "looks-secret", "misplaced-secret"]);
+  const hidden = keysOfKinds(findings, [
+    "stored-as-secret",
+    "looks-secret",
+    "secret-elsewhere",
+    "misplaced-secret",
+    "forbidden-secret",
+  ]);
   const hides: WriteOnlyRule = (key, value) =>
     isWriteOnly(key, value) || hidden.has(latin1FromBytes(key));
-  return { changes, findings, effects, check, isWriteOnly: hides };
+  const mayMove = proposal.kind !== "final" && reviewOptions.isRequest !== true;
+  return { changes, findings, effects, check, mayMove, isWriteOnly: hides };
 }

@@ -3,5 +3,12 @@
 export { secretsAmongSettings } from "./among-settings.ts";
 export { mask, maskedDifference, maskedDocument, maskedText, secrecyOfAll } from "./masking.ts";
 export { readMovedRule, unrotatedSecrets } from "./moved.ts";
-export { combinedRule, declaredRule, readRules, type Rules, withWrittenSchemas } from "./rules.ts";
-export { looksSecret, noWriteOnlyRule, type WriteOnlyRule } from "./secrecy.ts";
+export {
+  combinedRule,
+  declarationOf,
+  declaredRule,
+  readRules,
+  type Rules,
+  withWrittenSchemas,
+} from "./rules.ts";
+export { endsInSecretWord, looksSecret, noWriteOnlyRule, type WriteOnlyRule } from "./secrecy.ts";

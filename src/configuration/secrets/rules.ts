@@ -1,12 +1,24 @@
 // Combines what all known applications declare into one rule for hiding values.
+import { groupBy } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
-import { applicationsPrefix, type Definition, parseObject } from "../../settings/index.ts";
+import {
+  applicationsPrefix,
+  type Definition,
+  parseObject,
+  pathOf,
+  schemaKeyOf,
+} from "../../settings/index.ts";
 import {
   type Application,
+  environmentSchemaKeyOf,
   hasLostMark,
+  isDeclaredPlain,
+  isWholeFile,
   type KeyChange,
   parseSchema,
   prefixesOf,
+  type Reader,
+  type Schema,
   type WriteOnlyRule,
   writeOnlyRuleOf,
 } from "../applications/index.ts";
@@ -16,18 +28,24 @@ interface Rule {
   /** It is unknown which settings a schema marks if it is not JSON, or has lost a mark. */
   readonly isUnknown?: boolean;
   readonly rule: WriteOnlyRule;
+  /** Undefined in the rule for the prefixes for secrets. */
+  readonly schemaKey?: string;
+  readonly schema?: Schema | undefined;
 }
 
 /** The rules of the schemas and of the prefixes for secrets, by their keys and revisions. */
 export type Rules = ReadonlyMap<string, Rule>;
 
-function ruleOf(definition: Definition, schema: Uint8Array): Rule {
+function ruleOf(definition: Definition, schemaKey: string, schema: Uint8Array): Rule {
   const parsed = parseObject(schema);
-  const isBroken = "problem" in parseSchema(schema);
+  const usable = parseSchema(schema);
+  const isBroken = "problem" in usable;
   return {
     prefixes: prefixesOf(definition),
     isUnknown: "problem" in parsed || hasLostMark(parsed.fields, { isBroken }),
     rule: writeOnlyRuleOf(definition, schema),
+    schemaKey,
+    schema: isBroken ? undefined : usable,
   };
 }
 
@@ -53,7 +71,7 @@ export async function readRules(
       }
       const pair = await etcd.get(key, { signal });
       if (pair === undefined) continue;
-      rules.set(id, ruleOf(definition, pair.bytes));
+      rules.set(id, ruleOf(definition, key, pair.bytes));
     }
   }
   return rules;
@@ -74,9 +92,36 @@ function anyOf(rules: readonly Rule[]): WriteOnlyRule {
 /** The rule for hiding: it is true for a key that is declared as a secret, or may be. */
 export const combinedRule = (rules: Rules): WriteOnlyRule => anyOf([...rules.values()]);
 
-/** The rule for storing: it is true only for a key that is known to be declared as a secret. */
+/** It is true only for a key that is known to be declared as a secret, for any environment. */
 export const declaredRule = (rules: Rules): WriteOnlyRule =>
   anyOf([...rules.values()].map((each) => ({ ...each, isUnknown: false })));
+
+const rulesBySchema = new WeakMap<Rules, ReadonlyMap<string | undefined, Rule[]>>();
+
+/**
+ * Says what an environment's own schema and its application's declare about a key. Another environment's
+ * does not count, because its releasers could move this one's settings, or expose its secrets.
+ * A "file" may contain a secret, and a "plain" setting has `writeOnly: false`.
+ */
+export function declarationOf(
+  rules: Rules,
+  { application: { name, definition }, environment, prefix }: Reader,
+  key: Uint8Array,
+  value: Uint8Array,
+): "secret" | "file" | "plain" | undefined {
+  const bySchema =
+    rulesBySchema.get(rules) ?? groupBy([...rules.values()], (each) => each.schemaKey);
+  rulesBySchema.set(rules, bySchema);
+  const applying = [schemaKeyOf(name), environmentSchemaKeyOf(name, environment.name)].flatMap(
+    (schemaKey) => bySchema.get(schemaKey) ?? [],
+  );
+  const keyName = Buffer.from(key).toString().slice(prefix.length);
+  if (applying.some(({ rule }) => rule(key, value)))
+    return isWholeFile(definition, keyName) ? "file" : "secret";
+  const schema = applying.at(-1)?.schema;
+  const path = pathOf(keyName, definition.separator);
+  return schema !== undefined && isDeclaredPlain(schema, definition, path) ? "plain" : undefined;
+}
 
 /** Adds the schemas that these changes publish. */
 export function withWrittenSchemas(
@@ -90,7 +135,7 @@ export function withWrittenSchemas(
     if (wanted === undefined || !text.startsWith(applicationsPrefix) || !text.endsWith("/schema"))
       continue;
     const owner = applications.find(({ name }) => text.startsWith(`${applicationsPrefix}${name}/`));
-    if (owner !== undefined) all.set(text, ruleOf(owner.definition, wanted.value));
+    if (owner !== undefined) all.set(text, ruleOf(owner.definition, text, wanted.value));
   }
   return all;
 }

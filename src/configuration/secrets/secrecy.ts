@@ -43,7 +43,7 @@ export function isSecretName(name: string): boolean {
 }
 
 /** Only the last word of a folder counts, so `secrets/db` is a secret, but `token-service/port` is not. */
-function isSecretFolder(name: string): boolean {
+export function endsInSecretWord(name: string): boolean {
   const word = wordsOf(name).at(-1) ?? "";
   return word !== "auth" && isSecretName(word);
 }
@@ -51,7 +51,7 @@ function isSecretFolder(name: string): boolean {
 function isSecretKey(key: string): boolean {
   const segments = key.split("/").filter((segment) => /[a-z]/i.test(segment));
   const name = segments.pop() ?? "";
-  return isSecretName(name) || segments.some(isSecretFolder);
+  return isSecretName(name) || segments.some(endsInSecretWord);
 }
 
 /** A name that is given a value in JSON, YAML, properties or the query of a URL, or a quoted one as in nginx. */
@@ -94,7 +94,7 @@ const secretForms = [
 ];
 
 export const hasSecretSection = (text: string): boolean =>
-  [...text.matchAll(sectionName)].some(([, name]) => name!.split(".").some(isSecretFolder));
+  [...text.matchAll(sectionName)].some(([, name]) => name!.split(".").some(endsInSecretWord));
 
 /** No name makes a secret of `true` or `false`, and `max-tokens=2048` is a count. */
 const isExempt = (name: string, value: string): boolean =>

@@ -17,6 +17,11 @@ export const overrideCheck = bool(
   "go ahead although a value does not fit the schema, or machines would refuse the settings",
 );
 
+export const notSecret = flags.strings(
+  "not-secret",
+  "names that only look secret; a trailing * matches a prefix",
+);
+
 /** The flags of every command whose changes are reviewed. */
 export const reviewFlags = [
   overrideCheck,
@@ -25,7 +30,7 @@ export const reviewFlags = [
     "secret",
     "names to store as secrets; db/* matches a prefix, and * all that look secret",
   ),
-  flags.strings("not-secret", "names that only look secret; a trailing * matches a prefix"),
+  notSecret,
 ];
 
 export const reasonFlags = [

@@ -24,6 +24,16 @@ export interface SettingHelp {
 export const isSecretPlace = ({ rules, parent }: Place): boolean =>
   keywordIn(rules, "writeOnly") === true || (parent !== undefined && isSecretPlace(parent));
 
+/** Returns true if the schema says `writeOnly: false` about this very setting. */
+export function isDeclaredPlain(
+  schema: Schema,
+  definition: Definition,
+  path: readonly string[],
+): boolean {
+  const location = locate(schema, definition, path);
+  return location.kind === "found" && keywordIn(location.place.rules, "writeOnly") === false;
+}
+
 function choicesOf(rules: Rules, definition: Definition): string[] | undefined {
   if (keywordIn(rules, "type") === "boolean" && listedValuesOf(rules) === undefined)
     return ["true", "false"];

@@ -15,6 +15,7 @@ import {
   reviewChanges,
   type SecretAnswers,
 } from "../../../configuration/review/index.ts";
+import { escapeBytes } from "../../../values/index.ts";
 import { transactionOf } from "../actions/key-changes.ts";
 import type { Plan, PlanOption } from "../actions/plan.ts";
 import { fingerprintOf } from "../actions/review.ts";
@@ -63,7 +64,7 @@ async function proposalOf(
     return changes && { kind: "final", changes };
   }
   if (plan.restores === true) return { kind: "restore", changes: writes.changes };
-  return { kind: plan.recordable === undefined ? "final" : "edit", changes: writes.changes };
+  return { kind: plan.recordable === undefined ? "final" : "edit", ...writes };
 }
 
 const versionsOf = ({ schemas }: Check): string[] =>
@@ -84,11 +85,18 @@ function overrideTokenOf({ check, changes, findings }: ChangeReview): string | u
 
 type Arguments = Readonly<Record<string, unknown>>;
 
-/** The dialog asks once, about all new names that look secret. Two ticks are no answer. */
-function answersOf({ asSecrets, asSettings }: Arguments): SecretAnswers {
-  return (_, looksSecret) => {
-    if (!looksSecret || (asSecrets === true) === (asSettings === true)) return undefined;
-    return asSecrets === true ? "secret" : "plain";
+/** Followed by a key, this names the option which says that the key is no secret. */
+const settingOption = "asSetting:";
+const settingOptionsMax = 20;
+
+/** One tick answers all guesses, but a secret of another place needs its own. Two ticks are no answer. */
+function answersOf(args: Arguments): SecretAnswers {
+  return (_, question) => {
+    if (question === undefined) return undefined;
+    const option = question.isGuess ? "asSettings" : settingOption + escapeBytes(question.key);
+    const isSecret = args["asSecrets"] === true;
+    if (isSecret === (args[option] === true)) return undefined;
+    return isSecret ? "secret" : "plain";
   };
 }
 
@@ -120,16 +128,26 @@ export async function reviewOfPlan(
   };
 }
 
-function secretOptions({ findings }: PlanReview, args: Arguments): PlanOption[] {
-  const isAsked =
-    findings.some(({ kind }) => kind === "looks-secret") ||
-    args["asSecrets"] === true ||
-    args["asSettings"] === true;
-  if (!isAsked) return [];
-  return [
-    { name: "asSecrets", label: "Store the names that look secret as secrets" },
-    { name: "asSettings", label: "Store them as settings, which developers can read" },
-  ];
+/** An option that is ticked stays, although its question is gone. */
+function secretOptions({ findings, mayMove }: PlanReview, args: Arguments): PlanOption[] {
+  const ticked = Object.keys(args).filter((name) => args[name] === true);
+  const asked = findings
+    .filter(({ kind }) => kind === "secret-elsewhere")
+    .slice(0, settingOptionsMax)
+    .map(({ key }) => settingOption + escapeBytes(key!));
+  const named = new Set([...ticked.filter((name) => name.startsWith(settingOption)), ...asked]);
+  const options = [...named].sort().map((name) => ({
+    name,
+    label: `${name.slice(settingOption.length)} is no secret, and developers may read it`,
+  }));
+  if (ticked.includes("asSettings") || findings.some(({ kind }) => kind === "looks-secret"))
+    options.unshift({
+      name: "asSettings",
+      label: "What only looks secret is a setting, which developers may read",
+    });
+  if (ticked.includes("asSecrets") || (mayMove && options.length > 0))
+    options.unshift({ name: "asSecrets", label: "Store what may be a secret as a secret" });
+  return options;
 }
 
 /** Returns the plan that writes what the review has made of it. */

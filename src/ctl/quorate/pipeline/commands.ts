@@ -1,6 +1,6 @@
 // The arguments and flags of `quorate apply` and `quorate request`.
 import { between, type CommandSpec, exactly, flags } from "../../../io/command-line/index.ts";
-import { dryRun, json, overrideCheck, reasonFlags, reviewFlags, valueFlags } from "../flags.ts";
+import { dryRun, json, notSecret, overrideCheck, reasonFlags, reviewFlags, valueFlags } from "../flags.ts";
 
 const { bool, int64, string, strings } = flags;
 
@@ -79,6 +79,7 @@ const approve: CommandSpec = {
     revision,
     string("reason", "a remark for the decision"),
     overrideCheck,
+    notSecret,
     ...waitFlags,
     ...valueFlags,
     json,
@@ -99,6 +100,7 @@ const canary: CommandSpec = {
     bool("replace", "end another request's canary on the same environment or group"),
     bool("stop", "stop this request's canary"),
     overrideCheck,
+    notSecret,
     ...valueFlags,
     json,
   ],

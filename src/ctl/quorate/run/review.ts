@@ -1,5 +1,5 @@
 // Presents the review of a change: prints its findings, and refuses the change if one of them blocks.
-import { counted, escapeForTerminal, latin1FromBytes } from "../../../base/index.ts";
+import { counted, escapeForTerminal } from "../../../base/index.ts";
 import { readersOf } from "../../../configuration/applications/index.ts";
 import {
   blockersOf,
@@ -14,7 +14,6 @@ import {
   type SecretAnswers,
 } from "../../../configuration/review/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { escapeBytes } from "../../../values/index.ts";
 import { isJson, jsonLine } from "../../printing/index.ts";
 import { Refusal } from "../exit-codes.ts";
 import { bytesJson } from "../json.ts";
@@ -27,7 +26,7 @@ const printedMaxOf = (kind: FindingKind): number => (kind === "unchecked" ? 10 :
 /** Reads a flag that not every reviewing command has. */
 const isSet = ({ flags }: Call, name: string): boolean => flags.isChanged(name) && flags.bool(name);
 
-/** An exact name counts before a pattern, and a bare `*` answers only for names that look secret. */
+/** An exact name counts before a pattern, and only an exact name overrules more than a guess. */
 function answersOf({ flags }: Call): SecretAnswers {
   const namesOf = (flag: string): readonly string[] =>
     flags.isChanged(flag) ? flags.strings(flag) : [];
@@ -38,13 +37,13 @@ function answersOf({ flags }: Call): SecretAnswers {
     throw new ExitError(128, "--secret and --not-secret cannot have the same name");
   const covers = (patterns: readonly string[], name: string): boolean =>
     patterns.some((pattern) => pattern.endsWith("*") && name.startsWith(pattern.slice(0, -1)));
-  return (name, looksSecret) => {
+  return (name, question) => {
     if (secret.includes(name)) return "secret";
     if (plain.includes(name)) return "plain";
     if (covers(folders, name)) return "secret";
-    if (!looksSecret) return undefined;
+    if (question === undefined) return undefined;
     if (covers(secret, name)) return "secret";
-    return covers(plain, name) ? "plain" : undefined;
+    return question.isGuess && covers(plain, name) ? "plain" : undefined;
   };
 }
 
@@ -61,6 +60,12 @@ function checkSecretNames(
   { changes, known }: Pick<ChangeReview, "changes"> & Pick<ReviewContext, "known">,
 ): void {
   if (!flags.isChanged("secret")) return;
+  const isRead = (key: Uint8Array): boolean => readersOf(known.applications, key).length > 0;
+  if (keys.length > 0 && !keys.some(isRead))
+    throw new Refusal(
+      "nothing was written, because no application that you can see reads these keys, so --secret has no place for them",
+      "write the secrets to a prefix that fewer users may read, without --secret",
+    );
   const writesValues = changes.some(({ wanted }) => wanted !== undefined);
   const isMistaken = (name: string): boolean => {
     const start = name.endsWith("*") ? name.slice(0, -1) : undefined;
@@ -76,7 +81,7 @@ function checkSecretNames(
     );
     const matches = (each: string): boolean =>
       start === undefined ? each === name : each.startsWith(start);
-    return names.length > 0 && !names.some(matches);
+    return !names.some(matches);
   };
   const unknown = flags.strings("secret").find((name) => name !== "*" && isMistaken(name));
   if (unknown !== undefined)
@@ -84,29 +89,6 @@ function checkSecretNames(
       `nothing was written, because --secret ${escapeForTerminal(unknown)} matches no setting`,
       "write the key without its prefix, such as db/password",
     );
-}
-
-/** An import writes no value that is stored already, so it cannot move one to the secrets. */
-function unmovedSecrets(
-  changes: readonly Change[],
-  keys: readonly Uint8Array[],
-  { known, answers }: Pick<ReviewContext, "known"> & { answers: SecretAnswers },
-): Finding[] {
-  const written = new Set(changes.map(({ key }) => latin1FromBytes(key)));
-  const isNamed = (key: Uint8Array): boolean =>
-    readersOf(known.applications, key).some(
-      ({ environment, prefix }) =>
-        prefix !== environment.secrets &&
-        answers(Buffer.from(key).toString().slice(prefix.length), false) === "secret",
-    );
-  return keys
-    .filter((key) => !written.has(latin1FromBytes(key)) && isNamed(key))
-    .map((key) => ({
-      kind: "misplaced-secret",
-      key,
-      blocks: false,
-      text: `${escapeBytes(key)} stays among the settings, which developers can read, because its value does not change`,
-    }));
 }
 
 /** `targets` are the keys or prefixes that the command is about, whether or not they change. */
@@ -119,14 +101,10 @@ export async function reviewOf(
   const options = { isRequest: isSet(call, "request"), answers: answersOf(call) };
   const review = await reviewChanges(context, proposal, options);
   checkSecretNames(call, keysOf(proposal, targets), { ...review, known: context.known });
-  const unmoved =
-    proposal.kind === "import" && call.flags.isChanged("secret")
-      ? unmovedSecrets(proposal.changes, targets, { ...context, ...options })
-      : [];
   const missing = isSet(call, "validate")
     ? await missingSchemaFindings(context, review, targets)
     : [];
-  return { ...review, findings: [...missing, ...review.findings, ...unmoved] };
+  return { ...review, findings: [...missing, ...review.findings] };
 }
 
 export const findingsJson = (findings: readonly Finding[]): object[] =>
@@ -140,7 +118,6 @@ export const findingsJson = (findings: readonly Finding[]): object[] =>
 const warnings: ReadonlySet<FindingKind> = new Set([
   "undeliverable",
   "misfit",
-  "misplaced-secret",
   "still-undeliverable",
   "stored-misfit",
   "missing",
@@ -178,12 +155,17 @@ export function printFindings(call: Call, findings: readonly Finding[]): void {
   for (const finding of printed) if (finding.blocks) print(finding);
 }
 
-function remedyOf(finding: Finding): string | undefined {
+function remedyOf(finding: Finding, { mayMove }: ChangeReview): string | undefined {
   if (isOverridable(finding)) return "to go ahead although a check fails, add --override-check";
   if (finding.kind === "newer-target")
     return "to overwrite a newer key, name it in addition to --all. To keep it, promote it back first, or name only the other keys";
-  if (finding.kind !== "looks-secret") return undefined;
-  return "add --secret NAME or --not-secret NAME, with the key's name without its prefix. '*' answers for all of them";
+  if (finding.kind !== "looks-secret" && finding.kind !== "secret-elsewhere") return undefined;
+  const secret = mayMove ? "--secret NAME or " : "";
+  const all =
+    finding.kind === "looks-secret"
+      ? "'*' answers for all that only look secret"
+      : "A secret of another environment or prefix needs its exact name in --not-secret";
+  return `add ${secret}--not-secret NAME, with the key's name without its prefix. ${all}. "writeOnly": false in the schema says for good that a name is no secret`;
 }
 
 /**
@@ -191,13 +173,14 @@ function remedyOf(finding: Finding): string | undefined {
  *
  * @throws Refusal if a finding blocks the change.
  */
-export function checkFindings(call: Call, { findings }: ChangeReview, verb: string): boolean {
+export function checkFindings(call: Call, review: ChangeReview, verb: string): boolean {
+  const { findings } = review;
   printFindings(call, findings);
   const blockers = blockersOf(findings, { overrides: isSet(call, "override-check") });
   if (blockers.length === 0) return findings.some(isOverridable);
   const error = `nothing was ${verb}, because of the ${blockers.length === 1 ? "problem" : counted(blockers.length, "problem")} above`;
   if (isJson(call)) call.out(jsonLine({ findings: findingsJson(findings), error }));
-  const remedies = new Set(blockers.flatMap((each) => remedyOf(each) ?? []));
+  const remedies = new Set(blockers.flatMap((each) => remedyOf(each, review) ?? []));
   throw new Refusal(error, [...remedies].join("\nhint: ") || undefined);
 }
 

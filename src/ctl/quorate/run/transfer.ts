@@ -70,9 +70,11 @@ export const importKeys = (call: Call): Promise<number | void> =>
     const keys = [...typedKeysOf(call, combined, allowedTypes), ...stored.deletions];
     const planned = await planWrites(etcd, keys, { ...planOptionsOf(call), ifAbsent });
     const targets = combined.keys.map(({ key }) => key);
+    const existing = planned.leftOut.filter(({ reason }) => reason === "exists");
+    const kept = [...planned.unchangedKeys, ...existing].map(({ key }) => key);
     const review = await reviewOf(
       call,
-      { kind: "import", changes: planned.changes, ifAbsent },
+      { kind: "import", changes: planned.changes, ifAbsent, kept },
       targets,
     );
     checkFindings(call, review, "imported");
