@@ -314,4 +314,7 @@ test("a releaser stops writing a prefix as soon as another application reads it"
   await ann.put("shop/staging/a", "1");
   await admin("app", "grant", "shop", "--as=shared", "--prefix=shop/prod/", "ann", "--yes");
   await ann.put("shop/prod/a", "2");
+  assert.equal(await mayRead(ann, "_quorate/applications/mail/definition"), true);
+  await admin("app", "delete", "mail", "--yes");
+  assert.equal(await mayRead(ann, "_quorate/applications/mail/definition"), false);
 });

@@ -114,6 +114,7 @@ export const differingRoles = (state: AccessState, scope?: RoleScope): RoleDiffe
 /**
  * If this application reads a prefix of another, that one's people get to see its definition, and its releasers
  * lose the writing of the prefix. Their changes would otherwise reach this application without a review.
+ * They stop seeing the definition when it reads none of their prefixes any more.
  */
 export function newlyShared(state: AccessState, application: string): RoleDifference[] {
   const definition = state.applications.find(({ name }) => name === application)?.definition;
@@ -123,8 +124,11 @@ export function newlyShared(state: AccessState, application: string): RoleDiffer
     prefixes.some((prefix) =>
       [prefix, decisionsPrefix + prefix].some((each) => prefixesOverlap(each, step.prefix)),
     );
+  const { prefix: definitionPrefix } = definitionGrantOf(application);
   const isAboutDefinition = (step: AccessStep): boolean =>
-    step.kind === "allow" && step.prefix === definitionGrantOf(application).prefix;
+    (step.kind === "allow" && step.prefix === definitionPrefix) ||
+    (step.kind === "disallow" &&
+      equalBytes(rangeOf(step.target).from, Buffer.from(definitionPrefix)));
   return differingRoles(state)
     .filter(
       ({ role }) => madeRoleOf(role)?.kind !== "shared" && !role.startsWith(`${application}/`),
@@ -133,7 +137,7 @@ export function newlyShared(state: AccessState, application: string): RoleDiffer
       role,
       holders,
       additions: additions.filter(isAboutDefinition),
-      removals: removals.filter(isAboutShared),
+      removals: removals.filter((step) => isAboutShared(step) || isAboutDefinition(step)),
     }))
     .filter(({ additions, removals }) => additions.length + removals.length > 0);
 }
