@@ -329,3 +329,13 @@ describe("machines of an application", { concurrency: 2 }, () => {
   test("a machine with other prefixes is never up to date", namesWrongArguments);
   test("a wait demands a number of machines, and fails at an exit", waitsForPods);
 });
+
+test("a developer sees whether a machine has its whole file, apart from the secrets", async (t) => {
+  const { root, endpoint, shows } = await start(t, "quorate");
+  await using space = new Workspace(endpoint);
+  space.start(`exec ${render} --format raw a -o a --watch`);
+  await shows(/1 of 1 running .*\(not checked on 1\).*secrets were not compared/s, "dev");
+  await root.put("shop/prod/a", "2");
+  await space.becomes("a", "2");
+  await shows(/1 of 1 running .*\(not checked on 1\)/s, "dev");
+});

@@ -97,17 +97,18 @@ function lagOf(member: Member, facts: Facts): "none" | "behind" | "unknown" {
   const { revision, keyCounts } = status;
   const hasOldDefinition = environments.some((each) => each.definitionRevision > revision);
   if (revision === 0 || (environment !== undefined && hasOldDefinition)) return "behind";
-  // Only a machine of the environment is known to have no key outside it.
-  const knowsAll =
-    environment !== undefined &&
-    environments[0]?.prefixes.every((each) => facts.prefixes.has(each));
-  const absent = knowsAll === true ? { count: 0, modRevision: 0 } : undefined;
+  // Only a machine of the environment is known to look for its key in each prefix, in their order.
+  const sources = environment === undefined ? [] : (environments[0]?.prefixes ?? []);
+  const absentAt = (at: number) =>
+    sources.length === status.keyHashes.length && facts.prefixes.has(sources[at]!)
+      ? { count: 0, modRevision: 0 }
+      : undefined;
   const versions = [
     ...status.prefixes.map((prefix) => {
       const listing = facts.prefixes.get(prefix);
       return listing && { count: listing.keys.length, modRevision: listing.modRevisionMax };
     }),
-    ...hashedKeysOf(member, facts).map((key) => (key ? { ...key, count: 1 } : absent)),
+    ...hashedKeysOf(member, facts).map((key, at) => (key ? { ...key, count: 1 } : absentAt(at))),
   ];
   // A deletion leaves no revision behind, so only the number of keys shows it.
   if (
@@ -137,8 +138,9 @@ const holderOf = (process: Process, facts: Facts): Finding => ({
 });
 
 /** A developer may not read the secrets, and no made role may read the prefix of a host. */
-const canCompareSettings = ({ status, environments }: Member, facts: Facts): boolean =>
-  status.keyHashes.length === 0 &&
+const canCompareSettings = ({ status, environment, environments }: Member, facts: Facts): boolean =>
+  (status.keyHashes.length === 0 ||
+    (environment !== undefined && status.keyHashes.length === environments[0]?.prefixes.length)) &&
   environments.length > 0 &&
   environments.every(({ prefixes, secrets }) =>
     prefixes.every((prefix) => prefix === secrets || facts.prefixes.has(prefix)),
