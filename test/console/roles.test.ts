@@ -82,6 +82,7 @@ const overviews: Attempt[] = [
 
 async function checkReads(actor: Actor, role: Role): Promise<void> {
   const seen = (await Promise.all(overviews.map((attempt) => attempt(actor)))).join();
+  assert.match(await actor.call("application", { name: "shop" }), /value-of-shared/);
   for (const [key, allowed] of Object.entries(readers)) {
     const value = stored[key as keyof typeof stored];
     const mayRead = allowed.includes(role);

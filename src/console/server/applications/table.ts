@@ -4,10 +4,12 @@ import {
   type Application,
   type Cell,
   checkChanges,
+  type Definition,
   definitionKeyOf,
   type Environment,
   helpOf,
   missingSettings,
+  ownPrefixOf,
   readApplication,
   readTable,
   type Row,
@@ -16,6 +18,7 @@ import {
   type SettingsTable,
   type StoredSchema,
 } from "../../../configuration/applications/index.ts";
+import { mayHideKeys, type Permissions } from "../../../configuration/history/index.ts";
 import { escapeBytes, escapeText, shortValue, unescaped } from "../../../values/index.ts";
 import { arg, checked, nameShape } from "../arguments.ts";
 import { valueMentions } from "../change-filter.ts";
@@ -40,13 +43,28 @@ export async function applicationOf(context: Context, name: string) {
   return readApplication(context.etcd, name, { permissions, signal: context.signal });
 }
 
+/**
+ * A user who may read only shared prefixes gets a column for each. What an environment makes of them is
+ * unknown, because its own prefix may override any setting.
+ */
+function columnsOf(definition: Definition, permissions: Permissions | undefined): Definition {
+  const isReadable = (prefix: string): boolean => !mayHideKeys({ prefix }, permissions);
+  if (definition.environments.map(ownPrefixOf).some(isReadable)) return definition;
+  const shared = new Set(definition.environments.flatMap(({ prefixes }) => prefixes));
+  const environments = [...shared]
+    .filter(isReadable)
+    .map((prefix) => ({ name: prefix, prefixes: [prefix], optional: [prefix] }));
+  return environments.length === 0 ? definition : { ...definition, environments };
+}
+
 export async function tableOf(
   context: Context,
   { definition }: Application,
   at: number,
 ): Promise<SettingsTable> {
   const { permissions } = await knownApplications(context);
-  return readTable(context.etcd, definition, { at, permissions, limit, signal: context.signal });
+  const options = { at, permissions, limit, signal: context.signal };
+  return readTable(context.etcd, columnsOf(definition, permissions), options);
 }
 
 interface CellFacts {
@@ -92,6 +110,7 @@ function withMissing(
     const stored = schemas[column]!;
     // A required setting may be among the secrets.
     if (stored.state !== "fine" || effective.hasUnreadSecrets) return [];
+    if (!definition.environments.includes(effective.environment)) return [];
     return missingSettings(stored.schema, definition, effective) ?? [];
   });
   const rows = new Map(table.rows.map((row) => [row.name, row]));
@@ -131,7 +150,7 @@ async function shownTable(context: Context, application: Application, at: number
   ]);
   const reader = new SchemaReader(context.etcd, { permissions, signal: context.signal });
   const schemas: StoredSchema[] = [];
-  for (const environment of definition.environments)
+  for (const { environment } of table.environments)
     schemas.push(await reader.read(application, environment));
   const helpAt = (path: readonly string[]) =>
     [...new Set(schemas)]
@@ -155,7 +174,7 @@ async function shownTable(context: Context, application: Application, at: number
     cells: cells.map((cell, column) => ({
       differsFromPrevious: column > 0 && areDifferent(cells[column - 1]!, cell),
       ...shownCell(cell, {
-        environment: definition.environments[column]!,
+        environment: table.environments[column]!.environment,
         keyName,
         isMissing: missingNames[column]!.has(name),
         isWriteOnly,
@@ -164,6 +183,8 @@ async function shownTable(context: Context, application: Application, at: number
   });
   return {
     definition,
+    /** The columns are shared prefixes, and not environments. */
+    isShared: !definition.environments.includes(table.environments[0]!.environment),
     environments: table.environments.map(
       ({ environment, unread, emptyPrefixes, refusal, hasUnreadSecrets }, column) => ({
         name: environment.name,

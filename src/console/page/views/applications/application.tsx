@@ -75,7 +75,7 @@ export function ApplicationPage({ name }: { name: string }) {
 function Tabs({ application, isLoading }: { application: Application; isLoading: boolean }) {
   const { name, table } = application;
   const offered = tabs
-    .filter((each) => each !== "Promote" || table.environments.length > 1)
+    .filter((each) => each !== "Promote" || (table.environments.length > 1 && !table.isShared))
     .filter((each) => each !== "Access" || isRoot());
   const tab = offered.find((each) => each === setting("tab")) ?? "Settings";
   const machines = useCall(

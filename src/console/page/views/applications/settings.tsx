@@ -296,7 +296,7 @@ function Table({ application, rows, machines, failures, isSearching }: TableProp
               <th scope="col">
                 <EnvironmentName
                   name={environment.name}
-                  isLast={at === table.environments.length - 1}
+                  isLast={at === table.environments.length - 1 && !table.isShared}
                 />
                 <span class="prefixes">
                   {environment.prefixes.map((prefix) => (
