@@ -29,12 +29,12 @@ interface Situation {
 
 const situations: readonly Situation[] = [
   { kind: "guess", name: "password" },
-  { kind: "guess", name: "password", earlier: "TODO" },
+  { kind: "guess", name: "password", earlier: "changeme" },
   { kind: "guess", name: "pin", value: "#", earlier: "0" },
-  { kind: "guess", name: "url", value: "pg://app:#@db", earlier: "pg://app:TODO@db" },
-  { kind: "secret", name: "licence", earlier: "TODO" },
+  { kind: "guess", name: "url", value: "pg://app:#@db", earlier: "pg://app:changeme@db" },
+  { kind: "secret", name: "licence", earlier: "changeme" },
   { kind: "secret", name: "merchant", secrets: "secrets/shop/prod/", shared: "fact" },
-  { kind: "fact", name: "merchant", secrets: "secrets/shop/dev/", earlier: "TODO" },
+  { kind: "fact", name: "merchant", secrets: "secrets/shop/dev/", earlier: "changeme" },
   { kind: "fact", name: "markedInDev", shared: "secret" },
   { kind: "fact", name: "account", source: "secrets/bank/prod/" },
   { kind: "fact", name: "tokenUrl", source: "secrets/bank/prod/" },
@@ -158,7 +158,10 @@ async function consoleWays(office: Office): Promise<Record<string, Way>> {
   return {
     put: { traits: ["moves"], write: put },
     "put with a TTL": { traits: [], write: (each) => put(each, { ttl: "1h" }) },
-    "put as a request": { traits: [], write: (each) => put(each, { isRequest: true, reason: "r" }) },
+    "put as a request": {
+      traits: [],
+      write: (each) => put(each, { isRequest: true, reason: "r" }),
+    },
     saveRows: {
       traits: ["moves"],
       write: async (each) => act(each, "saveRows", { edits: [await rowOf(each)] }),
@@ -175,7 +178,11 @@ async function consoleWays(office: Office): Promise<Record<string, Way>> {
     promoteKeys: {
       traits: ["moves", "copies"],
       write: (each) =>
-        act(each, "promoteKeys", { source: each.source, target: each.prefix, names: [each.keyName] }),
+        act(each, "promoteKeys", {
+          source: each.source,
+          target: each.prefix,
+          names: [each.keyName],
+        }),
     },
     approveRequest: {
       traits: [],
@@ -200,7 +207,11 @@ test("a developer can read a value that may be a secret only if its writer said 
   await root.auth.addUser("ann", "pw");
   for (const name of ["shop", "bank"])
     await outputOf(root, login, "app", "create", name, "--env=dev,prod");
-  await outputOf(root, login, ..."app grant shop --env=dev,prod --as=developer ann --yes".split(" "));
+  await outputOf(
+    root,
+    login,
+    ..."app grant shop --env=dev,prod --as=developer ann --yes".split(" "),
+  );
   await using ann = connectAs("ann", office.endpoint);
   const readable = ["shop/", "_quorate/requests/shop/", "_quorate/decisions/shop/"].flatMap(
     (start) => [`${start}prod/`, `${start}shared/`],
@@ -208,7 +219,11 @@ test("a developer can read a value that may be a secret only if its writer said 
   const ways = Object.entries({ ...commandWays(office), ...(await consoleWays(office)) });
   let count = 0;
 
-  async function check([label, { write, traits }]: [string, Way], situation: Situation, turn: number) {
+  async function check(
+    [label, { write, traits }]: [string, Way],
+    situation: Situation,
+    turn: number,
+  ) {
     const isShared = turn % 3 === 2 && !traits.includes("own");
     const kind = (isShared && situation.shared) || situation.kind;
     const answer = turn < 0 || kind === "plain" ? "none" : answers[turn % answers.length]!;
@@ -227,8 +242,13 @@ test("a developer can read a value that may be a secret only if its writer said 
     const subject = `${label} to ${prefix}, answered ${answer}: ${JSON.stringify(situation)}`;
     const isSeen = seen.flat().some(({ text }) => text.includes(value));
     assert.equal(isSeen, isAllowed(kind, answer), subject);
-    const isMoved = traits.includes("moves") && !isShared && (kind === "secret" || answer === "secret");
-    assert.equal((await root.get(`secrets/shop/prod/${keyName}`))?.text === value, isMoved, subject);
+    const isMoved =
+      traits.includes("moves") && !isShared && (kind === "secret" || answer === "secret");
+    assert.equal(
+      (await root.get(`secrets/shop/prod/${keyName}`))?.text === value,
+      isMoved,
+      subject,
+    );
     for (const each of ["shop/", "secrets/", "drafts/", "staged/", requestsPrefix])
       await root.delete({ prefix: each });
   }
@@ -239,4 +259,9 @@ test("a developer can read a value that may be a secret only if its writer said 
       // Each pair runs without an answer, and with one of the answers and prefixes in turn.
       for (const turn of [-1, row + column]) await check(way, situation, turn);
     }
+
+  await root.put("secrets/shop/prod/account", "hush");
+  const copy = { selection: { key: "secrets/shop/prod/account" }, target: "shop/prod/" };
+  const intoFolder = await (await office.signIn("root")).review("copy", copy);
+  assert.match(JSON.stringify(intoFolder.effects), /comes from a prefix for secrets/);
 });

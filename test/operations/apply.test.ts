@@ -132,7 +132,14 @@ test("a whole file that is a secret does not replace one with a similar name", a
   const environments = [{ name: "prod", prefixes: ["shop/prod/"], secrets: "secrets/shop/prod/" }];
   const definition = { version: 1, environments, format: "raw", files: ["tls.pem", "tls/pem"] };
   await etcd.put("_quorate/applications/shop/definition", JSON.stringify(definition));
-  await outputOf(etcd, "apply", fileOf("tls.pem", "hush"), "--app=shop", "--env=prod", "--secret=*");
+  await outputOf(
+    etcd,
+    "apply",
+    fileOf("tls.pem", "hush"),
+    "--app=shop",
+    "--env=prod",
+    "--secret=*",
+  );
   assert.deepEqual(await keysBelow(etcd, "secrets/shop/prod/"), {
     "tls.pem": "hush",
     "tls/pem": "other",
@@ -144,10 +151,7 @@ test("a new name that only looks secret stops the change once", async (t) => {
   const yaml = "saltRounds: 12\ndb: {password: hush}\nSTRIPE: hush\n";
   const stopped = await quorate(etcd, ...applying(yaml, "--override-check"));
   assert.deepEqual([stopped.status, await keysBelow(etcd, "shop/")], [1, {}]);
-  assert.match(
-    stopped.err,
-    /saltRounds may be a secret[^]*--secret NAME or --not-secret NAME/,
-  );
+  assert.match(stopped.err, /saltRounds may be a secret[^]*--secret NAME or --not-secret NAME/);
   const mistyped = await quorate(etcd, ...applying(yaml, "--secret=*,STRIP"));
   assert.match(mistyped.err, /--secret STRIP matches no setting/);
   await outputOf(etcd, ...applying(yaml, "--not-secret=saltRounds", "--secret=*,STRIPE"));

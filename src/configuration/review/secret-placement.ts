@@ -51,10 +51,11 @@ function putOf(change: Change, { applications }: KnownApplications): Put | undef
     .filter(({ environment, prefix }) => prefix !== environment.secrets)
     .sort((a, b) => Number(isOwn(b)) - Number(isOwn(a)) || b.prefix.length - a.prefix.length);
   const [first, second] = readers;
-  const keyName = first && keyNameIn(first.prefix, key);
-  if (first === undefined || keyName === undefined) return undefined;
+  if (first === undefined) return undefined;
+  // A key without a usable name is no setting, but developers can read it all the same.
+  const keyName = keyNameIn(first.prefix, key) ?? "";
   const isShared = second?.prefix === first.prefix && isOwn(second);
-  return { change, keyName, readers, owner: isOwn(first) && !isShared ? first : undefined };
+  return { change, keyName, readers, owner: isOwn(first) && !isShared && keyName !== "" ? first : undefined };
 }
 
 class StoredSettings {

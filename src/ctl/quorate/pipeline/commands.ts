@@ -1,6 +1,14 @@
 // The arguments and flags of `quorate apply` and `quorate request`.
 import { between, type CommandSpec, exactly, flags } from "../../../io/command-line/index.ts";
-import { dryRun, json, notSecret, overrideCheck, reasonFlags, reviewFlags, valueFlags } from "../flags.ts";
+import {
+  dryRun,
+  json,
+  notSecret,
+  overrideCheck,
+  reasonFlags,
+  reviewFlags,
+  valueFlags,
+} from "../flags.ts";
 
 const { bool, int64, string, strings } = flags;
 
