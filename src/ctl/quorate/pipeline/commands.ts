@@ -75,7 +75,7 @@ const list: CommandSpec = {
 const show: CommandSpec = {
   use: "show [options] <id>",
   short: "Show a request with its review, or its decision",
-  flags: [...valueFlags, json],
+  flags: [notSecret, ...valueFlags, json],
   arguments: exactly(1),
   run: async (call) => (await import("./read-requests.ts")).show(call),
 };

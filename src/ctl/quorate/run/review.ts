@@ -163,9 +163,9 @@ function remedyOf(finding: Finding, { mayMove }: ChangeReview): string | undefin
   const secret = mayMove ? "--secret NAME or " : "";
   const all =
     finding.kind === "looks-secret"
-      ? "'*' answers for all that only look secret"
+      ? `'*' answers for all that only look secret, and "writeOnly": false in the schema does so for good`
       : "A secret of another environment or prefix needs its exact name in --not-secret";
-  return `add ${secret}--not-secret NAME, with the key's name without its prefix. ${all}. "writeOnly": false in the schema says for good that a name is no secret`;
+  return `add ${secret}--not-secret NAME, with the key's name without its prefix. ${all}`;
 }
 
 /**
