@@ -135,7 +135,7 @@ test("a whole file that is a secret does not replace one with a similar name", a
   await outputOf(
     etcd,
     "apply",
-    fileOf("tls.pem", "hush"),
+    `tls.pem=${fileOf("tls.pem", "hush")}`,
     "--app=shop",
     "--env=prod",
     "--secret=*",

@@ -101,7 +101,7 @@ async function refuses({ root, clientOf, said, request }: Team): Promise<void> {
     "--revision",
     shadow.requestRevision,
   );
-  assert.match(refused.err, /stripe is a secret, and belongs in secrets\/shop\/prod\//);
+  assert.match(refused.err, /stripe is a secret, .* Write a secret to secrets\/shop\/prod\//);
   await said(0, "dev", "request", "withdraw", shadow.request);
   await said(2, "dev", "request", "withdraw", shadow.request);
 
