@@ -11,7 +11,14 @@ import { KeyValueView } from "../record/key-value.ts";
 import type { ReadView } from "./read-view.ts";
 import { KeyState, type Ref } from "../tree/index.ts";
 import { gatherKeysMax, gatherKeysMin, RecordGather } from "./record-gather.ts";
-import { numberBy, type RangeItem, rangeItem, sortItems } from "./sorted-range.ts";
+import {
+  Copies,
+  noCopies,
+  numberBy,
+  type RangeItem,
+  rangeItem,
+  sortItems,
+} from "./sorted-range.ts";
 import { hasRevisionFilters, isSorted, sortedItemsMax, isFiltered } from "./range-options.ts";
 
 const kvsTag = 0x12;
@@ -29,7 +36,7 @@ export interface ItemLimits {
   readonly keys: number;
   /** Keys found. */
   readonly items: number;
-  /** Size of the values that were read for sorting. */
+  /** Size of the records that were read for sorting. */
   readonly bytes: number;
   /** Whether the keys will be cut to the request's limit after they are sorted. */
   readonly isCutSorted: boolean;
@@ -70,9 +77,9 @@ export class RangeWriter {
   readonly #record: RecordCursor;
   readonly #state = new KeyState();
   readonly #view = new KeyValueView();
-  /** Values that one `gather` copied. The next one overwrites them. */
-  #values: Uint8Array = emptyBytes;
-  #valuesEnd = 0;
+  /** Records that one `gather` copied. The next one overwrites them. */
+  #copies = noCopies;
+  #copiesEnd = 0;
   /** Allocated by the first range that needs it. */
   #gathered: RecordGather | undefined;
 
@@ -332,6 +339,10 @@ export class RangeWriter {
 
   /** Writes one key that `gather` found; the store may have changed since, if it was pinned. */
   writeItem(request: RangeRequest, item: RangeItem, writer: ByteWriter): void {
+    if (item.recordEnd > item.recordStart) {
+      const copy = { buffer: item.copies.bytes, start: item.recordStart, end: item.recordEnd };
+      return this.#writeStored(request, copy, writer);
+    }
     const state = this.#state;
     state.entry = item.entry;
     state.main = item.main;
@@ -356,7 +367,7 @@ export class RangeWriter {
     const isOne = limits.isCutSorted && request.limit === 1 && request.sortOrder !== SortOrder.NONE;
     const number = isOne ? numberBy(request.sortTarget) : undefined;
     const sign = request.sortOrder === SortOrder.DESCEND ? -1 : 1;
-    this.#valuesEnd = 0;
+    this.#copiesEnd = 0;
     let least = Infinity;
     let found = 0;
     let keysLeft = limits.keys;
@@ -376,8 +387,8 @@ export class RangeWriter {
         items.length = 0;
       }
       const item = rangeItem(state);
-      if (byValue) this.#copyValue(item);
-      bytesLeft -= item.end - item.start;
+      if (byValue) this.#copyRecord(item);
+      bytesLeft -= item.recordEnd - item.recordStart;
       items.push(item);
     }
     return { items, found, next: undefined };
@@ -390,15 +401,19 @@ export class RangeWriter {
     return this.#view.value;
   }
 
-  #copyValue(item: RangeItem): void {
-    const value = this.valueAt(item);
-    if (this.#values.length === 0) this.#values = new Uint8Array(valuesBytes);
-    const fits = this.#valuesEnd + value.length <= valuesBytes;
-    item.values = fits ? this.#values : new Uint8Array(value.length);
-    item.start = fits ? this.#valuesEnd : 0;
-    item.end = item.start + value.length;
-    item.values.set(value, item.start);
-    if (fits) this.#valuesEnd = item.end;
+  #copyRecord(item: RangeItem): void {
+    const { buffer, start, end } = this.#seek(item);
+    if (this.#copies === noCopies) this.#copies = new Copies(copiesBytes);
+    const fits = this.#copiesEnd + end - start <= copiesBytes;
+    item.copies = fits ? this.#copies : new Copies(end - start);
+    item.recordStart = fits ? this.#copiesEnd : 0;
+    item.recordEnd = item.recordStart + end - start;
+    if (fits) this.#copiesEnd = item.recordEnd;
+    item.copies.bytes.set(buffer.subarray(start, end), item.recordStart);
+    this.#view.read(item.copies.bytes, item.recordStart, item.recordEnd);
+    item.start = this.#view.valueStart;
+    item.end = this.#view.valueEnd;
+    item.valueLength = item.end - item.start;
   }
 
   #seek(state: Pick<KeyState, "entry" | "main" | "sub">): RecordBytes {
@@ -406,12 +421,14 @@ export class RangeWriter {
   }
 
   #writeKeyValue(request: RangeRequest, state: KeyState, writer: ByteWriter): void {
-    if (request.keysOnly) {
-      if (request.sortTarget !== SortTarget.VALUE) this.#writeFromIndex(state, writer);
-      else this.#writeWithoutValue(state, writer);
-      return;
-    }
-    const { buffer, start, end } = this.#seek(state);
+    if (request.keysOnly && request.sortTarget !== SortTarget.VALUE) {
+      this.#writeFromIndex(state, writer);
+    } else this.#writeStored(request, this.#seek(state), writer);
+  }
+
+  #writeStored(request: RangeRequest, record: RecordBytes, writer: ByteWriter): void {
+    if (request.keysOnly) return this.#writeWithoutValue(record, writer);
+    const { buffer, start, end } = record;
     // Reserve space for the closing fields, so that a one-key response does not grow twice.
     writer.ensure(end - start + rangeEndBytes);
     writer.bytesField(kvsTag, buffer, start, end);
@@ -432,8 +449,7 @@ export class RangeWriter {
   }
 
   /** keys_only with a sort by value has read the record, so only the value is left out. */
-  #writeWithoutValue(state: KeyState, writer: ByteWriter): void {
-    const { buffer, start, end } = this.#seek(state);
+  #writeWithoutValue({ buffer, start, end }: RecordBytes, writer: ByteWriter): void {
     const view = this.#view;
     view.read(buffer, start, end);
     const message = writer.beginMessage(kvsTag);
@@ -471,10 +487,10 @@ export function writeRangeEnd(writer: ByteWriter, more: boolean, count: number):
 /** Space for a field's tag and length, and for what `writeRangeEnd` writes. */
 export const rangeEndBytes = 32;
 /**
- * The size of the buffer for the values of one sorting step. Values that do not fit are allocated
+ * The size of the buffer for the records of one sorting step. Records that do not fit are allocated
  * separately.
  */
-const valuesBytes = 2 << 20;
+const copiesBytes = 2 << 20;
 /** The size of a response is estimated from this many of its first keys. */
 const guessKeys = 2;
 /** Longer records share their page with few others. Gathering them would only copy them twice. */

@@ -1,8 +1,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { testBackend } from "../../../../test/test-backend.ts";
-import { bytesFromLatin1, concatBytes, equalBytes, ownBytes, zeroId } from "../../../base/index.ts";
 import {
+  bytesFromLatin1,
+  concatBytes,
+  equalBytes,
+  latin1FromBytes,
+  ownBytes,
+  zeroId,
+} from "../../../base/index.ts";
+import {
+  decodeKeyValue,
   decodeRangeResponse,
   makeRangeRequest,
   type RangeRequest,
@@ -242,12 +250,41 @@ test("a sort that is pruned to its limit midway gives the same response", () => 
 test("values with a long common prefix are merged in order, even if none is held in memory", () => {
   const store = new Store(testBackend());
   for (let at = 0; at < 700; at++) put(store, at, `${"v".repeat(5000)}${(at * 37) % 300}`);
-  for (const length of [255, 256, 257]) put(store, 1000 - length, "v".repeat(length));
+  for (const length of [1023, 1024, 1025]) put(store, 2000 - length, "v".repeat(length));
   for (const sortOrder of [SortOrder.ASCEND, SortOrder.DESCEND]) {
     const request = all({ sortTarget: SortTarget.VALUE, sortOrder });
     const sliced = pinned(store, readRangeInSteps(store, request));
     sliced.body.cache.drop();
     assert.ok(equalBytes(inSteps(sliced, () => {}).answer, atOnce(store, request)));
+  }
+});
+
+test("a sort by value is right for values of every length, with and without a limit", () => {
+  const store = new Store(testBackend());
+  const lengths = [0, 1, 2, 3, 4, 5, 480, 511, 512, 513, 1023, 1024, 1025];
+  const tails = ["", "\0", "\0\0", "a", "\xff"];
+  const values = Array.from(
+    { length: 13_000 },
+    (_, at) => "v".repeat(lengths[(at * 7) % 13]!) + tails[(at >> 4) % 5]!,
+  );
+  for (const [at, value] of values.entries()) put(store, at, value);
+  for (const [sortOrder, sign] of [
+    [SortOrder.ASCEND, 1],
+    [SortOrder.DESCEND, -1],
+  ] as const) {
+    const order = (a: number, b: number): number =>
+      sign * (Number(values[a]! > values[b]!) - Number(values[a]! < values[b]!));
+    const expected = [...values.keys()]
+      .toSorted(order)
+      .map((at) => `${latin1FromBytes(keyOf(at))}=${values[at]}`);
+    for (const limit of [0, 2000]) {
+      const request = all({ sortTarget: SortTarget.VALUE, sortOrder, limit });
+      const { answer } = inSteps(pinned(store, readRangeInSteps(store, request)), () => {});
+      const found = decodeRangeResponse(answer)
+        .kvs.map((kv) => decodeKeyValue(kv))
+        .map(({ key, value }) => `${latin1FromBytes(key)}=${latin1FromBytes(value)}`);
+      assert.deepEqual(found, expected.slice(0, limit || undefined));
+    }
   }
 });
 

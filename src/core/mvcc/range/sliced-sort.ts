@@ -31,9 +31,25 @@ const itemBytes = 1024;
 const surplusItemsMax = 8192;
 
 /**
+ * A sort by value keeps a copy of each short record, and of the first bytes of other values, because
+ * finding a record again costs more than all else that is done with it. The items share these bytes equally.
+ */
+const copiesBytes = 16 * 1024 * 1024;
+const copyBytesRange = { min: 16, max: 512 };
+
+/** About the most items that a sort of `count` keys holds in its runs. */
+const heldItems = ({ limit }: RangeRequest, count: number): number =>
+  limit > 0 ? Math.min(count, 2 * limit + surplusItemsMax) : count;
+
+function copyBytesMax(request: RangeRequest, count: number): number {
+  if (request.sortTarget !== SortTarget.VALUE) return 0;
+  const share = Math.floor(copiesBytes / heldItems(request, count));
+  return Math.max(copyBytesRange.min, Math.min(share, copyBytesRange.max));
+}
+
+/**
  * A large range that is not in key order, read in steps like `SlicedRange`. Runs of a few thousand
- * keys are sorted one by one, then merged into the response. Values are held only while their run
- * is sorted.
+ * keys are sorted one by one, then merged into the response.
  */
 export class SlicedSort {
   readonly body = new PiecedWriter();
@@ -44,10 +60,12 @@ export class SlicedSort {
   readonly #end: Uint8Array | undefined;
   readonly #moment: Moment;
   readonly #count: number;
+  readonly #copyBytesMax: number;
   readonly #merger: RunMerger;
   readonly #attempts = new ReadAttempts();
   /** The next items to be written, last first. */
   #ahead: RangeItem[] = [];
+  #hasLongValues = false;
   #gathered = 0;
   #written = 0;
 
@@ -59,9 +77,11 @@ export class SlicedSort {
     const end = rangeEndOf(request.rangeEnd);
     if (end === "single" || !isSorted(request) || request.countOnly) return 0;
     const count = store.ranges.count(request.key, end, store.currentRevision);
-    const held = request.limit > 0 ? 2 * request.limit + surplusItemsMax : Infinity;
-    // Items are listed in their runs, and again in the deferred pieces.
-    return 2 * listedItemBytes * Math.min(count, held);
+    const held = heldItems(request, count);
+    const runItemBytes = listedItemBytes(copyBytesMax(request, count));
+    // Items are listed in their runs, and again by pruning or in the deferred pieces.
+    const prunedBytes = held < count ? request.limit * runItemBytes : 0;
+    return held * (runItemBytes + listedItemBytes()) + prunedBytes;
   }
 
   /**
@@ -77,6 +97,7 @@ export class SlicedSort {
     this.#end = end;
     this.#moment = found.moment;
     this.#count = found.count;
+    this.#copyBytesMax = copyBytesMax(request, found.count);
     this.#merger = new RunMerger(request, (item) => store.ranges.valueAt(item));
     this.ranges = [pinnedRange(request, found.moment)];
   }
@@ -91,7 +112,8 @@ export class SlicedSort {
     const { key, limit } = this.#request;
     for (let from: Uint8Array | undefined = key; from !== undefined;) {
       from = this.#gather(from);
-      yield;
+      do yield;
+      while (!this.#updateMerger());
       if (limit > 0 && this.#merger.size > 2 * limit + surplusItemsMax) {
         yield* this.#prune(isSliceOver);
       }
@@ -122,8 +144,9 @@ export class SlicedSort {
     const { items, found, next } = gathered;
     sortItems(items, request.sortTarget, request.sortOrder === SortOrder.DESCEND);
     this.#gathered += found;
+    this.#hasLongValues ||= items.some(({ valueLength }) => valueLength > copyBytesRange.max);
     const { limit } = request;
-    this.#merger.add(ItemList.of(limit > 0 ? items.slice(0, limit) : items));
+    this.#merger.add(ItemList.of(limit > 0 ? items.slice(0, limit) : items, this.#copyBytesMax));
     return found === wanted ? undefined : next;
   }
 
@@ -152,21 +175,22 @@ export class SlicedSort {
   /** Moves the first `limit` items into one run, and drops the others. */
   *#prune(isSliceOver: (() => boolean) | undefined): Job {
     const { limit } = this.#request;
-    const kept = new ItemList(limit);
+    const kept = new ItemList(limit, this.#copyBytesMax);
     while (kept.length < limit) {
-      while (!this.#canTake()) yield;
-      kept.push(this.#merger.take()!);
+      while (!this.#updateMerger()) yield;
+      kept.push(this.#merger.take());
       const isOver = this.#isTimed(kept.length) && isSliceOver?.() === true;
       if (isOver || kept.length % mergedItemsMax === 0) yield;
     }
     this.#merger.clear();
     this.#merger.add(kept);
+    this.#merger.update();
     yield;
   }
 
-  /** Long equal values take long to compare, so a sort by value checks the time after each. */
+  /** Long equal values take long to compare, so a sort of long values checks the time after each. */
   #isTimed(count: number): boolean {
-    return count % timedItems === 0 || this.#request.sortTarget === SortTarget.VALUE;
+    return count % timedItems === 0 || this.#hasLongValues;
   }
 
   /**
@@ -177,19 +201,20 @@ export class SlicedSort {
     const { limit } = this.#request;
     const left = Math.min(this.#merger.size, limit > 0 ? limit - this.#written : Infinity);
     const items: RangeItem[] = [];
-    while (items.length < Math.min(left, aheadItems) && this.#canTake()) {
-      items.push(this.#merger.take()!);
+    while (items.length < Math.min(left, aheadItems) && this.#updateMerger()) {
+      items.push(this.#merger.take());
       if (this.#isTimed(items.length) && isSliceOver?.() === true) break;
     }
     this.#ahead = items.toReversed();
     return items.length > 0 || left === 0;
   }
 
-  #canTake(): boolean {
-    return this.#attempts.run(this.#store, this.#readNextValue, () => {});
+  /** Returns false if a value is cold. */
+  #updateMerger(): boolean {
+    return this.#attempts.run(this.#store, this.#update, wantNothing);
   }
 
-  readonly #readNextValue = (): void => this.#merger.readNextValue();
+  readonly #update = (): void => this.#merger.update();
 
   /** Returns false, with nothing written, if the record is cold. */
   #write(item: RangeItem, writer: ByteWriter): boolean {
@@ -215,6 +240,8 @@ export class SlicedSort {
     this.body.addDeferred(written, { write, want });
   }
 }
+
+const wantNothing = (): void => {};
 
 /** A step that ran out of time has filled little of its buffer, which the next step can then reuse. */
 function fitted(writer: ByteWriter): ByteWriter {

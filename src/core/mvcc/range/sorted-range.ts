@@ -1,7 +1,20 @@
 // Sorts the keys of a range that is not in key order. Values are read only for a sort by value.
-import { emptyBytes } from "../../../base/index.ts";
 import { SortTarget } from "../../proto/index.ts";
 import type { KeyState, Ref } from "../tree/index.ts";
+
+/** Memory with copies of records. Items share it, because a view for each would triple the heap usage. */
+export class Copies {
+  readonly bytes: Uint8Array;
+  /** Values are compared four bytes at a time. */
+  readonly view: DataView;
+
+  constructor(length: number) {
+    this.bytes = new Uint8Array(length);
+    this.view = new DataView(this.bytes.buffer);
+  }
+}
+
+export const noCopies = new Copies(0);
 
 /** One key of a range that waits to be sorted. */
 export interface RangeItem {
@@ -10,13 +23,15 @@ export interface RangeItem {
   readonly sub: number;
   readonly createRevision: number;
   readonly version: number;
-  /**
-   * In a sort by value, the value is values[start, end). Items share the array, because a view for
-   * each would triple the heap usage.
-   */
-  values: Uint8Array;
+  /** This field and the following ones are set only in a sort by value. */
+  copies: Copies;
+  valueLength: number;
+  /** The copy of the value, or of its first bytes. */
   start: number;
   end: number;
+  /** The copy of the record, which includes the value. It is empty if the record must be read. */
+  recordStart: number;
+  recordEnd: number;
 }
 
 export const rangeItem = (state: KeyState): RangeItem => ({
@@ -25,9 +40,12 @@ export const rangeItem = (state: KeyState): RangeItem => ({
   sub: state.sub,
   createRevision: state.createRevision,
   version: state.version,
-  values: emptyBytes,
+  copies: noCopies,
+  valueLength: 0,
   start: 0,
   end: 0,
+  recordStart: 0,
+  recordEnd: 0,
 });
 
 /**
@@ -39,10 +57,30 @@ export function sortItems(items: RangeItem[], target: number, descending: boolea
     if (descending) items.reverse();
     return;
   }
-  items.sort(compareItems(target, descending));
+  const compare = compareItems(target, descending);
+  if (target !== SortTarget.VALUE) return void items.sort(compare);
+  // Most comparisons need only the first bytes after those that all values share.
+  let shared = items[0]?.valueLength ?? 0;
+  for (const item of items) shared = sharedBytes(items[0]!, item, shared);
+  const sign = descending ? -1 : 1;
+  const ranked = items.map((item) => ({ item, rank: sign * rankOf(item, shared) }));
+  ranked.sort((a, b) => a.rank - b.rank || compare(a.item, b.item));
+  for (let at = 0; at < ranked.length; at++) items[at] = ranked[at]!.item;
 }
 
-/** Returns the comparator for a sort target. For the target KEY, it reports every pair as a tie. */
+/** Three bytes of a value as one number, which is small enough that V8 does not allocate it. It is never 0. */
+function rankOf({ copies: { bytes }, start, end }: RangeItem, from: number): number {
+  let rank = 1;
+  for (let at = start + from; at < start + from + 3; at++) {
+    rank = (rank << 8) | (at < end ? bytes[at]! : 0);
+  }
+  return rank;
+}
+
+/**
+ * Returns the comparator for a sort target. For the target KEY, it reports every pair as a tie. It returns
+ * NaN if too little of two values was copied to compare them.
+ */
 export function compareItems(
   target: number,
   descending: boolean,
@@ -58,12 +96,31 @@ function orderBy(target: number): (a: RangeItem, b: RangeItem) => number {
 }
 
 function compareValues(a: RangeItem, b: RangeItem): number {
-  let [inA, inB] = [a.start, b.start];
-  while (inA < a.end && inB < b.end) {
-    const difference = a.values[inA++]! - b.values[inB++]!;
-    if (difference !== 0) return difference;
-  }
-  return a.end - inA - (b.end - inB);
+  const at = sharedBytes(a, b, a.valueLength);
+  if (at === a.valueLength || at === b.valueLength) return a.valueLength - b.valueLength;
+  if (a.start + at === a.end || b.start + at === b.end) return NaN;
+  return a.copies.bytes[a.start + at]! - b.copies.bytes[b.start + at]!;
+}
+
+/** The number of leading bytes in which the copies of two values agree, up to `bytesMax`. */
+function sharedBytes(a: RangeItem, b: RangeItem, bytesMax: number): number {
+  const {
+    start: startA,
+    copies: { view: viewA },
+  } = a;
+  const {
+    start: startB,
+    copies: { view: viewB },
+  } = b;
+  const length = Math.min(a.end - startA, b.end - startB, bytesMax);
+  let at = 0;
+  while (
+    at + 4 <= length &&
+    viewA.getInt32(startA + at, true) === viewB.getInt32(startB + at, true)
+  )
+    at += 4;
+  while (at < length && viewA.getUint8(startA + at) === viewB.getUint8(startB + at)) at++;
+  return at;
 }
 
 type Numbers = Pick<RangeItem, "main" | "createRevision" | "version">;
