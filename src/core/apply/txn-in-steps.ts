@@ -32,7 +32,7 @@ import { TxnAnswer } from "./txn-answer.ts";
 import { checkTxn } from "./txn-check.ts";
 import { isReadOnlyTxn } from "./txn-kind.ts";
 import { PathReader } from "./txn-path.ts";
-import { txnRanges, writtenRange } from "./txn-range.ts";
+import { readRanges, returnedRanges, writtenRange } from "./txn-range.ts";
 import { mayBeLarge, readsPerChange, weightOf } from "./txn-weight.ts";
 
 /** Space for the fields that precede the keys in an operation's response. */
@@ -77,7 +77,12 @@ export function largeTxn(
     finish: (revision) => {
       countReads(store, chosen!.comparisons);
       if (failure !== undefined) return failure;
-      return { revision, body, rest: answer.rest(), ranges: [...txnRanges(request, revision)] };
+      return {
+        revision,
+        body,
+        rest: answer.rest(),
+        ranges: [...returnedRanges(request, revision)],
+      };
     },
   };
 }
@@ -95,13 +100,17 @@ interface Steps {
 
 /** Like `runTxn`, with pauses. */
 function* runInSteps(steps: Steps, request: TxnRequest, answer: TxnAnswer): Generator<void, void> {
-  const { tx, path, stepKeys } = steps;
+  const { store, tx, path, stepKeys } = steps;
   const succeeded = path.next();
   writeSucceeded(answer.end.writerFor(rangeHeadBytes), succeeded);
   for (const operation of succeeded ? request.success : request.failure) {
     const body = answer.end;
     const before = body.length;
-    yield* runOperationInSteps(steps, operation, answer);
+    const inner = operation.request;
+    if (inner === undefined || (inner.case === "requestPut" && !inner.value.prevKv)) {
+      const writer = body.writerFor(rangeHeadBytes);
+      runOperation({ store, tx, path, body: writer, lengthMax: Infinity }, operation);
+    } else yield* runOperationInSteps(steps, inner, answer);
     steps.bytes += body.length - before;
     if (tx.changes < steps.pauseAt && steps.bytes < stepBytes) continue;
     yield;
@@ -112,19 +121,14 @@ function* runInSteps(steps: Steps, request: TxnRequest, answer: TxnAnswer): Gene
 
 function* runOperationInSteps(
   steps: Steps,
-  operation: RequestOp,
+  inner: NonNullable<RequestOp["request"]>,
   whole: TxnAnswer,
 ): Generator<void, void> {
-  const { store, tx, path, stepKeys } = steps;
+  const { store, tx, stepKeys } = steps;
   const body = whole.end;
-  const inner = operation.request;
-  if (inner?.case === "requestRange") {
+  if (inner.case === "requestRange") {
     store.counts.ranges++;
     return whole.defer(planRange(store, inner.value));
-  }
-  if (inner === undefined || (inner.case === "requestPut" && !inner.value.prevKv)) {
-    const writer = body.writerFor(rangeHeadBytes);
-    return void runOperation({ store, tx, path, body: writer, lengthMax: Infinity }, operation);
   }
   const answer = body.adopt(new PiecedWriter());
   const head = answer.writerFor(rangeHeadBytes);
@@ -187,7 +191,7 @@ export function readTxnInSteps(
     }
     yield* answer.rest() ?? [];
   }
-  return { revision, body, counts, rest: rest(), ranges: [...txnRanges(request, revision)] };
+  return { revision, body, counts, rest: rest(), ranges: readRanges(request, revision) };
 }
 
 /** Appends a range's response to `target`, and returns the number of its keys. */

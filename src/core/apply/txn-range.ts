@@ -1,29 +1,33 @@
 import { compareBytes, emptyBytes, keyAfter } from "../../base/index.ts";
-import { type PinnedRange, pinnedRange, rangeEndOf } from "../mvcc/index.ts";
+import { type PinnedRange, pinnedRange, type RangeEnd, rangeEndOf } from "../mvcc/index.ts";
 import type { TxnRequest } from "../proto/index.ts";
 import type { KeyRange } from "./machine.ts";
 
 /** The smallest range that contains every key that either branch of a transaction may change. */
 export function writtenRange(request: TxnRequest): KeyRange {
-  let all: KeyRange | undefined;
-  for (const range of writes(request)) {
-    const { key, end } = all ?? range;
-    const isLonger =
-      end !== undefined && (range.end === undefined || compareBytes(range.end, end) > 0);
-    all = {
-      key: compareBytes(range.key, key) < 0 ? range.key : key,
-      end: isLonger ? range.end : end,
-    };
-  }
+  let all: { key: Uint8Array; end: Uint8Array | undefined } | undefined;
+  // The end is derived from the highest single key only once, because that allocates.
+  let highest: Uint8Array | undefined;
+  const add = (key: Uint8Array, end: Uint8Array | undefined): void => {
+    all ??= { key, end };
+    if (compareBytes(key, all.key) < 0) all.key = key;
+    if (all.end !== undefined && (end === undefined || compareBytes(end, all.end) > 0))
+      all.end = end;
+  };
+  visitWrites(request, (key, end) => {
+    add(key, end === "single" ? emptyBytes : end);
+    if (end === "single" && (highest === undefined || compareBytes(key, highest) > 0))
+      highest = key;
+  });
+  if (highest !== undefined) add(highest, keyAfter(highest));
   return all ?? { key: emptyBytes, end: emptyBytes };
 }
 
-/** Yields every range that a transaction at `revision` may compare or return, in either branch. */
-export function* txnRanges(request: TxnRequest, revision: number): Generator<PinnedRange> {
+/** Yields every range that a transaction at `revision` may return, in either branch. */
+export function* returnedRanges(request: TxnRequest, revision: number): Generator<PinnedRange> {
   const now = { at: revision, subEnd: Infinity };
-  for (const compare of request.compare) yield pinnedRange(compare, now);
   for (const { request: inner } of [...request.success, ...request.failure]) {
-    if (inner?.case === "requestTxn") yield* txnRanges(inner.value, revision);
+    if (inner?.case === "requestTxn") yield* returnedRanges(inner.value, revision);
     else if (inner?.case === "requestRange") {
       const at = inner.value.revision;
       yield pinnedRange(inner.value, at > 0 && at < revision ? { at } : now);
@@ -31,13 +35,20 @@ export function* txnRanges(request: TxnRequest, revision: number): Generator<Pin
   }
 }
 
-function* writes({ success, failure }: TxnRequest): Generator<KeyRange> {
+/** The ranges that a read-only transaction at `revision` may compare or return. It has no nested ones. */
+export const readRanges = (request: TxnRequest, revision: number): PinnedRange[] => [
+  ...request.compare.map((compare) => pinnedRange(compare, { at: revision, subEnd: Infinity })),
+  ...returnedRanges(request, revision),
+];
+
+function visitWrites(
+  { success, failure }: TxnRequest,
+  visit: (key: Uint8Array, end: RangeEnd) => void,
+): void {
   for (const { request } of [...success, ...failure]) {
-    if (request?.case === "requestTxn") yield* writes(request.value);
-    else if (request?.case === "requestPut" || request?.case === "requestDeleteRange") {
-      const { key } = request.value;
-      const end = request.case === "requestPut" ? "single" : rangeEndOf(request.value.rangeEnd);
-      yield { key, end: end === "single" ? keyAfter(key) : end };
-    }
+    if (request?.case === "requestTxn") visitWrites(request.value, visit);
+    else if (request?.case === "requestPut") visit(request.value.key, "single");
+    else if (request?.case === "requestDeleteRange")
+      visit(request.value.key, rangeEndOf(request.value.rangeEnd));
   }
 }

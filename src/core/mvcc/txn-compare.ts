@@ -56,7 +56,7 @@ const nestsRange = ({ request }: RequestOp): boolean =>
 
 /**
  * Like `choosePath`, with a pause after about `stepKeys` keys. All steps see the present revision, so
- * the caller must pin `txnRanges` before it lets others run.
+ * the caller must pin `readRanges` before it lets others run.
  */
 export const choosePathInSteps = (
   store: Store,

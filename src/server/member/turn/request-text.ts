@@ -89,17 +89,22 @@ const messageTexts: Readonly<Record<string, (message: Fields) => string | undefi
     const type = name === "put" ? "etcdserverpb.PutRequest" : "etcdserverpb.TxnRequest";
     return `request_${name}:<${messageText(type, value)}>`;
   },
-  "etcdserverpb.TxnRequest": (message) =>
-    [
-      ["compare", "etcdserverpb.Compare"] as const,
-      ["success", "etcdserverpb.RequestOp"] as const,
-      ["failure", "etcdserverpb.RequestOp"] as const,
-    ]
-      .map(([name, type]) => {
-        const each = message[name] as readonly (Uint8Array | object)[];
-        return `${name}:<${each.map((one) => messageText(type, one)).join(" ")}>`;
-      })
-      .join(" "),
+  "etcdserverpb.TxnRequest": (message) => {
+    const listText = (name: string, type: string): string => {
+      let text = "";
+      for (const [at, one] of (message[name] as readonly (Uint8Array | object)[]).entries()) {
+        // The rest would be cut off anyway.
+        if (text.length > textLengthMax) break;
+        text += `${at > 0 ? " " : ""}${messageText(type, one)}`;
+      }
+      return `${name}:<${text}>`;
+    };
+    return [
+      listText("compare", "etcdserverpb.Compare"),
+      listText("success", "etcdserverpb.RequestOp"),
+      listText("failure", "etcdserverpb.RequestOp"),
+    ].join(" ");
+  },
 };
 
 /** Like golang/protobuf's CompactTextString, but prints a value's size instead of the value. */
