@@ -17,6 +17,7 @@ import {
 } from "../../base/index.ts";
 import { errors } from "../errors/index.ts";
 import type { Backend, RecordCursor } from "./backend.ts";
+import { changedRevisions, type ChangeSearch } from "./changed-revisions.ts";
 import type { RecordLoader } from "./cold-reads.ts";
 import { finishedCompaction, scheduledCompaction } from "./compaction/compact-marks.ts";
 import { Compactor } from "./compaction/compactor.ts";
@@ -242,6 +243,11 @@ export class Store {
       if (!visit(new HistoricEvent(this, cursor))) return main;
     }
     return Math.max(to + 1, from);
+  }
+
+  changedRevisions(search: ChangeSearch): number[] | undefined {
+    assert(search.from > this.#compacted, "the index has every change that is searched for");
+    return changedRevisions(this.index, search);
   }
 
   /**

@@ -10,6 +10,7 @@ import { ReadAttempts, type WantedRecords, whenLoaded } from "../cold-reads.ts";
 import type { StoreEvent } from "../store-event.ts";
 import type { DeferredWatchers } from "./deferred-watchers.ts";
 import { Fanout } from "./fanout.ts";
+import { RevisionSpans } from "./revision-spans.ts";
 import type { WatchCounts, WatchSource } from "./source.ts";
 import { option, WatcherState, type Watcher } from "./watcher.ts";
 import { WatcherIndex } from "./watcher-index.ts";
@@ -24,6 +25,8 @@ const sliceRecordsMax = 1000;
 const assignRoundsMax = 8;
 // Moving a watcher to another list costs as much as reading this many records.
 const moveUnits = 4;
+// So does finding the first record of a slice.
+const seekUnits = 4;
 // Sending this many bytes costs about as much as reading one record.
 const bytesPerUnit = 512;
 // Bytes sent, to all watchers of the sweep together.
@@ -44,6 +47,8 @@ interface Sweep {
   /** Changes of that revision already read. A watcher that joins now starts after the revision. */
   sub: number;
   readonly watchers: WatcherIndex;
+  /** Undefined until the next slice, after a watcher has joined. */
+  spans: RevisionSpans | undefined;
   /** Events read but not yet delivered. */
   readonly fanout: Fanout;
   readonly attempts: ReadAttempts;
@@ -183,7 +188,15 @@ export class CatchUp {
     if (this.#sweeps.length < (near ? sweepsMax : sweepsMax - 1)) {
       const fanout = this.#spare.pop() ?? new Fanout(this.#source, this.#counts);
       const [watchers, attempts] = [new WatcherIndex(), new ReadAttempts()];
-      const sweep = { position: from, sub: 0, watchers, fanout, attempts, isLoading: false };
+      const sweep = {
+        position: from,
+        sub: 0,
+        watchers,
+        spans: undefined,
+        fanout,
+        attempts,
+        isLoading: false,
+      };
       this.#sweeps.push(sweep);
       return this.#attach(sweep, watcher);
     }
@@ -205,6 +218,7 @@ export class CatchUp {
   #attach(sweep: Sweep, watcher: Watcher): void {
     watcher.state = WatcherState.catchingUp;
     sweep.watchers.add(watcher);
+    sweep.spans = undefined;
   }
 
   #advance(sweep: Sweep, budget: number): number {
@@ -228,8 +242,12 @@ export class CatchUp {
     const records = Math.max(1, Math.min(budget, sliceRecordsMax));
     this.#recordsMax = overrun * records;
     const { position, sub } = sweep;
+    const spans = (sweep.spans ??= new RevisionSpans(this.#source(), sweep.watchers, position));
+    const span = spans.at(position);
+    // A slice that begins before its span reads only one revision, and then skips to the span.
+    const to = position < span.from ? position : Math.min(head, span.to);
     const read = (): void => {
-      const end = this.#source().eventsBetween(position, head, records, this.#visit, sub);
+      const end = this.#source().eventsBetween(position, to, records, this.#visit, sub);
       assert(
         end > position || this.#endSub > sub,
         "a slice reads something",
@@ -244,9 +262,10 @@ export class CatchUp {
     const isRead = sweep.attempts.run(this.#source(), read, (wanted) => this.#want(sweep, wanted));
     if (!isRead) this.#load(sweep);
     if (sweep.sub > 0) return this.#records;
+    sweep.position = Math.max(sweep.position, spans.at(sweep.position).from);
     // Some programs assume that etcd's first response contains the whole history, so keep gathering
     // until the sweep is done or full. A short history then arrives in one response.
-    if (sweep.position <= head && !isFull(sweep.fanout)) return this.#records;
+    if (sweep.position <= head && !isFull(sweep.fanout)) return this.#records + seekUnits;
     const sendUnits = Math.floor(sweep.fanout.bytesToSend / bytesPerUnit);
     return this.#records + sendUnits + sweep.fanout.deliver(sweep.position - 1);
   }

@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { testBackend } from "../../../../test/test-backend.ts";
 import { bytesFromLatin1, type RandomSource, seededRandom, zeroId } from "../../../base/index.ts";
 import { Store } from "../index.ts";
+import type { ChangeSearch } from "../changed-revisions.ts";
 import type { StoreEvent } from "../store-event.ts";
 import { type Change, MemoryHistory } from "./memory-history.fixture.ts";
 import type { WatchSpec, WatchStream } from "./stream.ts";
@@ -306,6 +307,11 @@ class StoreHistory extends MemoryHistory {
     fromSub?: number,
   ): number {
     return this.#store.eventsBetween(from, to, budget, visit, fromSub);
+  }
+
+  /** Ignores the limit, which would prevent most searches in so short a history. */
+  changedRevisions(search: ChangeSearch): number[] | undefined {
+    return this.#store.changedRevisions({ ...search, visitsMax: Infinity });
   }
 
   override readRecord(main: number, sub: number): Uint8Array | undefined {

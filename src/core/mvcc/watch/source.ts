@@ -1,4 +1,5 @@
 // The read-only interface of the store that the watch hub uses.
+import type { ChangeSearch } from "../changed-revisions.ts";
 import type { RecordLoader } from "../cold-reads.ts";
 import type { StoreEvent } from "../store-event.ts";
 import type { EventRun } from "./event-run.ts";
@@ -27,6 +28,8 @@ export interface WatchSource {
     visit: (event: StoreEvent) => boolean,
     fromSub?: number,
   ): number;
+  /** Finds the revisions that changed some keys, without reading records. Undefined if they are too many. */
+  changedRevisions?(search: ChangeSearch): number[] | undefined;
   /** The stored KeyValue bytes of one record, borrowed; undefined when it is compacted. */
   readRecord(main: number, sub: number): Uint8Array | undefined;
   /** The stored KeyValue of a key at a main revision, borrowed; undefined when there is none. */

@@ -1,4 +1,5 @@
-import { assert, latin1FromBytes } from "../../../base/index.ts";
+import { assert, bytesFromLatin1, latin1FromBytes } from "../../../base/index.ts";
+import type { ChangeSearch } from "../changed-revisions.ts";
 import { IntervalTree } from "./interval-tree.ts";
 import { openEnd, singleKey, type Watcher, WatcherGroup } from "./watcher.ts";
 
@@ -46,6 +47,16 @@ export class WatcherIndex {
     const group = this.#single.get(text);
     if (group !== undefined) found.push(group);
     if (this.#ranges.size > 0) this.#ranges.stab(text, found);
+  }
+
+  /** The distinct ranges that are watched. */
+  ranges(): ChangeSearch["ranges"] {
+    const groups = [...this.#single.values()];
+    this.#ranges.overlapping("", openEnd, groups);
+    return groups.map(({ key, end }) => ({
+      key: bytesFromLatin1(key),
+      end: end === openEnd ? undefined : bytesFromLatin1(end === singleKey ? `${key}\0` : end),
+    }));
   }
 
   /** Whether a watcher of this key has asked for previous values. */
