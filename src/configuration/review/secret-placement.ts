@@ -55,7 +55,12 @@ function putOf(change: Change, { applications }: KnownApplications): Put | undef
   // A key without a usable name is no setting, but developers can read it all the same.
   const keyName = keyNameIn(first.prefix, key) ?? "";
   const isShared = second?.prefix === first.prefix && isOwn(second);
-  return { change, keyName, readers, owner: isOwn(first) && !isShared && keyName !== "" ? first : undefined };
+  return {
+    change,
+    keyName,
+    readers,
+    owner: isOwn(first) && !isShared && keyName !== "" ? first : undefined,
+  };
 }
 
 class StoredSettings {
