@@ -22,6 +22,8 @@ const { values: options, positionals } = parseArgs({
     seconds: { type: "string", default: "60" },
   },
 });
+/** Within this time, V8 frees the memory of the start, which takes up to 100 ms once. */
+const warmUpSeconds = 60;
 const isChosen = (part: string): boolean => positionals.length === 0 || positionals.includes(part);
 
 function print(subject: string, figures: Record<string, number>): void {
@@ -70,7 +72,10 @@ async function measure(shape: Shape, count: number): Promise<void> {
     print(`render, ${format}`, await changingRenderer(etcd, `${prefixes} -o a.${format}`));
   for (const selection of isChosen("idle") ? [prefixes, "--app shop --env prod"] : []) {
     const flags = `${selection} -o a.json`;
-    print(`idle minute, ${selection}`, await idleRenderer(server, flags, Number(options.seconds)));
+    print(
+      `idle minute, ${selection}`,
+      await idleRenderer(server, flags, Number(options.seconds), warmUpSeconds),
+    );
   }
 }
 

@@ -8,8 +8,6 @@ import { Workspace } from "../../test/operations/render-workspace.ts";
 import { median } from "../report.ts";
 import { changeOne } from "./shapes.ts";
 
-/** Longer than the pause between two polls, so that the work of the start is over. */
-const warmUpMs = 11_000;
 const rounds = 15;
 
 /** Sums the threads, because the process's own figure counts in steps of 10 ms. */
@@ -32,6 +30,7 @@ async function countingRelay(endpoint: string) {
   return {
     endpoint: `127.0.0.1:${(relay.address() as AddressInfo).port}`,
     bytes: () => sockets.reduce((sum, each) => sum + each.bytesRead + each.bytesWritten, 0),
+    responseBytes: () => sockets.reduce((sum, each) => sum + each.bytesWritten, 0),
     [Symbol.dispose]: () => void relay.close(),
   };
 }
@@ -41,17 +40,28 @@ export async function idleRenderer(
   server: { readonly endpoint: string; readonly pid: number },
   flags: string,
   seconds: number,
-): Promise<{ cpuMs: number; kilobytes: number; serverCpuMs: number }> {
+  warmUpSeconds = 11,
+): Promise<{ cpuMs: number; kilobytes: number; receivedKilobytes: number; serverCpuMs: number }> {
   using relay = await countingRelay(server.endpoint);
   await using space = new Workspace(relay.endpoint);
   const job = space.start(`exec quorate render ${flags} --watch`);
   await job.prints(/wrote/);
-  await sleep(warmUpMs);
-  const sample = () => [cpuMsOf(job.child.pid!), relay.bytes() / 1000, cpuMsOf(server.pid)];
+  await sleep(warmUpSeconds * 1000);
+  const sample = () => [
+    cpuMsOf(job.child.pid!),
+    relay.bytes() / 1000,
+    cpuMsOf(server.pid),
+    relay.responseBytes() / 1000,
+  ];
   const before = sample();
   await sleep(seconds * 1000);
   const figures = sample().map((after, at) => ((after - before[at]!) * 60) / seconds);
-  return { cpuMs: figures[0]!, kilobytes: figures[1]!, serverCpuMs: figures[2]! };
+  return {
+    cpuMs: figures[0]!,
+    kilobytes: figures[1]!,
+    receivedKilobytes: figures[3]!,
+    serverCpuMs: figures[2]!,
+  };
 }
 
 /** Returns the CPU time until the first file is written, and the median for one change. */

@@ -160,7 +160,8 @@ class Combination<Source extends Entry> {
   #add(later: readonly Member<Source>[]): void {
     const firstSpellings = later.map((member) => this.#inheritSpelling(member));
     for (const { setting } of later)
-      for (let each = this.#byName.get(setting.name); each; each = each.twin) each.isCurrent = false;
+      for (let each = this.#byName.get(setting.name); each; each = each.twin)
+        each.isCurrent = false;
     const groups = new Map<string, Member<Source>[]>();
     for (const member of later) {
       const { name, stem = name } = member.spelling;

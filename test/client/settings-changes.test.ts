@@ -20,7 +20,9 @@ const name = fc.constantFrom(
   ..."pool db/host db.host DB_HOST db/max-size db/maxSize db l l[0] l[1] l[2]/x l_0".split(" "),
 );
 const value = fc.constantFrom(
-  ...'|1|007|yes|true|True|text|null|{}|[1]|[1, 2]|{"x/y":1}|12345678901234567890|${POOL}'.split("|"),
+  ...'|1|007|yes|true|True|text|null|{}|[1]|[1, 2]|{"x/y":1}|12345678901234567890|${POOL}'.split(
+    "|",
+  ),
   Buffer.of(0xff),
 );
 const mark = fc.constantFrom("~string/", "~number/", "~boolean/", "~object/", "~array/");

@@ -4,8 +4,17 @@ import { createWriteStream, rmSync, statSync, utimesSync } from "node:fs";
 import { pipeline } from "node:stream/promises";
 import { describe, test, type TestContext } from "node:test";
 import { connect, type Etcd } from "../../src/client/index.ts";
-import { counterparts, kinds, nameOf, restore, startCounterpart } from "../client/servers.ts";
-import type { Kind, ServerProcess } from "../e2e/server-process.ts";
+import { CanaryMember, SettingsReader } from "../../src/client/settings/index.ts";
+import { canaryKeyOf, definitionKeyOf, slotOf } from "../../src/settings/index.ts";
+import {
+  counterparts,
+  enableAuth,
+  kinds,
+  nameOf,
+  restore,
+  startCounterpart,
+} from "../client/servers.ts";
+import { freePorts, type Kind, type ServerProcess } from "../e2e/server-process.ts";
 import { untilTrue } from "../until.ts";
 import { waitMsMax } from "../wait-limit.ts";
 import { Workspace } from "./render-workspace.ts";
@@ -88,10 +97,51 @@ async function followsTwin(
   await space.becomes("a.env", "A=twin\nB=same\n");
 }
 
+/** The watches claim that nothing changes, so only the poll itself can notice anything. */
+async function pollsAlone(t: TestContext, kind: Kind): Promise<void> {
+  const { member, endpoint } = await startCounterpart(t, { kind }, ["--bcrypt-cost=4"]);
+  await using admin = clientOf(member);
+  const environment = { app: "shop", env: "prod" };
+  const environments = [{ name: "prod", prefixes: ["prod/"] }];
+  await admin.put(definitionKeyOf("shop"), JSON.stringify({ version: 1, environments }));
+  await admin.put("prod/a", "1");
+  await admin.auth.addUser("app", "secret");
+  for (const [role, prefix] of Object.entries({ own: "_quorate/", prod: "prod/" })) {
+    await admin.auth.addRole(role);
+    await admin.auth.allow(role, "read", { prefix });
+    await admin.auth.grantRole("app", role);
+  }
+  const options = { endpoints: endpoint, timeoutMs: waitMsMax };
+  await using root = connect({ ...options, ...(await enableAuth(admin)) });
+  await using etcd = connect({ ...options, username: "app", password: "secret" });
+  const machine = { etcd, name: "web", environment, group: undefined, log() {}, warn() {} };
+  const reader = new SettingsReader(etcd, { environment, sources: [] }, CanaryMember.of(machine));
+  reader.relyOn(() => Promise.resolve(true));
+  const first = await reader.read();
+  await root.put("other", "");
+  assert.equal(await reader.read(), first);
+
+  await root.put(canaryKeyOf(slotOf(machine)!), "damaged");
+  assert.equal((await reader.read()).canary?.kind, "invalid");
+  await root.auth.revokeRole("app", "prod");
+  await assert.rejects(reader.read(), /do not allow you to read all of prod/);
+  await root.auth.grantRole("app", "prod");
+
+  const plain = new SettingsReader(etcd, { sources: first.layout.sources });
+  plain.relyOn(() => Promise.resolve(true));
+  await plain.read();
+  // The second member never starts, so the first loses its quorum.
+  await root.cluster.add([`http://127.0.0.1:${(await freePorts(1))[0]}`]);
+  await assert.rejects(plain.read(AbortSignal.timeout(1000)));
+}
+
 // These tests mostly wait for the next poll.
 describe("an idle renderer", { concurrency: true }, () => {
   for (const kind of kinds)
     test(`reads no keys, and repairs an edited or deleted file (${kind})`, (t) => idles(t, kind));
+  for (const kind of kinds)
+    test(`notices a canary, a revoked permission and a lost quorum without a watch (${kind})`, (t) =>
+      pollsAlone(t, kind));
   for (const counterpart of counterparts)
     test(`follows a restore that changes only a value (${nameOf(counterpart)})`, (t) =>
       followsTwin(t, counterpart));

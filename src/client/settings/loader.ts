@@ -182,6 +182,7 @@ export class SettingsLoader<Value> implements Destination {
       const read = await reader.read(signal);
       version = read.version;
       this.#record({ kind: "read" });
+      await this.#pause();
       const receiver: Receiver = {
         reading: this.#readingOf(read.layout),
         contentOf: (layers) => this.#documentOf(read.layout, layers).bytes,
@@ -238,10 +239,14 @@ export class SettingsLoader<Value> implements Destination {
     }
   }
 
+  /** Each step takes some milliseconds for thousands of settings, so the program's own work runs between them. */
+  #pause(): Promise<void> {
+    return this.#deps.session.sleep(0, this.#deps.signal);
+  }
+
   async #valueOf(document: SettingsDocument): Promise<Value> {
-    const { schema, session, signal } = this.#deps;
-    // Each step takes some milliseconds for thousands of settings, so the program's own work runs between them.
-    const pause = (): Promise<void> => session.sleep(0, signal);
+    const { schema, signal } = this.#deps;
+    const pause = (): Promise<void> => this.#pause();
     await pause();
     if (schema === undefined) return document.toObject() as Value;
     const value = await abortable(validate(document, schema, pause), signal);
