@@ -128,6 +128,17 @@ test("a count of 0 keeps all despite a recorded age, and an age of 0 turns that 
   assert.equal(await count(script, "saved"), 2);
 });
 
+test("with a recorded count of 0, only the age applies, and turning it off keeps all", async () => {
+  const script = new Script(1);
+  const cluster = await script.found();
+  await saves(script, cluster, 7, { count: 0, ageMs: 1000 });
+  const young = await count(script, "saved");
+  assert.ok(young < 7);
+  await saves(script, cluster, 3, { ageMs: 0 });
+  assert.equal(await count(script, "saved"), young + 3);
+  assert.deepEqual(await recorded(script), ["saved.count-unlimited.age-0"]);
+});
+
 test("full storage does not make a plain save remove what a job keeps", async () => {
   const script = new Script(1);
   const cluster = await script.found();

@@ -11,6 +11,7 @@ export type SnapshotKind = "scheduled" | "saved";
 
 /** The limits that somebody has set. A larger one always keeps more, and `Infinity` keeps everything. */
 export interface Limits {
+  /** With 0, only `age` applies. */
   readonly count?: number;
   /** In milliseconds, like `timelines`. */
   readonly age?: number;

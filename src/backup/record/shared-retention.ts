@@ -74,13 +74,17 @@ export class SharedRetention {
   /** A setting replaces the record once. After that it only raises it, so running writers agree on the largest. */
   #combine(stored: Limits): Limits {
     const known = { ...this.#fallback, ...stored };
-    return this.#isRecorded ? widest(known, this.#explicit) : { ...known, ...this.#explicit };
+    const limits = this.#isRecorded
+      ? widest(known, this.#explicit)
+      : { ...known, ...this.#explicit };
+    // A count of 0 keeps everything once its age is turned off.
+    return limits.count === 0 && !limits.age ? { ...limits, count: Infinity } : limits;
   }
 }
 
 function limitsOf({ count, ageMs, timelineAgeMs }: RetentionSetting): Limits {
-  // With a count of 0, only an age that is given with it applies, and the newest snapshot always stays.
-  const countForZero = ageMs ? 1 : Infinity;
+  // With a count of 0, only an age that is given with it applies.
+  const countForZero = ageMs ? 0 : Infinity;
   return {
     ...(count !== undefined && { count: count || countForZero }),
     ...(ageMs !== undefined && { age: ageMs }),
