@@ -4,7 +4,7 @@ import { seedOf } from "../../../test/seed.ts";
 import { concatBytes, type RandomSource, seededRandom } from "../../base/index.ts";
 import { type FieldDescriptor, messageDescriptors } from "../../core/proto/index.ts";
 import { flatten, joined, lengthField, varintField, type WirePart } from "./wire-tree.ts";
-import { JsonBytes } from "./json-bytes.ts";
+import { JsonBytes } from "../../io/json-bytes/index.ts";
 import { JsonWriter } from "./json-writer.ts";
 import { routes } from "./routes.ts";
 import { decodedToJson, toJson } from "./to-json.ts";

@@ -1,7 +1,7 @@
 // Converts protobuf bytes to JSON bytes as they arrive, without decoding to objects. A response may
 // be gigabytes, so only the start of a field that spans two parts is buffered.
 import { emptyBytes, readId } from "../../base/index.ts";
-import type { JsonBytes } from "./json-bytes.ts";
+import type { JsonBytes } from "../../io/json-bytes/index.ts";
 import { type FieldShape, type MessageShape, print, shapeOf } from "./message-shape.ts";
 
 const wire = { varint: 0, fixed64: 1, length: 2 } as const;

@@ -2,7 +2,7 @@
 // on its own, so a message must be a single one, whose length comes first. The message is therefore
 // converted twice: once to measure its JSON, and once to write it.
 import { assert } from "../../base/index.ts";
-import { JsonBytes } from "./json-bytes.ts";
+import { JsonBytes } from "../../io/json-bytes/index.ts";
 import { JsonWriter } from "./json-writer.ts";
 import type { Route } from "./routes.ts";
 

@@ -6,7 +6,7 @@ import {
   type FieldDescriptor,
   type MessageDescriptor,
 } from "../../core/proto/index.ts";
-import { JsonBytes } from "./json-bytes.ts";
+import { JsonBytes } from "../../io/json-bytes/index.ts";
 import { JsonWriter } from "./json-writer.ts";
 import { descriptorOf } from "./message-shape.ts";
 

@@ -10,7 +10,7 @@ import {
 } from "../../../client/wire/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { logText } from "../client-log.ts";
-import { loadDescriptions, render, type Style, type View } from "../print/view.ts";
+import { loadDescriptions, print, type Style, type View } from "../print/view.ts";
 import { hintFor } from "./hints.ts";
 import { loadTls, readSettings, type Settings } from "./settings.ts";
 
@@ -86,7 +86,7 @@ export class Client implements Disposable {
   }
 
   show<Answer>(view: View<Answer>, answer: Answer): void {
-    this.call.out(render(view, answer, this.style));
+    print(view, answer, this.style, this.call.out);
   }
 
   [Symbol.dispose](): void {

@@ -1,15 +1,13 @@
 // JSON as Go's encoding/json writes it: integers of 64 bits in full, bytes as base64, and characters
 // that mean something to HTML escaped.
 import { goString } from "../../../base/index.ts";
+import { JsonBytes } from "../../../io/json-bytes/index.ts";
 
-export const base64Of = (bytes: Uint8Array): string =>
-  Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString("base64");
-
-/** Returns a value's JSON. It is called only when that is written, so that the text is short-lived. */
-type JsonText = () => string;
+/** Writes a value's JSON itself. Large outputs use it to do without an object for each item. */
+type JsonWriter = (json: JsonBytes) => void;
 
 export type GoJson =
-  | JsonText
+  | JsonWriter
   | string
   | number
   | bigint
@@ -22,31 +20,31 @@ export type GoJson =
 
 type Quote = (text: string) => string;
 
-/** Omits undefined fields. It writes in pieces, because the whole may be longer than a string can be. */
-export function writeGoJson(
-  value: GoJson,
-  write: (text: string) => void,
-  quoted: Quote = goString,
-): void {
-  if (typeof value === "string") return write(quoted(value));
-  if (typeof value === "function") return write(value());
-  if (typeof value !== "object" || value === null) return write(String(value));
-  if (value instanceof Uint8Array) return write(`"${base64Of(value)}"`);
+/** Omits undefined fields. */
+export function writeGoJson(value: GoJson, json: JsonBytes, quoted: Quote = goString): void {
+  if (typeof value === "string") return json.text(quoted(value));
+  if (typeof value === "function") return value(json);
+  if (typeof value !== "object" || value === null) return json.text(String(value));
+  if (value instanceof Uint8Array) {
+    json.text('"');
+    json.base64(value, 0, value.length);
+    return json.text('"');
+  }
   const isList = Array.isArray(value);
   let separator = "";
-  write(isList ? "[" : "{");
+  json.text(isList ? "[" : "{");
   for (const [name, item] of isList ? (value as GoJson[]).entries() : Object.entries(value)) {
     if (!isList && item === undefined) continue;
-    write(typeof name === "string" ? `${separator}${quoted(name)}:` : separator);
-    writeGoJson(item, write, quoted);
+    json.text(typeof name === "string" ? `${separator}${quoted(name)}:` : separator);
+    writeGoJson(item, json, quoted);
     separator = ",";
   }
-  write(isList ? "]" : "}");
+  json.text(isList ? "]" : "}");
 }
 
 /** Logs pass `quoted`, to write strings as JSON.stringify does. */
 export function goJson(value: GoJson, quoted: Quote = goString): string {
-  let whole = "";
-  writeGoJson(value, (text) => (whole += text), quoted);
-  return whole;
+  const json = new JsonBytes(256);
+  writeGoJson(value, json, quoted);
+  return json.takeText();
 }

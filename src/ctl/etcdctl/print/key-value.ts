@@ -10,11 +10,11 @@ import {
   type TxnResponse,
 } from "../../../core/proto/index.ts";
 import type { WatchUpdate } from "../cluster/watch.ts";
+import { listJson, writeEvent } from "./key-value-json.ts";
 import {
   headerFields,
   headerJson,
   messageBytes,
-  messageJson,
   messageView,
   type OutputPage,
   type Style,
@@ -133,10 +133,7 @@ export const watchView: View<WatchUpdate> = {
   },
   json: ({ header, events, compactRevision, canceled, created, cancelReason }) => ({
     Header: headerJson({ header }),
-    Events:
-      events.length === 0
-        ? null
-        : events.map((event) => messageJson("mvccpb.Event", decodeEvent(event))),
+    Events: events.length === 0 ? null : listJson(events, writeEvent),
     CompactRevision: compactRevision,
     Canceled: canceled,
     Created: created,

@@ -2,11 +2,11 @@
 // values, and enums as numbers.
 import { id64Signed } from "../../../base/index.ts";
 import {
-  decodeKeyValue,
   type FieldDescriptor,
   messageDescriptors,
 } from "../../../core/proto/index.ts";
-import { base64Of, type GoJson } from "./go-json.ts";
+import type { GoJson } from "./go-json.ts";
+import { listJson, writeKeyValue } from "./key-value-json.ts";
 
 type Message = Readonly<Record<string, unknown>>;
 
@@ -32,32 +32,22 @@ const saysNothing = (value: unknown): boolean =>
   (typeof value === "object" && (value as { length?: number }).length === 0);
 
 function fieldJson(field: FieldDescriptor, value: unknown): GoJson {
+  if (field.kind === "raw" && field.type === "mvccpb.KeyValue") {
+    if (field.repeated) return listJson(value as Uint8Array[], writeKeyValue);
+    return (json) => writeKeyValue(json, value as Uint8Array);
+  }
   if (field.repeated) {
     const one = { ...field, repeated: false };
     return (value as unknown[]).map((item) => fieldJson(one, item));
   }
   if (field.kind === "message") return messageJson(field.type, value as object);
   if (field.kind === "raw") {
-    if (field.type === "mvccpb.KeyValue") return () => keyValueJson(value as Uint8Array);
     return messageJson(field.type, messageDescriptors[field.type]!.decode(value as Uint8Array));
   }
   // In Go, lease ids are signed. Member and cluster ids are unsigned.
   return field.type === "int64" && typeof value === "bigint"
     ? id64Signed(value)
     : (value as GoJson);
-}
-
-/** Gives the same text as `messageJson`, several times faster. Large outputs consist of these. */
-function keyValueJson(bytes: Uint8Array): string {
-  const { key, createRevision, modRevision, version, value, lease } = decodeKeyValue(bytes);
-  let fields = "";
-  if (key.length > 0) fields += `,"key":"${base64Of(key)}"`;
-  if (createRevision !== 0) fields += `,"create_revision":${createRevision}`;
-  if (modRevision !== 0) fields += `,"mod_revision":${modRevision}`;
-  if (version !== 0) fields += `,"version":${version}`;
-  if (value.length > 0) fields += `,"value":"${base64Of(value)}"`;
-  if (lease !== 0n) fields += `,"lease":${id64Signed(lease)}`;
-  return `{${fields.slice(1)}}`;
 }
 
 /** Prints the field of a oneof that is set, such as `{"response_range":{…}}`. */

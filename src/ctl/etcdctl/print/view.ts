@@ -1,7 +1,8 @@
 // Prints a response in each format of `--write-out`.
-import { id64Hex, latin1FromBytes } from "../../../base/index.ts";
+import { id64Hex } from "../../../base/index.ts";
 import type { MessageName, MessageTypes, ResponseHeader } from "../../../core/proto/index.ts";
 import { ExitError } from "../../../io/command-line/index.ts";
+import { JsonBytes } from "../../../io/json-bytes/index.ts";
 import { tableText } from "../../printing/index.ts";
 import { type GoJson, writeGoJson } from "./go-json.ts";
 import type * as messageTables from "./message-json.ts";
@@ -43,59 +44,70 @@ export const messageView = <Name extends MessageName, Answer extends MessageType
   ...rest,
 });
 
-/** Throws an ExitError for a format that the response does not have. */
-export function render<Answer>(view: View<Answer>, answer: Answer, style: Style): Uint8Array {
-  const page = new OutputPage();
+type Out = (bytes: Uint8Array) => void;
+
+/** Passes a long output to `out` in pieces. Throws an ExitError for a format that the response does not have. */
+export function print<Answer>(view: View<Answer>, answer: Answer, style: Style, out: Out): void {
+  const page = new OutputPage(out);
   const { format } = style;
   if (format === "simple") view.simple(page, answer, style);
   else if (format === "json") {
-    writeGoJson(view.json(answer, style), (text) => page.text(text));
+    writeGoJson(view.json(answer, style), page);
     page.line();
   } else if (format === "fields" && view.fields !== undefined) view.fields(page, answer, style);
-  else if (format === "protobuf" && view.protobuf !== undefined) return view.protobuf(answer);
+  else if (format === "protobuf" && view.protobuf !== undefined) return out(view.protobuf(answer));
   else if (format === "table" && view.table !== undefined) {
     const { columns, rows } = view.table(answer);
     page.text(tableText(columns, rows));
   } else throw new ExitError(4, `${format} not supported as output format`);
-  return page.bytes;
+  out(page.buffer.subarray(0, page.at));
 }
 
+/** A full buffer of at least this size is printed, and a smaller one grows. */
+const pieceBytesMin = 64 * 1024;
+/** Up to this length, a loop copies faster than a call into Node does. */
+const loopLengthMax = 48;
+
 /** Buffers a command's output. It mixes text with the raw bytes of keys and values. */
-export class OutputPage {
-  /** Holds one character for each byte. Joining strings is far cheaper than joining many small buffers. */
-  #latin1 = "";
-  /** The output before `#latin1`, which is moved here because a long chain of joined strings is slow to collect. */
-  readonly #earlier: Buffer[] = [];
+export class OutputPage extends JsonBytes {
+  readonly #out: Out;
+
+  constructor(out: Out) {
+    super(1024);
+    this.#out = out;
+  }
+
+  override ensure(bytes: number): void {
+    if (this.at + bytes <= this.buffer.length) return;
+    if (this.buffer.length >= pieceBytesMin) this.#out(this.take());
+    super.ensure(bytes);
+  }
 
   /** Appends text as UTF-8. */
-  text(text: string): void {
-    this.#append(isAscii.test(text) ? text : Buffer.from(text).toString("latin1"));
+  override text(text: string): void {
+    const { length } = text;
+    if (length > loopLengthMax) return super.text(text);
+    this.ensure(length);
+    const { buffer, at } = this;
+    for (let index = 0; index < length; index++) {
+      const code = text.charCodeAt(index);
+      if (code > 0x7f) return super.text(text);
+      buffer[at + index] = code;
+    }
+    this.at = at + length;
   }
 
   line(text = ""): void {
     this.text(text);
-    this.#latin1 += "\n";
+    this.octet(0x0a);
   }
 
-  /** Appends raw bytes. */
   rawBytes(bytes: Uint8Array): void {
-    this.#append(latin1FromBytes(bytes));
-  }
-
-  get bytes(): Uint8Array {
-    return Buffer.concat([...this.#earlier, Buffer.from(this.#latin1, "latin1")]);
-  }
-
-  #append(latin1: string): void {
-    this.#latin1 += latin1;
-    if (this.#latin1.length < stringLengthMax) return;
-    this.#earlier.push(Buffer.from(this.#latin1, "latin1"));
-    this.#latin1 = "";
+    this.ensure(bytes.length);
+    this.buffer.set(bytes, this.at);
+    this.at += bytes.length;
   }
 }
-
-const stringLengthMax = 64 * 1024;
-const isAscii = /^\p{ASCII}*$/u;
 
 export interface Headed {
   readonly header: ResponseHeader | undefined;

@@ -14,7 +14,7 @@ import { eachEndpoint, type EndpointClient } from "../cluster/each-member.ts";
 import { readSettings } from "../cluster/settings.ts";
 import { alarmName } from "../print/cluster.ts";
 import { type Health, healthView } from "../print/endpoint.ts";
-import { render } from "../print/view.ts";
+import { print } from "../print/view.ts";
 import { alarmsOf } from "./alarm.ts";
 
 export async function health(call: Call): Promise<void> {
@@ -27,7 +27,7 @@ export async function health(call: Call): Promise<void> {
       call.err(`${redactLogins(endpoint)} is unhealthy: failed to commit proposal: ${error}\n`);
     }
   }
-  if (list.length > 0) call.out(render(healthView, list, style));
+  if (list.length > 0) print(healthView, list, style, call.out);
   if (list.some(({ error }) => error !== "")) throw new ExitError(1, "unhealthy cluster");
 }
 

@@ -6,7 +6,7 @@ import { type Client, deadlineText } from "../cluster/client.ts";
 import { eachEndpoint } from "../cluster/each-member.ts";
 import { readSettings } from "../cluster/settings.ts";
 import { type EndpointAnswer, hashView, statusView } from "../print/endpoint.ts";
-import { render, type View } from "../print/view.ts";
+import { print, type View } from "../print/view.ts";
 
 interface Question<Answer> {
   readonly ask: (client: Client) => Promise<Answer>;
@@ -34,7 +34,7 @@ async function askAll<Answer>(
       call.err(`Failed to get the ${what} of endpoint ${shown} (${failure})\n`);
     }
   }
-  if (endpoints.length > 0) call.out(render(view, answers, settings.style));
+  if (endpoints.length > 0) print(view, answers, settings.style, call.out);
   return failure;
 }
 

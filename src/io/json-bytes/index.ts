@@ -1,5 +1,5 @@
-// Writes JSON straight into a buffer: fixed text, numbers, base64 and strings. It avoids intermediate
-// strings where they would be slower.
+// io/json-bytes: writes JSON straight into a buffer: fixed text, numbers, base64 and strings. It avoids
+// intermediate strings where they would be slower.
 import { escapeHtml } from "../../base/index.ts";
 
 const quote = 0x22;
