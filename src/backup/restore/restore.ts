@@ -8,7 +8,13 @@ import {
   parentDirectory,
   silentLog,
 } from "../../io/host/index.ts";
-import { checkRestore, defragmentFile, openBackend, restoreSnapshot } from "../../offline/index.ts";
+import {
+  checkRestore,
+  createMovableFile,
+  defragmentFile,
+  openBackend,
+  restoreSnapshot,
+} from "../../offline/index.ts";
 import { Scratch } from "../scratch.ts";
 import type { Plan } from "./plan.ts";
 import { rebuild, type Rebuilt, type RestoreContext } from "./rebuild.ts";
@@ -51,6 +57,8 @@ export async function restoreCluster(
     await checkRestore({ disk, ...cluster, ...member, initialClusterToken: "" });
   return await inScratch(context, async (folder, checked) => {
     const path = `${folder}/db`;
+    const last = cluster.members.at(-1);
+    const isMovable = last !== undefined && createMovableFile({ disk, ...last }, path);
     const rebuilt = await rebuild(checked, plan, path);
     if (rebuilt.compaction !== undefined) {
       context.progress?.("compacting");
@@ -60,6 +68,7 @@ export async function restoreCluster(
     await writeMembers(context, path, {
       ...cluster,
       token: cluster.token ?? `restored-${rebuilt.fingerprint}${bump}`,
+      movedTo: isMovable ? last : undefined,
     });
     return rebuilt;
   });
@@ -109,18 +118,27 @@ function checkRoom(disk: Disk, { dataDirectory }: NewMember, bytes: number): voi
     );
 }
 
+/** Each member gets a copy of the database, but `movedTo`, which must be the last, gets the file itself. */
 export async function writeMembers(
   { host, progress }: RestoreContext,
   snapshotPath: string,
-  cluster: NewCluster & { token: string },
+  cluster: NewCluster & { token: string; movedTo?: NewMember | undefined },
 ): Promise<void> {
   for (const member of cluster.members) {
-    checkRoom(host.disk, member, host.disk.stat(snapshotPath)!.size);
+    const movesSnapshot = member === cluster.movedTo;
+    if (!movesSnapshot) checkRoom(host.disk, member, host.disk.stat(snapshotPath)!.size);
     progress?.(`writing ${member.dataDirectory}`);
     // The file is a database that was built here, and not a saved snapshot, so it does not end with
     // a hash. The backup's objects were checked as they were read.
     const source = { snapshotPath, skipHashCheck: true, initialClusterToken: cluster.token };
-    await restoreSnapshot({ ...host, ...cluster, ...member, ...source, log: silentLog });
+    await restoreSnapshot({
+      ...host,
+      ...cluster,
+      ...member,
+      ...source,
+      movesSnapshot,
+      log: silentLog,
+    });
   }
 }
 

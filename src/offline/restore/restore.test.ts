@@ -1,6 +1,16 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
-import { appendFileSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import {
+  appendFileSync,
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
@@ -11,7 +21,13 @@ import { nodeClock, nodeDisk, nodeRandom } from "../../io/host/node/index.ts";
 import { readWal, validSnapshotEntries } from "../../io/wal/index.ts";
 import { openBackend } from "../database-file.ts";
 import { commitAll } from "../durability.ts";
-import { hashFile, type RestoreOptions, restoreSnapshot, snapshotStatus } from "../index.ts";
+import {
+  createMovableFile,
+  hashFile,
+  type RestoreOptions,
+  restoreSnapshot,
+  snapshotStatus,
+} from "../index.ts";
 
 let folder: string;
 let snapshotPath: string;
@@ -232,4 +248,34 @@ test("the remains of an interrupted restore do not block the next one", async ()
   cpSync(snapshotPath, join(dataDirectory, "member.restoring/snap/db"));
   await restoreSnapshot(optionsFor(dataDirectory));
   assert.deepEqual(nodeDisk.readdir(dataDirectory), ["member"]);
+});
+
+test("a movable file becomes the member's database, after the same check as a copy", async () => {
+  const database = readFileSync(snapshotPath).subarray(0, -32);
+  const moving = (content: Uint8Array): RestoreOptions => {
+    const built = { snapshotPath: `${newFolder()}.db`, skipHashCheck: true, movesSnapshot: true };
+    const options = optionsFor(newFolder(), built);
+    assert.ok(createMovableFile(options, built.snapshotPath));
+    assert.deepEqual(readdirSync(options.dataDirectory), []);
+    writeFileSync(built.snapshotPath, content);
+    return options;
+  };
+  const sound = moving(database);
+  const { ino } = statSync(sound.snapshotPath);
+  await restoreSnapshot(sound);
+  assert.equal(statSync(`${sound.dataDirectory}/member/snap/db`).ino, ino);
+
+  const leafAt = database.indexOf("key-50") & ~4095;
+  const damaged = moving(Buffer.from(database).fill(0, leafAt, leafAt + 4096));
+  await assert.rejects(restoreSnapshot(damaged), /integrity check failed/);
+  assert.deepEqual(readdirSync(damaged.dataDirectory), []);
+});
+
+test("no file is movable to another file system", () => {
+  const rename = (from: string): never => {
+    throw new DiskError("rename", from, "EXDEV");
+  };
+  const options = optionsFor(newFolder(), { disk: { ...nodeDisk, rename } });
+  assert.equal(createMovableFile(options, `${newFolder()}.db`), false);
+  assert.deepEqual(readdirSync(options.dataDirectory), []);
 });

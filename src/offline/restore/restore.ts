@@ -7,6 +7,7 @@ import { assertSound } from "../soundness.ts";
 import { checkFileType } from "../foreign-file.ts";
 import { copySnapshot } from "./copy-snapshot.ts";
 import { writeFirstLog } from "./first-log.ts";
+import { moveSnapshot } from "./move-snapshot.ts";
 import { Staging } from "./staging.ts";
 import { writeInitialMembers } from "./restored-database.ts";
 import { checkedInitialMembers, type InitialMemberOptions } from "./initial-members.ts";
@@ -20,6 +21,8 @@ export interface RestoreOptions extends InitialMemberOptions, Host {
   readonly walDirectory?: string | undefined;
   /** For a file copied from a data directory, which has no checksum. Its pages are checked instead. */
   readonly skipHashCheck?: boolean;
+  /** Moves the file instead of copying it. It must come from `createMovableFile`, and have no checksum. */
+  readonly movesSnapshot?: boolean;
   /** Raises the newest revision by this amount, and marks all up to it as compacted. */
   readonly revisionBump?: number;
   /** This is only logged, because we read files and never map them. */
@@ -87,8 +90,11 @@ async function restoreInto(
   (await openDatabase({ disk, path: snapshotPath, readOnly: true, isLocked: true })).close();
   const path = `${snapDirectory}/db`;
   const { progress } = options;
-  await copySnapshot({ disk, from: snapshotPath, to: path, skipHashCheck, progress });
-  if (skipHashCheck) await assertSound({ disk, path, name: snapshotPath });
+  if (options.movesSnapshot) await moveSnapshot(disk, snapshotPath, path);
+  else {
+    await copySnapshot({ disk, from: snapshotPath, to: path, skipHashCheck, progress });
+    if (skipHashCheck) await assertSound({ disk, path, name: snapshotPath });
+  }
   await writeInitialMembers(options, path, initial);
   await writeFirstLog({ ...options, initial, snapDirectory, walDirectory });
 }
