@@ -80,10 +80,9 @@ test("run and render load neither the server's code nor the parsers", async (con
     assert.deepEqual(JSON.parse(quorate("render", "app/", "--format=json")), { PORT: 80 });
   }
   for (const command of ["run", "render"]) {
+    const folder = readdirSync(cache).find((name) => name.startsWith(`quorate-${command}-`))!;
     // The client has its own bundle, and the import rules keep the server out of it.
-    const scripts = scriptsIn(join(cache, `quorate-${command}`)).filter(
-      (name) => name !== "client-script",
-    );
+    const scripts = scriptsIn(join(cache, folder)).filter((name) => name !== "client-script");
     const sources = sourcesOf(scripts);
     assert.ok(sources.includes(`src/ctl/quorate/render/${command}.ts`));
     const unused =

@@ -1,5 +1,6 @@
 // Starts a command from the bytecode of its first run (docs/adr/0018).
 import { dirname, join } from "node:path";
+import { cachedDataVersionTag } from "node:v8";
 import { CachedModules } from "./cached-modules.ts";
 
 const helpWords = new Set(["-h", "--help", "help", "__complete"]);
@@ -30,7 +31,9 @@ export function runCommandFromBytecode(
   const script = `./run-${program}.js`;
   if (!cacheFolder) return void process.getBuiltinModule("node:module").createRequire(file)(script);
   const name = cacheNameOf(program, commonCommands, process.argv.slice(2));
-  const modules = new CachedModules(dirname(file), join(cacheFolder, name));
+  // The tag covers V8's flags. Services whose NODE_OPTIONS differ would otherwise replace each other's cache.
+  const folder = join(cacheFolder, `${name}-${cachedDataVersionTag()}`);
+  const modules = new CachedModules(dirname(file), folder);
   // Any exit status counts, because `run` passes on that of its program, and `diff` reports a difference.
   process.once("exit", () => {
     while (modules.saveNext());

@@ -57,7 +57,7 @@ export const writeKeyValue: Write = (json, encoded) => {
   let version = 0;
   let valueAt = absent;
   let lease = 0n;
-  for (let at = 0; at < end; ) {
+  for (let at = 0; at < end;) {
     const tag = encoded[at]! < 128 ? encoded[at]! : wire.longTag(encoded, at, end);
     at = varintEnd(encoded, at);
     if (tag === tags.key) keyAt = at;

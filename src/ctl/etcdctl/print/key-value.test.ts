@@ -1,7 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { hexOf } from "../../../base/index.ts";
-import { encodeKeyValue, makeKeyValue, makeRangeResponse, makeWatchResponse } from "../../../core/proto/index.ts";
+import {
+  encodeKeyValue,
+  makeKeyValue,
+  makeRangeResponse,
+  makeWatchResponse,
+} from "../../../core/proto/index.ts";
 import { rangeView, watchView } from "./key-value.ts";
 import { loadDescriptions, print, type Style, type View } from "./view.ts";
 
@@ -18,11 +23,21 @@ test("a range that is printed in many pieces is whole", async () => {
     value: Buffer.from("v".repeat(at === 4000 ? 300_000 : 1 + (at % 300))),
   }));
   const range = makeRangeResponse({ kvs: pairs.map((pair) => encodeKeyValue(makeKeyValue(pair))) });
-  const as = (format: Style["format"]): string => printed(rangeView, range, { format, isHex: false }).toString();
-  const kvs = pairs.map(({ key, value }) => ({ key: key.toString("base64"), value: value.toString("base64") }));
+  const as = (format: Style["format"]): string =>
+    printed(rangeView, range, { format, isHex: false }).toString();
+  const kvs = pairs.map(({ key, value }) => ({
+    key: key.toString("base64"),
+    value: value.toString("base64"),
+  }));
   assert.equal(as("json"), `${JSON.stringify({ kvs })}\n`);
-  assert.equal(as("simple"), pairs.map(({ key, value }) => `${key.toString()}\n${value.toString()}\n`).join(""));
-  assert.deepEqual(as("fields").match(/(?<=^"Key" : ").*(?="$)/gm), pairs.map(({ key }) => key.toString()));
+  assert.equal(
+    as("simple"),
+    pairs.map(({ key, value }) => `${key.toString()}\n${value.toString()}\n`).join(""),
+  );
+  assert.deepEqual(
+    as("fields").match(/(?<=^"Key" : ").*(?="$)/gm),
+    pairs.map(({ key }) => key.toString()),
+  );
 });
 
 test("a watch response as protobuf has no watch id, as in Go's etcdctl", async () => {

@@ -1,6 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { encodeEvent, encodeKeyValue, makeEvent, makeKeyValue, makePutResponse } from "../../../core/proto/index.ts";
+import {
+  encodeEvent,
+  encodeKeyValue,
+  makeEvent,
+  makeKeyValue,
+  makePutResponse,
+} from "../../../core/proto/index.ts";
 import { goJson } from "./go-json.ts";
 import { writeEvent } from "./key-value-json.ts";
 import { messageJson } from "./message-json.ts";
@@ -22,7 +28,11 @@ test("a key inside a response is printed as its descriptor says, whichever field
       goJson({ prev_kv: messageJson("mvccpb.KeyValue", kv) }),
     );
     const pair = encodeKeyValue(kv);
-    const event = makeEvent({ type: mask & 1 ? 1 : 0, kv: mask & 2 ? pair : undefined, prevKv: mask & 4 ? pair : undefined });
+    const event = makeEvent({
+      type: mask & 1 ? 1 : 0,
+      kv: mask & 2 ? pair : undefined,
+      prevKv: mask & 4 ? pair : undefined,
+    });
     assert.equal(
       goJson((json) => writeEvent(json, encodeEvent(event))),
       goJson(messageJson("mvccpb.Event", event)),

@@ -1,10 +1,7 @@
 // Prints an API message as Go marshals its struct: fields in order under their .proto names, without zero
 // values, and enums as numbers.
 import { id64Signed } from "../../../base/index.ts";
-import {
-  type FieldDescriptor,
-  messageDescriptors,
-} from "../../../core/proto/index.ts";
+import { type FieldDescriptor, messageDescriptors } from "../../../core/proto/index.ts";
 import type { GoJson } from "./go-json.ts";
 import { listJson, writeKeyValue } from "./key-value-json.ts";
 
