@@ -57,7 +57,8 @@ const snapshotWork = {
 
 // The client is bundled separately, so that its users load no server code. The other bundles import
 // it, so that all share the same error classes.
-const [client] = await bundle([["client-script", libraries.client]], embeddable());
+const [client] = await bundle([["client-script", "tools/package/client-script.mjs"]], embeddable());
+const [{ exports: publicNames }] = await bundle([["client", libraries.client]]);
 const sharedInput = [
   Object.entries({
     index: libraries.index,
@@ -69,7 +70,7 @@ const sharedInput = [
     ...snapshotWork,
   }),
   builtSeparately(libraries.client, "./client.js"),
-  builtSeparately("src/client/settings/client.ts", "./client.js"),
+  builtSeparately("src/client/settings/client.ts", "./client-script.js"),
   embeddable(commit()),
   inlineWorkerFallback(),
 ];
@@ -95,7 +96,7 @@ try {
 }
 
 /** `import` scans a CommonJS file for its exports. For the whole client, that took longer than loading it. */
-function facadeOf({ fileName, exports }) {
+function facadeOf({ fileName }, exports) {
   const lines = exports.map((name) => `exports.${name} = script.${name};\n`);
   return `const script = require("./${fileName}");\n${lines.join("")}`;
 }
@@ -129,7 +130,7 @@ function write(directory, chunks, pageChunks) {
   }
   cpSync(join(root, "src/io/host/node/addon"), join(directory, "addon"), { recursive: true });
   for (const { fileName, code } of inlined) put(fileName, code);
-  put("client.js", facadeOf(client));
+  put("client.js", facadeOf(client, publicNames));
   const etcdctlScript = oneScript("etcdctl-script.js", etcdctlChunks);
   put(etcdctlScript.fileName, etcdctlScript.code);
   put("log-callers.json", logCallers(chunks));

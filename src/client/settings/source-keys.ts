@@ -2,11 +2,10 @@
 // saves decoding it, and everything that is memoized for it.
 import { compareBytes, ownBytes } from "../../base/index.ts";
 import { Code } from "../../core/errors/index.ts";
-import { decodeKeyValue } from "../../core/proto/codecs/index.ts";
 import { layerKeysMax, type Source, type StoredKey } from "../../settings/index.ts";
 import type { Scope, Target } from "../keys.ts";
 import type { Operation } from "../operations.ts";
-import { EtcdError, op } from "./client.ts";
+import { decodeKeyValue, EtcdError, op } from "./client.ts";
 
 interface ListedKey extends StoredKey {
   readonly modRevision: number;
