@@ -71,11 +71,9 @@ export function hidingFor(call: ValueCall, review: ChangeReview): ValueCall {
 /** Like `withEtcd`, for a command that prints values. */
 export const withValues = (
   call: Call,
-  work: (call: ValueCall, etcd: Etcd, settings: Settings) => Promise<number | void>,
+  work: (call: ValueCall, etcd: Etcd) => Promise<number | void>,
 ): Promise<number | void> =>
-  withEtcd(call, async (etcd, settings) =>
-    work(await valueCallOf(call, etcd, settings), etcd, settings),
-  );
+  withEtcd(call, async (etcd, settings) => work(await valueCallOf(call, etcd, settings), etcd));
 
 /** Two versions of a value. An undefined one is absent. */
 export interface Versions {

@@ -13,8 +13,6 @@ import {
   planSecretMove,
   storedEnvironmentsOf,
 } from "../../../configuration/definitions/index.ts";
-import { readPermissions } from "../../../configuration/history/index.ts";
-import { userNameOf } from "../../../connection/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import {
   definitionKeyOf,
@@ -37,11 +35,11 @@ const withDefinition = (
   plain: Call,
   work: (call: ValueCall, etcd: Etcd, subject: Subject) => Promise<number | void>,
 ): Promise<number | void> =>
-  withValues(plain, async (call, etcd, settings) => {
+  withValues(plain, async (call, etcd) => {
     const name = call.arguments[0]!;
     const invalid = whyInvalidName(name);
     if (invalid !== undefined) throw new ExitError(128, invalid);
-    const permissions = await readPermissions(etcd, await userNameOf(settings));
+    const { permissions } = await call.reviewContext();
     const { pairs, revision } = await etcd.list(definitionKeyOf(name)).first();
     return work(call, etcd, { name, stored: pairs[0], options: { at: revision, permissions } });
   });

@@ -12,6 +12,7 @@ import {
   verdictLines,
   waitForMachines,
 } from "../../../configuration/delivery/index.ts";
+import { environmentOf } from "../../../configuration/environments/index.ts";
 import { type Permissions, readPermissions } from "../../../configuration/history/index.ts";
 import { userNameOf } from "../../../connection/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
@@ -19,6 +20,7 @@ import { definitionKeyOf, type EnvironmentName } from "../../../settings/index.t
 import { pause } from "../../etcdctl/cluster/index.ts";
 import { isJson, jsonLine } from "../../printing/index.ts";
 import { withEtcd } from "../cluster.ts";
+import { checkWaitFlags } from "../pipeline/wait.ts";
 
 function print(call: Call, { app, env }: EnvironmentName, verdict: Verdict): void {
   if (isJson(call)) return call.out(jsonLine({ app, env, ...verdict }));
@@ -72,42 +74,27 @@ async function wait(
   }
 }
 
-function checkFlags({ flags }: Call): void {
-  const stray = ["machines", "timeout"].find((name) => flags.isChanged(name));
-  if (stray !== undefined && !flags.bool("wait"))
-    throw new ExitError(128, `--${stray} needs --wait`);
-  if (flags.bool("wait") && flags.strings("env").length === 0)
-    throw new ExitError(128, "--wait needs --env");
-  const small = ["machines", "revision"].find(
-    (name) => flags.isChanged(name) && flags.integer(name) < 1,
-  );
-  if (small !== undefined) throw new ExitError(128, `--${small} must be at least 1`);
-  if (flags.durationMs("timeout") <= 0)
-    throw new ExitError(128, "--timeout must be greater than 0");
-}
-
 export function status(call: Call): Promise<number | void> {
   const { flags } = call;
   const app = call.arguments[0]!;
-  checkFlags(call);
+  checkWaitFlags(call);
+  if (flags.bool("wait") && flags.strings("env").length === 0)
+    throw new ExitError(128, "--wait needs --env");
+  if (flags.isChanged("revision") && flags.integer("revision") < 1)
+    throw new ExitError(128, "--revision must be at least 1");
   return withEtcd(call, async (etcd, settings) => {
     const permissions = await readPermissions(etcd, await userNameOf(settings));
     const known = await readApplications(etcd, { permissions });
-    const all = declaredApplicationOf(known, app).definition.environments.map(({ name }) => name);
-    const named = flags.strings("env");
-    const stray = named.find((env) => !all.includes(env));
-    if (stray !== undefined)
-      throw new ExitError(
-        1,
-        escapeForTerminal(`${app} has no environment "${stray}". It has ${all.join(", ")}`),
-      );
+    const application = declaredApplicationOf(known, app);
+    const named = flags.strings("env").map((env) => environmentOf(application, env));
     const { revision } = await etcd.list(definitionKeyOf(app), { keysOnly: true }).first();
     if (flags.integer("revision") > revision)
       throw new ExitError(
         1,
         `revision ${flags.integer("revision")} does not exist; the newest is ${revision}`,
       );
-    const environments = (named.length > 0 ? named : all).map((env) => ({ app, env }));
+    const chosen = named.length > 0 ? named : application.definition.environments;
+    const environments = chosen.map(({ name: env }) => ({ app, env }));
     if (flags.bool("wait")) return wait(call, etcd, { environments, permissions });
     const fleet = await Fleet.read(etcd, { permissions, applications: known.applications });
     for (const environment of environments)

@@ -48,7 +48,7 @@ async function firstRevision(call: Call, etcd: Etcd): Promise<number> {
 }
 
 export const history = (call: Call): Promise<number | void> =>
-  withValues(call, async (call, etcd, settings) => {
+  withValues(call, async (call, etcd) => {
     const since = await firstRevision(call, etcd);
     const reader = call.flags.bool("no-authors") ? undefined : new AuthorReader(etcd);
     const [timeOf, probe] = await Promise.all([timesFrom(etcd, since), reader?.read([])]);
@@ -73,7 +73,7 @@ export const history = (call: Call): Promise<number | void> =>
       ];
       return `${words.join("  ")}\n${shown.lines}${reasons?.map(reasonText).join("") ?? ""}`;
     };
-    const readReasons = await reasonReader(call, etcd, settings);
+    const readReasons = await reasonReader(call);
     let count = 0;
     const versions = storedVersions(etcd, targetOf(call), { since, onCompacted });
     for await (const batch of inBatches(versions)) {

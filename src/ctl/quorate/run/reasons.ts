@@ -1,12 +1,9 @@
 // Prints who asked for a change, who approved it, and why.
-import type { Etcd } from "../../../client/index.ts";
-import type { Call } from "../../../io/command-line/index.ts";
-import { type ClusterAccess, explainDenied, userNameOf } from "../../../connection/index.ts";
+import { explainDenied } from "../../../connection/index.ts";
 import {
   decisionsPrefix,
   mayHideKeys,
   readableParts,
-  readPermissions,
 } from "../../../configuration/history/index.ts";
 import {
   decisionKeyOf,
@@ -16,17 +13,14 @@ import {
   type ReasonLine,
 } from "../../../configuration/requests/index.ts";
 import { escapeBytes } from "../../../values/index.ts";
+import type { ValueCall } from "../shown-values.ts";
 
 type ReasonReader = (changes: readonly ListPosition[]) => Promise<(ReasonLine[] | undefined)[]>;
 
 /** Without `--reasons`, the reader finds none and sends no request. */
-export async function reasonReader(
-  call: Call,
-  etcd: Etcd,
-  access: ClusterAccess,
-): Promise<ReasonReader> {
+export async function reasonReader(call: ValueCall): Promise<ReasonReader> {
   if (!call.flags.bool("reasons")) return async () => [];
-  const permissions = await readPermissions(etcd, await userNameOf(access));
+  const { etcd, permissions } = await call.reviewContext();
   const ranges = readableParts({ prefix: decisionsPrefix }, permissions);
   const wanted = decisionKeyOf(Buffer.from(call.arguments[0] ?? ""));
   if (mayHideKeys({ prefix: wanted }, permissions))

@@ -20,7 +20,6 @@ import {
   planUndelete,
   planUndo,
   rangeOf,
-  readPermissions,
   scan,
   type UndeletePlan,
 } from "../../../configuration/history/index.ts";
@@ -30,7 +29,6 @@ import {
   runAccessStep,
 } from "../../../configuration/access/index.ts";
 import { planNarrowing } from "../../../configuration/definitions/index.ts";
-import { type ClusterAccess, userNameOf } from "../../../connection/index.ts";
 import { readNamedStore, type StoredMoment } from "../../backup/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { suggestPrefix, targetOf } from "../arguments.ts";
@@ -44,12 +42,11 @@ import { warnOfRestore } from "./review.ts";
 
 /** Unless `mayNarrow` is set, a target that is only partly readable is not narrowed, so etcd refuses it. */
 async function permissionsFor(
-  etcd: Etcd,
-  access: ClusterAccess,
+  call: ValueCall,
   target: Target,
   { mayNarrow } = { mayNarrow: false },
 ): Promise<Permissions | undefined> {
-  const permissions = await readPermissions(etcd, await userNameOf(access));
+  const { permissions } = await call.reviewContext();
   return mayNarrow || !mayHideKeys(target, permissions) ? permissions : undefined;
 }
 
@@ -69,12 +66,12 @@ async function runRestore(call: ValueCall, etcd: Etcd, plan: Plan): Promise<numb
 }
 
 export const revert = (call: Call): Promise<number | void> =>
-  withValues(call, async (call, etcd, settings) => {
+  withValues(call, async (call, etcd) => {
     const { flags } = call;
     const isFromBackup =
       flags.bool("from-backup") ||
       ["dir", "s3-bucket", "timeline"].some((name) => flags.isChanged(name));
-    const permissions = await permissionsFor(etcd, settings, targetOf(call));
+    const permissions = await permissionsFor(call, targetOf(call));
     const plan = await (isFromBackup
       ? planFromBackup(call, etcd)
       : planFromHistory(call, etcd, permissions));
@@ -156,12 +153,12 @@ const revertHint = (call: Call): string =>
   );
 
 export const undelete = (call: Call): Promise<number | void> =>
-  withValues(call, async (call, etcd, settings) => {
+  withValues(call, async (call, etcd) => {
     const since = call.flags.string("since") === "" ? undefined : await sinceOf(call, etcd);
     const until = await revisionOf(call, etcd, "until");
     if (until !== undefined && until < (since ?? 0))
       throw new ExitError(128, "--until must not be earlier than --since");
-    const permissions = await permissionsFor(etcd, settings, targetOf(call));
+    const permissions = await permissionsFor(call, targetOf(call));
     const options = { ...planOptionsOf(call), since, until, permissions };
     const plan = await planUndelete(etcd, targetOf(call), options);
     const isRefused = plan.isAmbiguous || plan.splitKeys.length > 0;
@@ -199,7 +196,7 @@ async function runUndelete(call: ValueCall, etcd: Etcd, plan: UndeletePlan): Pro
 }
 
 export const undo = (call: Call): Promise<number | void> =>
-  withValues(call, async (call, etcd, settings) => {
+  withValues(call, async (call, etcd) => {
     const [text = "", prefix] = call.arguments;
     const moment = parseMoment(text, 0, "UTC");
     if (moment === undefined || !("revision" in moment))
@@ -210,7 +207,7 @@ export const undo = (call: Call): Promise<number | void> =>
       );
     const target = prefix === undefined ? allKeys : { prefix };
     const mayNarrow = call.flags.bool("readable");
-    const permissions = await permissionsFor(etcd, settings, target, { mayNarrow });
+    const permissions = await permissionsFor(call, target, { mayNarrow });
     const force = call.flags.bool("force");
     const options = { ...planOptionsOf(call), target, force, permissions };
     const plan = await planUndo(etcd, moment.revision, options).catch((error: unknown) => {

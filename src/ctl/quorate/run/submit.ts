@@ -1,6 +1,6 @@
 // Writes a reviewed change in one transaction, or requests it.
 import { randomUUID } from "node:crypto";
-import type { Etcd } from "../../../client/index.ts";
+import { hasPrefix } from "../../../base/index.ts";
 import {
   type Change,
   commit,
@@ -113,7 +113,7 @@ interface Submission {
   readonly isDryRun: boolean;
   readonly applied?: Applied;
   /** Called just before the write, and may refuse it. */
-  readonly lastCheck?: (etcd: Etcd) => Promise<void>;
+  readonly lastCheck?: () => Promise<void>;
 }
 
 /** A dry run fails wherever the real one would, apart from the permission to write. */
@@ -130,7 +130,7 @@ export async function submit(
   const plan = call.flags.bool("request") ? planRequested : planWritten;
   const send = await plan(call, changes, statementOf(call, { overrides }), applied);
   if (isDryRun) return { kind: "planned" };
-  await lastCheck?.((await call.reviewContext()).etcd);
+  await lastCheck?.();
   return send();
 }
 
@@ -153,9 +153,7 @@ export function outcomeText(
   const count = keyCount(foldMarkChanges(changes).length);
   if (outcome.kind === "unchanged") return "nothing to do\n";
   if (outcome.kind === "written") {
-    const isWithin = changes.every(
-      ({ key }) => Buffer.compare(key.subarray(0, prefix.length), prefix) === 0,
-    );
+    const isWithin = changes.every(({ key }) => hasPrefix(key, prefix));
     const words = ["quorate", "undo", String(outcome.revision)];
     const undo = suggestedCommand(
       call,

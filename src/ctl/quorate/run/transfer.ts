@@ -10,7 +10,6 @@ import {
   keyList,
   type Plan,
   planWrites,
-  readPermissions,
   type Report,
 } from "../../../configuration/history/index.ts";
 import {
@@ -40,18 +39,17 @@ import { exportPages } from "../export-pages.ts";
 import { bytesJson } from "../json.ts";
 import { checkWritable, planOptionsOf, runPlan } from "../run-plan.ts";
 import { hidingFor, withValues } from "../shown-values.ts";
-import { userNameOf } from "../../../connection/index.ts";
 import { whyWrongSeparator } from "../../../configuration/review/index.ts";
 import { checkFindings, findingsJson, reviewOf } from "./review.ts";
 
 /** All files are read and checked before the first key is put. */
 export const importKeys = (call: Call): Promise<number | void> =>
-  withValues(call, async (call, etcd, settings) => {
+  withValues(call, async (call, etcd) => {
     const options = sharedOptionsOf(call);
     const { readTyping, typedKeysOf } = await import("./schema-types.ts");
     const { applications, allowedTypes } = options.asWritten
       ? { applications: [], allowedTypes: () => undefined }
-      : await readTyping(etcd, settings, options.prefix);
+      : await readTyping(call, options.prefix);
     const files: Imported[] = [];
     for (const path of call.arguments) files.push(await readImport(call, path, allowedTypes));
     const combined = combineFiles(files, options);
@@ -84,7 +82,7 @@ export const importKeys = (call: Call): Promise<number | void> =>
     );
     if (call.flags.bool("dry-run") && overwritten.length > 0)
       call.err(`this would overwrite ${keyCount(overwritten.length)}: ${keyList(overwritten)}\n`);
-    checkWritable(call, plan, await readPermissions(etcd, await userNameOf(settings)));
+    checkWritable(call, plan, (await call.reviewContext()).permissions);
     const status = await runPlan(hidingFor(call, review), etcd, plan, {
       onConflict: onConflictOf(plan, { ifAbsent }),
       acceptsWanted: !ifAbsent,
