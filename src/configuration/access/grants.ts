@@ -10,7 +10,6 @@ import {
   prefixesOverlap,
   reportsPrefix,
   requestsPrefix,
-  sourcesOf,
   statusesPrefixOf,
 } from "../../settings/index.ts";
 import { layerPrefixesOf, ownPrefixOf, schemaPrefixOf } from "../applications/index.ts";
@@ -45,9 +44,9 @@ interface Use {
 const usesOf = (applications: readonly Declared[], prefix: string): Use[] =>
   applications.flatMap(({ name, definition }) =>
     definition.environments.flatMap((environment) =>
-      sourcesOf(environment)
-        .filter(({ key }) => prefixesOverlap(key, prefix))
-        .map(({ key }) => ({ application: name, environment, prefix: key })),
+      layerPrefixesOf(environment)
+        .filter((key) => prefixesOverlap(key, prefix))
+        .map((key) => ({ application: name, environment, prefix: key })),
     ),
   );
 
@@ -73,9 +72,7 @@ export const sharedPrefixesOf = (
 ): string[] => [
   ...new Set(
     environments.flatMap((environment) =>
-      sourcesOf(environment)
-        .map(({ key }) => key)
-        .filter((prefix) => isShared(applications, environment, prefix)),
+      layerPrefixesOf(environment).filter((prefix) => isShared(applications, environment, prefix)),
     ),
   ),
 ];

@@ -1,11 +1,6 @@
 // Who may read and write an environment, through made roles and through any other.
-import {
-  type Environment,
-  requestsPrefix,
-  sourcesOf,
-  statusesPrefixOf,
-} from "../../settings/index.ts";
-import { ownPrefixOf } from "../applications/index.ts";
+import { type Environment, requestsPrefix, statusesPrefixOf } from "../../settings/index.ts";
+import { layerPrefixesOf, ownPrefixOf } from "../applications/index.ts";
 import {
   covers,
   intersect,
@@ -57,7 +52,7 @@ function holderOf(
 
 /** Has an entry for each prefix of the environment, in the order in which a machine applies them. */
 export function accessOf(accounts: Accounts, environment: Environment): PrefixAccess[] {
-  return sourcesOf(environment).map(({ key: prefix }) => {
+  return layerPrefixesOf(environment).map((prefix) => {
     const holders = (right: Right): Holder[] =>
       accounts.users.flatMap((user) => holderOf(accounts, user, { prefix, right }) ?? []);
     const holdsSecrets = prefix === environment.secrets;
@@ -81,7 +76,7 @@ export function machineUsersOf(
       holderOf(accounts, user, { prefix, right })?.isPartial === false;
     const isPerson = may("write", requestsPrefix + own);
     return (
-      sourcesOf(environment).every(({ key }) => may("read", key)) &&
+      layerPrefixesOf(environment).every((prefix) => may("read", prefix)) &&
       (may("write", statuses) || !isPerson)
     );
   };

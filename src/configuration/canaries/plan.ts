@@ -4,12 +4,11 @@ import {
   canaryKeyOf,
   type CanaryPointer,
   encodePointer,
-  isPicked,
   type Process,
   requestKeyOf,
   type Statement,
 } from "../../settings/index.ts";
-import { baselineOf } from "../delivery/index.ts";
+import { baselineOf, isPickedBy } from "../delivery/index.ts";
 import { RefusedWrite, type Transaction, writeOf } from "../history/index.ts";
 import type { Review } from "../requests/index.ts";
 
@@ -90,9 +89,7 @@ export function planStart(
   const { id, revision, changes, refusal } = review;
   if (refusal !== undefined) throw new RefusedWrite(refusal);
   const writes = selections.map(({ offer, choice }) => {
-    const picked = offer.processes.filter(({ environment, status }) =>
-      isPicked(choice, { environment, name: status.name, group: status.canary?.group }),
-    );
+    const picked = offer.processes.filter((process) => isPickedBy(choice, process));
     if (picked.length > processesMax)
       throw new RefusedWrite(`a canary can have at most ${processesMax} processes`);
     const { processes } = baselineOf(0, picked);

@@ -14,6 +14,7 @@ import {
   Fleet,
   type FleetOptions,
   type MachineRow,
+  nameOrder,
   polled,
   slotOfProcess,
   type Verdict,
@@ -88,7 +89,6 @@ async function occupantOf(
   return `${stored.label} has the canary of the request ${escapeBytes(other.pointer.id)}.`;
 }
 
-const nameOrder = new Intl.Collator("en", { numeric: true });
 const distinct = (names: readonly string[]): string[] =>
   [...new Set(names)].toSorted(nameOrder.compare);
 

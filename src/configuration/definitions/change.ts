@@ -7,12 +7,13 @@ import {
   applicationsPrefix,
   type Definition,
   definitionKeyOf,
+  type Environment,
   parseDefinition,
 } from "../../settings/index.ts";
 import { textOf } from "../../values/index.ts";
 import { type AccessStep, runAccessStep } from "../access/index.ts";
 import type { ReadAtOptions } from "../applications/index.ts";
-import { type Change, commit, currentOf, writeOf } from "../history/index.ts";
+import { type Change, commit, currentOf, deletionOf, writeOf } from "../history/index.ts";
 import { type DefinitionReview, reviewDefinition } from "../review/index.ts";
 import { summaryOf } from "./summary.ts";
 
@@ -41,6 +42,9 @@ function validOf(bytes: Uint8Array | undefined): Definition | undefined {
   return parsed === undefined || "problem" in parsed ? undefined : parsed;
 }
 
+export const storedEnvironmentsOf = (stored: Uint8Array | undefined): readonly Environment[] =>
+  validOf(stored)?.environments ?? [];
+
 /** A definition that somebody has indented stays so, or its difference would show every line. */
 function indentedLike(stored: Pair | undefined, value: Uint8Array): Uint8Array {
   if (stored?.text.trim().includes("\n") !== true) return value;
@@ -63,16 +67,9 @@ async function ownChanges(
   { name, stored, value }: WantedDefinition,
   { at, signal }: ReadAtOptions,
 ): Promise<Change[]> {
-  if (value === undefined) {
-    const prefix = `${applicationsPrefix}${name}/`;
-    const pairs = await etcd.list({ prefix }, { revision: at, signal }).all();
-    return pairs.map((pair) => ({
-      key: pair.keyBytes,
-      current: currentOf(pair),
-      wanted: undefined,
-    }));
-  }
-  return definitionChanges(name, stored, value);
+  if (value !== undefined) return definitionChanges(name, stored, value);
+  const prefix = `${applicationsPrefix}${name}/`;
+  return (await etcd.list({ prefix }, { revision: at, signal }).all()).map(deletionOf);
 }
 
 /** @throws OperationError if the wanted definition is invalid. */

@@ -1,7 +1,7 @@
 // The prefixes that an application gets unless its maker chooses others.
 import { isDeepStrictEqual } from "node:util";
 import { escapeForTerminal, OperationError } from "../../base/index.ts";
-import { type Environment, parseDefinition } from "../../settings/index.ts";
+import type { Environment } from "../../settings/index.ts";
 
 /** It is outside the application's folder, so that a grant on that folder shows no secret. */
 export const secretsPrefixOf = (application: string, environment: string): string =>
@@ -16,11 +16,6 @@ export interface WantedEnvironment {
   readonly name: string;
   /** If it is empty, an environment keeps its prefixes, and a new one gets those of the convention. */
   readonly prefixes: readonly string[];
-}
-
-export function storedEnvironmentsOf(stored: Uint8Array | undefined): readonly Environment[] {
-  const parsed = stored && parseDefinition(stored);
-  return parsed === undefined || "problem" in parsed ? [] : parsed.environments;
 }
 
 function conventionalEnvironment(

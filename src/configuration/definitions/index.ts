@@ -5,7 +5,8 @@ export {
   definitionChanges,
   type DefinitionPlan,
   planDefinition,
+  storedEnvironmentsOf,
 } from "./change.ts";
-export { environmentsOf, storedEnvironmentsOf } from "./convention.ts";
+export { environmentsOf } from "./convention.ts";
 export { planSecretMove } from "./move-secrets.ts";
 export { planNarrowing } from "./narrowing.ts";

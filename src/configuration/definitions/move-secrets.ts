@@ -17,7 +17,7 @@ import {
   settingNameOf,
   type SettingsTable,
 } from "../applications/index.ts";
-import { type Change, currentOf, withMarkChanges } from "../history/index.ts";
+import { type Change, deletionOf, withMarkChanges } from "../history/index.ts";
 import { secretsAmongSettings } from "../secrets/index.ts";
 import { secretsPrefixOf } from "./convention.ts";
 
@@ -145,11 +145,7 @@ export async function planSecretMove(
     const secrets = environment.secrets ?? secretsPrefixOf(application.name, environment.name);
     return { ...environment, ...(optional.length > 0 && { optional }), secrets };
   });
-  const deletes = leaving.map(({ pair }) => ({
-    key: pair.keyBytes,
-    current: currentOf(pair),
-    wanted: undefined,
-  }));
+  const deletes = leaving.map(({ pair }) => deletionOf(pair));
   const changes = [...putsOf(table, environments, names), ...deletes];
   const distinct = new Map(changes.map((change) => [String(Buffer.from(change.key)), change]));
   return {

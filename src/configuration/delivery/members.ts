@@ -5,10 +5,9 @@ import {
   type Process,
   type Reading,
   slotOf,
-  sourcesOf,
 } from "../../settings/index.ts";
 import { escapeText } from "../../values/index.ts";
-import type { Application } from "../applications/index.ts";
+import { type Application, layerPrefixesOf } from "../applications/index.ts";
 
 export interface KnownEnvironment extends EnvironmentName {
   /** All that its machines must read, in order. */
@@ -23,7 +22,7 @@ export interface KnownEnvironment extends EnvironmentName {
 }
 
 export function environmentsOf({ name, definition, modRevision }: Application): KnownEnvironment[] {
-  const all = definition.environments.map((each) => sourcesOf(each).map(({ key }) => key));
+  const all = definition.environments.map(layerPrefixesOf);
   const own = definition.environments.map(({ prefixes }, at) => {
     const shared = all.toSpliced(at, 1).flat();
     return all[at]!.filter((prefix) => prefix === prefixes.at(-1) || !shared.includes(prefix));

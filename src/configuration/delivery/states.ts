@@ -50,8 +50,10 @@ export function failureOf({ stale, reloadFailed }: Status): State | undefined {
   return reloadFailed ? "reload-failed" : undefined;
 }
 
-export const isPickedBy = (pointer: CanaryPointer, { environment, status }: Process): boolean =>
-  isPicked(pointer, { environment, name: status.name, group: status.canary?.group });
+export const isPickedBy = (
+  pointer: Parameters<typeof isPicked>[0],
+  { environment, status }: Process,
+): boolean => isPicked(pointer, { environment, name: status.name, group: status.canary?.group });
 
 function hashedKeysOf({ status, environments }: Member, facts: Facts): (HashedKey | undefined)[] {
   const prefixes = environments

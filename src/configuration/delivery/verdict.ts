@@ -42,7 +42,7 @@ export interface Verdict {
   readonly endedText: string;
 }
 
-const nameOrder = new Intl.Collator("en", { numeric: true });
+export const nameOrder = new Intl.Collator("en", { numeric: true });
 
 export const sortedRows = (rows: readonly MachineRow[]): MachineRow[] =>
   rows.toSorted(

@@ -24,7 +24,7 @@ export interface WaitResult {
   readonly verdict: Verdict | undefined;
 }
 
-const isPassing = (error: unknown): boolean =>
+const isTransient = (error: unknown): boolean =>
   isCompacted(error) ||
   (error instanceof EtcdError && (error.isRetryable || error.code === Code.Unavailable));
 
@@ -37,7 +37,7 @@ export async function* polled<Result>(
     try {
       yield await read();
     } catch (error) {
-      if (!signal.aborted && !isPassing(error)) throw error;
+      if (!signal.aborted && !isTransient(error)) throw error;
     }
     await pause(pollMs, signal);
   }

@@ -1,10 +1,10 @@
 // Pairs the keys of two prefixes by the rest of their names.
-import { compareBytes, concatBytes } from "../../base/index.ts";
+import { compareBytes, concatBytes, hasPrefix } from "../../base/index.ts";
 import type { Etcd, Pair } from "../../client/index.ts";
 import { explainDenied, OperationError } from "../../connection/index.ts";
 import { isMark, isSameValue, lacksSeparator, pathOf } from "../../settings/index.ts";
 import { escapeBytes } from "../../values/index.ts";
-import { contains, rangeOf, StoredMarks, withPairs } from "../history/index.ts";
+import { StoredMarks, withPairs } from "../history/index.ts";
 import { type Comparison, isLeased, type Side } from "./comparison.ts";
 
 export interface Prefixes {
@@ -19,9 +19,7 @@ interface ReadOptions {
 
 /** @throws OperationError if a key could belong to both prefixes. */
 function checkApart({ source, target }: Prefixes): void {
-  const isWithin = (inner: Uint8Array, prefix: Uint8Array): boolean =>
-    prefix.length === 0 || contains(rangeOf({ prefix }), inner);
-  if (isWithin(source, target) || isWithin(target, source))
+  if (hasPrefix(source, target) || hasPrefix(target, source))
     throw new OperationError(
       "one prefix begins with the other, so their keys cannot be told apart",
     );

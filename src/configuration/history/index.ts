@@ -51,7 +51,7 @@ export {
   requestsPrefix,
 } from "./record-keys.ts";
 export { type Remedy, remedyOf } from "./split-keys.ts";
-export { currentOf, defaultLimit } from "./plan-builder.ts";
+export { currentOf, defaultLimit, deletionOf } from "./plan-builder.ts";
 export { planNamespace } from "./plan-namespace.ts";
 export { planRevert } from "./plan-revert.ts";
 export { planState, planWrites } from "./plan-state.ts";

@@ -29,6 +29,12 @@ export const stateOf = (pair: Pair | undefined): KeyState | undefined =>
 export const currentOf = (pair: Pair | undefined): Change["current"] =>
   pair && { value: pair.bytes, lease: pair.lease, modRevision: pair.modRevision };
 
+export const deletionOf = (pair: Pair): Change => ({
+  key: pair.keyBytes,
+  current: currentOf(pair),
+  wanted: undefined,
+});
+
 export const isSameState = (a: KeyState | undefined, b: KeyState | undefined): boolean =>
   a === undefined || b === undefined
     ? a === b

@@ -48,7 +48,6 @@ export interface Check {
   readonly keys: readonly CheckedKey[];
   /** The required settings that are missing after the change, and were not before. */
   readonly missing: readonly NewlyMissing[];
-  readonly hasFailed: boolean;
 }
 
 interface Task {
@@ -169,7 +168,6 @@ export async function checkChanges(
     schemas: [...schemas.values()],
     keys,
     missing,
-    hasFailed: keys.some(({ outcome }) => outcome === "failed"),
   };
 }
 

@@ -4,7 +4,7 @@ import { op, when } from "../../../client/index.ts";
 import {
   changedKeysError,
   covers,
-  currentOf,
+  deletionOf,
   listRanges,
   rangeOf as keyRangeOf,
   type RangeSet,
@@ -65,10 +65,7 @@ export const remove = checked(removeShape, async (context, args): Promise<Plan> 
     ? count
     : (await countWithoutMarks(etcd, ranges, { total: count, revision: at })) || count;
   return {
-    recordable: single && {
-      changes: [{ key: single.keyBytes, current: currentOf(single), wanted: undefined }, ...marks],
-      permissions,
-    },
+    recordable: single && { changes: [deletionOf(single), ...marks], permissions },
     at,
     count: shownCount,
     deletedCount: shownCount,
