@@ -20,9 +20,9 @@ import { nowMs } from "./timers.ts";
 export interface CallRequest {
   /** `/package.Service/Method`. */
   readonly path: string;
-  /** Names are in lower case. Reusing one object for many calls is fastest. */
   /** Lowers the connection's limit for the messages of this call. */
   readonly receiveBytesMax?: number | undefined;
+  /** Names are in lower case. Reusing one object for many calls is fastest. */
   readonly metadata?: Readonly<Record<string, string | string[]>> | undefined;
   /** The timeout is also sent to the server. */
   readonly timeoutMs?: number | undefined;

@@ -126,7 +126,7 @@ const reportSchema = v.object({
   forks: v.optional(v.array(forkSchema)),
   /** The restore with which this member's cluster began. */
   restore: v.optional(restoreSchema),
-  /** Always true. The last release shows an invented fork to a member that does not send it. */
+  /** Always true. During a rolling upgrade, an older member reports a made-up fork to one that omits it. */
   knowsRestores: v.optional(v.boolean()),
   /** Set while the member does not run, because it may hold writes that another side lacks. */
   split: v.optional(splitSchema),
