@@ -352,6 +352,19 @@ test("a part of a path never chooses the key of a whole file", async (t) => {
   assert.deepEqual(await keysBelow(etcd, "shop/prod/"), { a: "3", "raw/site.yaml": "a: 3" });
 });
 
+test("--format does not turn a listed file into settings", async (t) => {
+  const etcd = await shopOn(t);
+  await outputOf(etcd, "app", "edit", "shop", "--files=site.yaml", "--yes");
+  const start = process.cwd();
+  process.chdir(dirname(fileOf("site.yaml", "a: 3")));
+  try {
+    await outputOf(etcd, ...applying("pool: 5", "site.yaml", "--format=nested"));
+  } finally {
+    process.chdir(start);
+  }
+  assert.deepEqual(await keysBelow(etcd, "shop/prod/"), { pool: "5", "site.yaml": "a: 3" });
+});
+
 test("no other spelling stands for the key of a whole file", async (t) => {
   const keys = { "shop/prod/app.yaml": "a: 1", "secrets/shop/prod/tls.key": "hush" };
   const etcd = await shopOn(t, { ...keys, "shop/staging/app/yaml": "x" });

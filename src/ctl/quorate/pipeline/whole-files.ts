@@ -26,15 +26,17 @@ async function sourceOf(call: Call, path: string, { files, format }: Definition)
   if (named !== undefined && path === `${named}=`)
     throw new ExitError(128, `${escapeForTerminal(path)} lacks its path`);
   if (named !== undefined) return { path: path.slice(named.length + 1), keyName: named };
-  if (call.flags.isChanged("format") || (files.length === 0 && format !== "raw")) return { path };
+  const keyName = relativePathOf(path);
+  const isListed = files.includes(keyName);
+  if (!isListed && call.flags.isChanged("format")) return { path };
+  if (files.length === 0 && format !== "raw") return { path };
   const found = await stat(path).catch(() => undefined);
   if (found?.isDirectory() === true)
     throw refusal(
       `this application stores whole files, and ${path} is a directory`,
       "pass each of its files",
     );
-  const keyName = relativePathOf(path);
-  if (files.includes(keyName)) return { path, keyName };
+  if (isListed) return { path, keyName };
   const similar = files.filter((each) => posix.basename(each) === basename(path));
   const listing = "add its key to the definition with `quorate app edit NAME --files KEY,KEY`";
   if (found === undefined && path.includes("="))
