@@ -82,3 +82,27 @@ for (const kind of kinds)
     const retried = await said(0, "request", "canary", ...good, "--machine=web1");
     assert.match(retried.err, /already approved/);
   });
+
+test("a canary lets a pipeline go on after an approval, or if only the schema changes", async (t) => {
+  const { said, request, start } = await startShop(t, "quorate");
+  await said(0, ...applying("pool: 5"));
+  await using web1 = await start("web1");
+  await said(0, ...applying("pool: 5", "--wait"));
+  const onlySchema = await request("dev", 5);
+  await said(1, "request", "canary", onlySchema[0]!, "--revision=1", "--machine=web1");
+  const skipped = await said(0, "request", "canary", ...onlySchema, "--machine=web1", "--json");
+  assert.equal(JSON.parse(skipped.out).outcome, "skipped");
+  await said(0, "request", "approve", ...onlySchema);
+
+  for (const [pool, decision, status] of [
+    [6, "approve", 0],
+    [7, "reject", 1],
+  ] as const) {
+    const named = await request("dev", pool);
+    const holding = said(status, "request", "canary", ...named, "--machine=web1", "--hold=1h");
+    await untilTrue("the canary", () => web1.value.pool === pool);
+    await said(0, "request", decision, ...named, "--reason=seen");
+    assert.match((await holding).err, /already (approved|rejected)/);
+    await said(0, "request", "canary", ...named, "--stop");
+  }
+});

@@ -13,15 +13,22 @@ import {
 } from "../../../configuration/canaries/index.ts";
 import { verdictLines } from "../../../configuration/delivery/index.ts";
 import { commit, RefusedWrite } from "../../../configuration/history/index.ts";
-import type { Review } from "../../../configuration/requests/index.ts";
+import type { CheckedDecision, Review } from "../../../configuration/requests/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
+import { isEnvironmentSchemaKey } from "../../../settings/index.ts";
 import { pause } from "../../etcdctl/cluster/index.ts";
 import { isJson, jsonLine } from "../../printing/index.ts";
 import { Refusal, withErrorsApart } from "../exit-codes.ts";
 import { statementOf } from "../run/submit.ts";
 import { type ValueCall, withValues } from "../shown-values.ts";
 import { confirmRelease, earlierDecision } from "./decide.ts";
-import { checkGranted, namedRequest } from "./stored-request.ts";
+import {
+  checkGranted,
+  checkRevision,
+  namedRequest,
+  readDecided,
+  type StoredRequest,
+} from "./stored-request.ts";
 import { printProgress } from "./wait.ts";
 
 function choiceOf({ flags }: Call, { offers }: RequestCanaries): Choice {
@@ -93,6 +100,28 @@ const failures = {
   timeout: "the machines have not held the canary in time",
 };
 
+/** After an approval, by a person or by an earlier run, the job must get to its later steps. */
+async function acceptApproval(
+  call: ValueCall,
+  etcd: Etcd,
+  decided: CheckedDecision,
+): Promise<number> {
+  await earlierDecision(call, etcd, { decided, wanted: "applied" });
+  print(call, "approved", []);
+  return 0;
+}
+
+const changesOnlySchema = ({ changes, refusal }: Review): boolean =>
+  refusal === undefined && changes.every(({ key }) => isEnvironmentSchemaKey(key));
+
+function skip(call: ValueCall, request: Review): void {
+  checkRevision(call, request.revision);
+  print(call, "skipped", []);
+  call.err(
+    "no canary is needed, because the request changes only a schema, which no machine reads\n",
+  );
+}
+
 async function runCanary(call: ValueCall, etcd: Etcd, request: Review): Promise<number> {
   const { flags } = call;
   const { permissions } = await call.reviewContext();
@@ -108,6 +137,8 @@ async function runCanary(call: ValueCall, etcd: Etcd, request: Review): Promise<
     pause,
     onProgress: printProgress(call),
   });
+  const decided = outcome === "ended" ? await readDecided(etcd, request.id) : undefined;
+  if (decided !== undefined) return acceptApproval(call, etcd, decided);
   const signalCode = trap?.exitCode();
   print(call, signalCode === undefined ? outcome : "interrupted", runs);
   if (outcome === "passed") {
@@ -121,9 +152,13 @@ async function runCanary(call: ValueCall, etcd: Etcd, request: Review): Promise<
   throw new Refusal(failures[outcome]);
 }
 
-async function stop(call: ValueCall, etcd: Etcd, request: Review): Promise<void> {
+async function stop(call: ValueCall, etcd: Etcd, stored: StoredRequest): Promise<void> {
   const { permissions } = await call.reviewContext();
-  const { runs, unseen } = await readCanaries(etcd, request, { permissions });
+  // A decision has already ended the canary.
+  const { runs, unseen } =
+    stored.state === "open"
+      ? await readCanaries(etcd, stored.request, { permissions })
+      : { runs: [], unseen: [] };
   if (runs.length > 0) await commit(etcd, planStop(runs));
   if (unseen.length > 0 && runs.length === 0)
     call.err("some machines still report this canary. It may have a pointer that you cannot see\n");
@@ -138,13 +173,10 @@ export function canary(given: Call): Promise<number | void> {
       await checkGranted(call, "decide");
       await checkGranted(call, "seeReports");
       const stored = await namedRequest(call);
-      if (stored.state === "decided") {
-        // A job that runs again must get as far as the step at which it was interrupted.
-        await earlierDecision(call, etcd, { decided: stored.decided, wanted: "applied" });
-        return print(call, "approved", []);
-      }
-      return call.flags.bool("stop")
-        ? stop(call, etcd, stored.request)
+      if (call.flags.bool("stop")) return stop(call, etcd, stored);
+      if (stored.state === "decided") return acceptApproval(call, etcd, stored.decided);
+      return changesOnlySchema(stored.request)
+        ? skip(call, stored.request)
         : runCanary(call, etcd, stored.request);
     }),
   );

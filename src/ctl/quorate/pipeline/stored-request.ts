@@ -1,4 +1,5 @@
 // Reads the request that a command names, and presents its review.
+import type { Etcd } from "../../../client/index.ts";
 import { foldMarkChanges } from "../../../configuration/history/index.ts";
 import {
   checkDecisions,
@@ -35,6 +36,15 @@ export async function checkGranted(
   if (missing !== undefined) throw new ExitError(2, `permission denied: this needs ${missing}`);
 }
 
+/** Returns undefined if the request is open or withdrawn. */
+export async function readDecided(
+  etcd: Etcd,
+  id: Uint8Array,
+): Promise<CheckedDecision | undefined> {
+  const pair = await etcd.get(decisionKeyOf(id));
+  return pair && (await checkDecisions(etcd, [pair], {}))[0];
+}
+
 export async function namedRequest(call: ValueCall): Promise<StoredRequest> {
   const { etcd, permissions } = await call.reviewContext();
   const id = unescaped(call.arguments[0]!);
@@ -42,13 +52,13 @@ export async function namedRequest(call: ValueCall): Promise<StoredRequest> {
   const facts = await readRequest(etcd, id, {});
   if (facts !== undefined) return { state: "open", request: requestReviewOf(facts) };
   const seesDecisions = missingGrants("seeDecisions", targetOf(id), permissions) === undefined;
-  const pair = seesDecisions ? await etcd.get(decisionKeyOf(id)) : undefined;
-  if (pair === undefined)
+  const decided = seesDecisions ? await readDecided(etcd, id) : undefined;
+  if (decided === undefined)
     throw new ExitError(
       2,
       `there is no open request ${escapeBytes(id)}. It may have been withdrawn${seesDecisions ? "" : " or decided"}`,
     );
-  return { state: "decided", decided: (await checkDecisions(etcd, [pair], {}))[0]! };
+  return { state: "decided", decided };
 }
 
 /** @throws Refusal if --revision names another version of the request. */
