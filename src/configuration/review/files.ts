@@ -16,7 +16,7 @@ import { unreadError } from "../environments/index.ts";
 import type { Change, WantedKey } from "../history/index.ts";
 import { looksSecret, type WriteOnlyRule } from "../secrets/index.ts";
 import type { Draft, Finding } from "./finding.ts";
-import { currentOf, stemOf, surplusItemFinding } from "./lists.ts";
+import { currentOf, deletionOf, stemOf, surplusItemFinding } from "./lists.ts";
 import type { SecretAnswers } from "./secret-verdict.ts";
 import { keyNameIn } from "./written-environments.ts";
 
@@ -120,8 +120,6 @@ export async function draftOfFiles(
   const findings: Finding[] = [];
   const note = (kind: Finding["kind"], { key }: PrefixKey, rest: string): void =>
     void findings.push({ kind, key, blocks: false, text: `${escapeBytes(key)} ${rest}` });
-  const remove = (item: PrefixKey): void =>
-    void changes.push({ key: item.key, current: currentOf(item), wanted: undefined });
   const secretStems = new Set(
     wanted
       .filter(({ item: { key, value } }) => value && looksSecret(key, value, knowledge.isWriteOnly))
@@ -138,12 +136,12 @@ export async function draftOfFiles(
     const protection = whyProtected(item, files, knowledge);
     // Files that have a list's secrets also say where it ends.
     if (surplus.has(each) && (protection === undefined || secretStems.has(stemOf(path)))) {
-      remove(item);
+      changes.push(deletionOf(item));
       findings.push(surplusItemFinding(item.key));
     } else if (protection !== undefined)
       note("protected", item, `is not in the files, and is kept, because ${protection}`);
     else if (files.prunes) {
-      remove(item);
+      changes.push(deletionOf(item));
       hasPruned = true;
     } else note("surplus", item, "is not in the files");
   }

@@ -62,6 +62,12 @@ export const currentOf = ({
   type,
 });
 
+export const deletionOf = (stored: PrefixKey): Change => ({
+  key: stored.key,
+  current: currentOf(stored),
+  wanted: undefined,
+});
+
 const copyOf = (setting: EffectiveSetting, prefix: string): Change => ({
   key: Buffer.from(prefix + setting.keyName),
   current: undefined,

@@ -219,11 +219,7 @@ async function draftOf(proposal: Proposal, reviewing: Reviewing): Promise<Draft>
       const placed = await completed(
         typed,
         { ...reviewing, answers },
-        {
-          mayMove: true,
-          skipsUnread: true,
-          givesWholeLists: true,
-        },
+        { mayMove: true, skipsUnread: true, givesWholeLists: true },
       );
       const draft = await withMarks(placed, reviewing, options.at);
       return { ...draft, changes: [...draft.changes, ...proposal.changes] };
@@ -239,11 +235,7 @@ async function draftOf(proposal: Proposal, reviewing: Reviewing): Promise<Draft>
       const placed = await completed(
         { ...typed, changes: [...typed.changes, ...named] },
         reviewing,
-        {
-          dropped,
-          mayMove: true,
-          sourceOf: sourceKeysOf(proposal.promotion),
-        },
+        { dropped, mayMove: true, sourceOf: sourceKeysOf(proposal.promotion) },
       );
       return withMarks(placed, reviewing, proposal.promotion.at);
     }
@@ -297,7 +289,7 @@ export async function reviewChanges(
   const check = await checkChanges(etcd, known, changes, options, reader);
   const effects = await readEffects(etcd, known, changes, options, reader);
   const isRestore = proposal.kind === "restore";
-  // `quorate app` and its forms have already passed `reviewDefinition`.
+  // The forms for a definition have passed `reviewDefinition`. A copy or deletion of its key is not reviewed.
   const ofDefinitions = proposal.kind === "final" ? [] : changes;
   const findings = [
     ...aboutChanges(draft),

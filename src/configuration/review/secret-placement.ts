@@ -20,7 +20,7 @@ import {
 } from "../applications/index.ts";
 import { type Change, foldMarkChanges } from "../history/index.ts";
 import type { Draft, Finding, FindingKind } from "./finding.ts";
-import { currentOf, stemNameOf, surplusItemFinding } from "./lists.ts";
+import { currentOf, deletionOf, stemNameOf, surplusItemFinding } from "./lists.ts";
 import {
   isUnchanged,
   type Knowledge,
@@ -98,12 +98,6 @@ class StoredSettings {
     return "nobody";
   }
 }
-
-const deletionOf = (stored: Stored): Change => ({
-  key: stored.key,
-  current: currentOf(stored),
-  wanted: undefined,
-});
 
 interface Move {
   readonly owner: Reader;

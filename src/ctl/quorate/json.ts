@@ -2,6 +2,7 @@
 import type { Side } from "../../configuration/environments/index.ts";
 import {
   type Change,
+  foldMarkChanges,
   isLeaseReason,
   type KeyState,
   leaseText,
@@ -50,14 +51,21 @@ export function versionsJson(
   return { before: versionJson(before), after: versionJson(after) };
 }
 
-export function changeJson(call: ValueCall, change: Change, source?: Uint8Array): object {
-  const isSecret = isHidden(call, versionsOfChange(change, source));
+function changeJson(call: ValueCall, change: Change): object {
+  const isSecret = isHidden(call, versionsOfChange(change));
   return {
     ...bytesJson("key", change.key),
     before: stateJson(change.current, { isSecret }),
     after: stateJson(change.wanted, { isSecret }),
   };
 }
+
+/** One entry for each setting. */
+export const changesJson = (call: ValueCall, changes: readonly Change[]): object[] =>
+  foldMarkChanges(changes).map((change) => ({
+    type: change.wanted ? "put" : "delete",
+    ...changeJson(call, change),
+  }));
 
 const leaseKinds = { leased: "live", expired: "ended", claim: "lock" } as const;
 

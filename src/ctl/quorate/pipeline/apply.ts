@@ -23,7 +23,7 @@ import { settingKeysOf } from "../../../settings/index.ts";
 import { isJson, jsonLine } from "../../printing/index.ts";
 import { Refusal, withErrorsApart } from "../exit-codes.ts";
 import { readInput } from "../import-input.ts";
-import { changeJson } from "../json.ts";
+import { changesJson } from "../json.ts";
 import { linesOf } from "../run-plan.ts";
 import { findingsJson, printFindings, reviewOf } from "../run/review.ts";
 import { checkReasonFlags, outcomeJson, outcomeText, submit } from "../run/submit.ts";
@@ -134,11 +134,9 @@ async function proposalOf(call: ValueCall, etcd: Etcd, place: Place): Promise<Pr
 
 function printChanges(call: ValueCall, { changes, findings }: ChangeReview, fields: object): void {
   if (!isJson(call)) return call.out(linesOf(call, changes));
-  const listed = foldMarkChanges(changes).map((change) => ({
-    type: change.wanted ? "put" : "delete",
-    ...changeJson(call, change),
-  }));
-  call.out(jsonLine({ ...fields, changes: listed, findings: findingsJson(findings) }));
+  call.out(
+    jsonLine({ ...fields, changes: changesJson(call, changes), findings: findingsJson(findings) }),
+  );
 }
 
 /** Settings that the files lack are a difference too, but secrets and shared keys are not. */

@@ -1,6 +1,5 @@
 // Reads the request that a command names, and presents its review.
 import type { Etcd } from "../../../client/index.ts";
-import { foldMarkChanges } from "../../../configuration/history/index.ts";
 import {
   checkDecisions,
   type CheckedDecision,
@@ -16,7 +15,7 @@ import type { ChangeReview } from "../../../configuration/review/index.ts";
 import { ExitError } from "../../../io/command-line/index.ts";
 import { escapeBytes, unescaped } from "../../../values/index.ts";
 import { Refusal } from "../exit-codes.ts";
-import { changeJson } from "../json.ts";
+import { changesJson } from "../json.ts";
 import { linesOf } from "../run-plan.ts";
 import { reasonText } from "../run/reasons.ts";
 import { findingsJson, reviewOf } from "../run/review.ts";
@@ -96,9 +95,6 @@ export const requestJson = ({ call, request, review }: ReviewedRequest): object 
   state: "open",
   reasons: requesterLinesOf(request),
   refusal: request.refusal,
-  changes: foldMarkChanges(request.changes).map((change) => ({
-    type: change.wanted ? "put" : "delete",
-    ...changeJson(call, change),
-  })),
+  changes: changesJson(call, request.changes),
   findings: findingsJson(review.findings),
 });
