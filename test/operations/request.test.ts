@@ -152,3 +152,25 @@ for (const kind of kinds)
     await request("dev", "pool: 5", "--prune");
     assert.deepEqual(await open(), []);
   });
+
+test("a developer requests a whole file, unless it has a marked setting", async (t) => {
+  const { root, said } = await startTeam(t, "quorate");
+  const key = "_quorate/applications/shop/definition";
+  const definition = JSON.parse((await root.get(key))!.text) as object;
+  await root.put(key, JSON.stringify({ ...definition, files: ["a.yaml"] }));
+  const words = (text: string) => [
+    "apply",
+    `a.yaml=${fileOf("a.yaml", text)}`,
+    "--app=shop",
+    "--env=prod",
+  ];
+  await said(0, "rel", ...words("a: 1"), schemaFlag(10));
+  assert.deepEqual(await keysBelow(root, "shop/prod/"), { "a.yaml": "a: 1" });
+  const requested = await said(0, "dev", ...words("a: 2"), "--request", "--reason=r");
+  assert.match(requested.err, /1 key requested/);
+  await said(0, "rel", ...words("a: 1\nlicence: hush"));
+  assert.deepEqual(await keysBelow(root, "shop/prod/"), {});
+  const refused = await said(1, "dev", ...words("a: 2\nlicence: hush"), "--request", "--reason=r");
+  assert.match(refused.err, /a\.yaml is a secret\. A releaser/);
+  await said(0, "dev", ...words("a: 2\nlicence: hush"), "--dry-run");
+});

@@ -219,7 +219,12 @@ async function draftOf(proposal: Proposal, reviewing: Reviewing): Promise<Draft>
       const placed = await completed(
         typed,
         { ...reviewing, answers },
-        { mayMove: true, skipsUnread: true, givesWholeLists: true },
+        {
+          mayMove: true,
+          skipsUnread: true,
+          isRequest: reviewing.isRequest,
+          givesWholeLists: true,
+        },
       );
       const draft = await withMarks(placed, reviewing, options.at);
       return { ...draft, changes: [...draft.changes, ...proposal.changes] };

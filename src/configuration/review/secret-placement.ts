@@ -10,6 +10,7 @@ import {
 } from "../../settings/index.ts";
 import { escapeBytes, escapeText } from "../../values/index.ts";
 import {
+  isWholeFile,
   type KnownApplications,
   ownPrefixOf,
   type PrefixKey,
@@ -36,6 +37,8 @@ export interface Placement extends Knowledge {
   readonly mayMove: boolean;
   /** A secret is left out, instead of refused, if the user may not read the secrets. */
   readonly skipsUnread?: boolean;
+  /** A request never leaves out a whole file, because its other settings may have changed. */
+  readonly isRequest?: boolean | undefined;
   /** The draft has all items of each list that it gives. */
   readonly givesWholeLists?: boolean;
 }
@@ -197,7 +200,9 @@ async function placed(puts: readonly Put[], placement: Placing): Promise<Draft> 
   if (secrets === undefined) {
     const skipped = `is a secret, and was neither compared nor written. ${whoCanSet(owner)}`;
     const refused = `is a secret. ${whoCanSet(owner)}`;
-    return placement.skipsUnread === true
+    const isRequestedFile =
+      placement.isRequest === true && isWholeFile(owner.application.definition, keyName);
+    return placement.skipsUnread === true && !isRequestedFile
       ? { changes: [], findings: findingsOf(puts, "not-compared", false, skipped) }
       : { changes, findings: findingsOf(puts, "forbidden-secret", true, refused) };
   }

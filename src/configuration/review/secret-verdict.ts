@@ -103,7 +103,7 @@ export function verdictRuleOf({ known, rules, answers, sourceOf }: Knowledge) {
         .map((reader) => [reader, declarationOf(rules, reader, change.key, change.wanted!.value)]),
     );
     const all = [...declarations.values()];
-    // A shared file only may contain the marked setting, and could not be stored anywhere else.
+    // A shared file could not be stored anywhere else, so the user is asked about it.
     const isDeclared = owner
       ? ["secret", "file"].includes(declarations.get(owner) ?? "")
       : all.includes("secret") && !holdsNothing(change.wanted!.value);

@@ -45,6 +45,12 @@ function contentOf(keyName: string, text: string, definition: Definition): Conte
   return notChecked("the file's name does not end in .json, .yaml or .yml");
 }
 
+/** Returns undefined unless the file is one object or list in JSON or YAML. */
+export function parsedFileOf(keyName: string, text: string, definition: Definition): unknown {
+  const parsed = contentOf(keyName, text, definition);
+  return "content" in parsed && typeof parsed.content === "object" ? parsed.content : undefined;
+}
+
 /** The file is the whole object, unless the schema has a property with the file's name. */
 export function checkFile(
   schema: Schema,

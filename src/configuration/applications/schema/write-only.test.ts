@@ -23,8 +23,7 @@ test("writeOnly hides every spelling of a setting, in each of the application's 
 
 test("writeOnly hides entries of maps and lists, and values that may contain them", () => {
   assertHidden(fromZod, {
-    hidden:
-      "prod/users/ann/phrase prod/servers[0].seal prod/servers=[{}] prod/db={} prod/values.yaml",
+    hidden: "prod/users/ann/phrase prod/servers[0].seal prod/servers=[{}] prod/db={}",
     shown: "prod/users/ann/age prod/servers[0].port prod/weights={}",
   });
   assertHidden(fromPydantic, {
@@ -49,4 +48,38 @@ test("a whole file that the definition does not list is hidden if it has a secre
       shown: 'prod/settings={"other":"x"} prod/labels={"licence":"MIT"} prod/note=licence:x',
     },
   );
+});
+
+test("a listed file is a secret only if it is marked, or has a marked setting", () => {
+  const mark = { writeOnly: true };
+  const properties = {
+    db: { properties: { url: mark } },
+    peers: { items: { properties: { seal: mark } } },
+    "tls.pem": mark,
+    "own.json": { properties: { code: mark } },
+  };
+  const rule = writeOnlyRuleOf(definitionOf({ format: "raw" }), bytesOf({ properties }));
+  const cases: [name: string, text: string, isSecret: boolean][] = [
+    ["a.yaml", "a: 1", false],
+    ["a.yaml", "db: {host: x}\napi: {url: x}", false],
+    ["a.yaml", "db: {url: x}", true],
+    ["a.yaml", "live:\n  db.url: x", true],
+    ["a.yaml", "peers: [{seal: 1}]", true],
+    ["a.yaml", "a: 1\n---\ndb: {url: x}", true],
+    ["a.yaml", "db: {url: x", true],
+    ["a.yaml", "db: &db {next: *db}\nurl: x", true],
+    ["a.json", '{"db/url": "x"}', true],
+    ["a.env", "export DB_URL=x", true],
+    ["a.env", "DB_HOST=x\nAPI_URL=x", false],
+    ["a.toml", "[db]\nurl = 'x'", true],
+    ["a.xml", "<db><url>x</url></db>", true],
+    ["a.conf", "db {\n  url x;\n}", true],
+    ["a.conf", "# the db has its url elsewhere\nlisten 80;", false],
+    ["tls.pem", "x", true],
+    ["own.json", '{"code": 1}', true],
+    ["own.json", '{"a": 1}', false],
+  ];
+  for (const [name, text, isSecret] of cases)
+    assert.equal(rule(Buffer.from(`prod/${name}`), Buffer.from(text)), isSecret, text);
+  assert.equal(rule(Buffer.from("prod/a.yaml")), true);
 });

@@ -8,10 +8,12 @@ import {
   pathOf,
   prefixesOf,
 } from "../../../settings/index.ts";
+import { parsedFileOf } from "../check/file.ts";
 import { isWholeFile, lettersOf, mayBeFile } from "../naming.ts";
 import { baseOf, resolveReference } from "./references.ts";
 
 const stepsMax = 10_000;
+const depthMax = 32;
 
 interface Edge {
   readonly to: Fields;
@@ -139,17 +141,46 @@ function reachesSecret(graph: Map<Fields, Edge[]>, root: Fields, spelling: Spell
   return false;
 }
 
-/** A whole file that the definition does not list is recognized by a name that leads to a secret from the top. */
-function isFileWithSecret(graph: Map<Fields, Edge[]>, root: Fields, value: Uint8Array): boolean {
-  const text = Buffer.from(value).toString();
-  if (!mayBeFile(text)) return false;
-  const names = new Set(text.match(/(?<![\w-])[\w-]+(?=["']?[ \t]*[:=])/g)?.map(lettersOf));
+/** A name in a file of any format begins a line, or is followed by a quote, `:`, `=`, `]` or `>`. */
+const nameInFile =
+  /^[ \t]*[\p{L}\p{N}_.-]+|(?<![\p{L}\p{N}_.-])[\p{L}\p{N}_.-]+(?=\\?["'\]>]|[ \t]*[:=])/gmu;
+/** In JSON and YAML, it may also have spaces and other signs. */
+const wholeName = /(?<=^|["'{,])[^\n"'{,:]{1,100}(?=["']?:)/gm;
+const scalar = new Uint8Array();
+
+/** Whether the text has all names on the way to a secret, in any order. */
+function namesSecret(graph: Map<Fields, Edge[]>, root: Fields, text: string): boolean {
+  const found = [...new Set([nameInFile, wholeName].flatMap((form) => text.match(form) ?? []))];
+  const names = new Set(found.flatMap((name) => [name, ...name.split(".")]).map(lettersOf));
   const places = new Set([root]);
   for (const place of places)
-    for (const { to, letters } of graph.get(place)!) {
-      if (letters === "") places.add(to);
-      else if (letters !== undefined && names.has(letters)) return true;
+    for (const { to, letters } of graph.get(place)!)
+      if (!letters || names.has(letters)) places.add(to);
+  return [...places].some(
+    (place) =>
+      isWriteOnly(place) ||
+      found.some((name) => reachesSecret(graph, place, spellingOf([name], scalar))),
+  );
+}
+
+/** A path may begin at any depth, because a file can have a section for each profile. */
+function holdsSecret(
+  graph: Map<Fields, Edge[]>,
+  root: Fields,
+  file: { readonly path: readonly string[]; readonly content: unknown },
+): boolean {
+  const pending = [file];
+  for (const { path, content } of pending) {
+    if (pending.length > stepsMax || path.length > depthMax) return true;
+    if (typeof content === "object") {
+      for (const [name, member] of Object.entries(content ?? {}))
+        pending.push({ path: [...path, name], content: member });
+      continue;
     }
+    const value = typeof content === "string" ? Buffer.from(content) : scalar;
+    if (path.some((_, at) => reachesSecret(graph, root, spellingOf(path.slice(at), value))))
+      return true;
+  }
   return false;
 }
 
@@ -158,7 +189,7 @@ export type WriteOnlyRule = (key: Uint8Array, value?: Uint8Array) => boolean;
 
 /**
  * The rule is true for every spelling of a `writeOnly` setting in any of the application's prefixes, for
- * what lies below one, and for a list, object or whole file that may contain one.
+ * what lies below one, for a list or object that may contain one, and for a whole file that has one.
  */
 export function writeOnlyRuleOf(definition: Definition, schemaBytes: Uint8Array): WriteOnlyRule {
   const parsed = parseObject(schemaBytes);
@@ -166,16 +197,24 @@ export function writeOnlyRuleOf(definition: Definition, schemaBytes: Uint8Array)
   const graph = secretGraphOf(root);
   if (!graph.has(root)) return () => false;
   const prefixes = prefixesOf(definition);
+  const isFileWithSecret = (keyName: string, text: string): boolean => {
+    // Parsing is slow, and most files have none of the names.
+    if (!namesSecret(graph, root, `${keyName}\n${text}`)) return false;
+    const content = parsedFileOf(keyName, text, definition);
+    return content === undefined || holdsSecret(graph, root, { path: [keyName], content });
+  };
   return (key, value) => {
     const text = Buffer.from(key).toString();
     return prefixes.some((prefix) => {
       if (!text.startsWith(prefix)) return false;
       const keyName = text.slice(prefix.length);
-      if (isWholeFile(definition, keyName)) return true;
       const path = pathOf(keyName, definition.separator);
-      if (reachesSecret(graph, root, spellingOf(path, value))) return true;
+      const isListed = isWholeFile(definition, keyName);
+      if (reachesSecret(graph, root, spellingOf(path, isListed ? scalar : value))) return true;
+      if (value === undefined) return isListed;
+      const content = Buffer.from(value).toString();
       const isKnown = entriesOf(root["properties"]).some(([name]) => name === path[0]);
-      return value !== undefined && !isKnown && isFileWithSecret(graph, root, value);
+      return (isListed || (!isKnown && mayBeFile(content))) && isFileWithSecret(keyName, content);
     });
   };
 }

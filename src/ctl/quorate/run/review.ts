@@ -165,7 +165,7 @@ function remedyOf(finding: Finding, { mayMove }: ChangeReview): string | undefin
     finding.kind === "looks-secret"
       ? `'*' answers for all that only look secret, and "writeOnly": false in the schema does so for good`
       : "A secret of another environment or prefix needs its exact name in --not-secret";
-  return `add ${secret}--not-secret NAME, with the key's name without its prefix. ${all}`;
+  return `${mayMove ? "" : "if it is no secret, "}add ${secret}--not-secret NAME, with the key's name without its prefix. ${all}`;
 }
 
 /**
