@@ -9,10 +9,21 @@ import { variablesOf, whyUnsafe } from "./variables.ts";
 const json = (...layers: Record<string, string>[]): unknown =>
   JSON.parse(rendered("json", layers).text);
 
+/** An empty map yields to the keys below it, so a nested file has no trace of it. */
+const withoutFilledMaps = (keys: Record<string, string>): Record<string, string> =>
+  Object.fromEntries(
+    Object.entries(keys).filter(
+      ([key, value]) =>
+        value !== "{}" || !Object.keys(keys).some((other) => other.startsWith(`${key}/`)),
+    ),
+  );
+
 for (const format of ["env", "properties", "json", "yaml"] as const) {
   test(`an import of rendered ${format} gives the stored values back`, () => {
-    for (const { keys, text } of samplesOf(format, scaled(1000)))
-      assert.deepEqual(imported(text, { name: `app.${format}` }).keys, keys, JSON.stringify(text));
+    for (const { keys, text } of samplesOf(format, scaled(1000))) {
+      const wanted = format === "properties" ? keys : withoutFilledMaps(keys);
+      assert.deepEqual(imported(text, { name: `app.${format}` }).keys, wanted, JSON.stringify(text));
+    }
   });
 }
 
