@@ -106,3 +106,15 @@ test("a canary lets a pipeline go on after an approval, or if only the schema ch
     await said(0, "request", "canary", ...named, "--stop");
   }
 });
+
+test("a canary that can neither be watched nor stopped says that it may still run", async (t) => {
+  const { root, said, request, start } = await startShop(t, "quorate");
+  await said(0, ...applying("pool: 5"));
+  await using web1 = await start("web1");
+  await said(0, ...applying("pool: 5", "--wait"));
+  const named = await request("dev", 6);
+  const holding = said(2, "request", "canary", ...named, "--machine=web1", "--hold=1h");
+  await untilTrue("the canary", () => web1.value.pool === 6);
+  await root.auth.revokeRole("rel", "shop/prod/releaser");
+  assert.match((await holding).err, /may still be running.*--stop/);
+});

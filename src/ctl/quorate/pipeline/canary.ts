@@ -123,9 +123,25 @@ function skip(call: ValueCall, request: Review): void {
 }
 
 async function runCanary(call: ValueCall, etcd: Etcd, request: Review): Promise<number> {
+  const startedAt = await start(call, etcd, request);
+  try {
+    return await awaitOutcome(call, etcd, request, startedAt);
+  } catch (error) {
+    // What keeps the command from watching the canary also keeps it from stopping it.
+    if (!(error instanceof Refusal))
+      call.err("the canary may still be running. To end it, run this command with --stop\n");
+    throw error;
+  }
+}
+
+async function awaitOutcome(
+  call: ValueCall,
+  etcd: Etcd,
+  request: Review,
+  startedAt: number,
+): Promise<number> {
   const { flags } = call;
   const { permissions } = await call.reviewContext();
-  const startedAt = await start(call, etcd, request);
   using trap = call.trapSignals?.();
   const holdMs = flags.durationMs("hold");
   const timeout = AbortSignal.timeout(greenMsOf(holdMs) + flags.durationMs("timeout"));
