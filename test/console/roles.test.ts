@@ -238,3 +238,29 @@ test("an undo that brings back a definition shows and narrows the roles that it 
     grants.find(({ key }) => Buffer.from(key).toString() === prefix)?.access;
   assert.deepEqual(["_quorate/applications/cron/", "shop/prod/"].map(accessTo), ["read", "read"]);
 });
+
+test("a definition's key cannot be deleted or renamed while machines run", async () => {
+  await using office = await startOffice("quorate", {});
+  const admin = (...words: string[]) =>
+    outputOf(office.root, `--user=root:${passwordOf("root")}`, ...words);
+  await admin("app", "create", "shop", "--env=prod");
+  await office.root.put("shop/prod/pool", "5");
+  const root = await office.signIn("root");
+  const key = "_quorate/applications/shop/definition";
+  const changes = [
+    ["remove", { selection: { key } }],
+    ["remove", { selection: { prefix: "_quorate/applications/" } }],
+    ["rename", { selection: { key }, target: "kept" }],
+  ] as const;
+  {
+    await using _machine = await office.root.settings({ app: "shop", env: "prod", report: "web" });
+    await admin("app", "status", "shop", "--env=prod", "--wait");
+    for (const [action, args] of changes)
+      await assert.rejects(
+        async () => (await root.review(action, args)).confirm(),
+        /machines are running in prod: web/,
+      );
+  }
+  await (await root.review(...changes[0])).confirm();
+  assert.equal(await office.root.get(key), undefined);
+});

@@ -56,6 +56,8 @@ export type Proposal =
       readonly kind: "final" | "restore";
       readonly changes: readonly Change[];
       readonly sourceOf?: Knowledge["sourceOf"];
+      /** The changes are those of a plan for a definition, which has passed `reviewDefinition`. */
+      readonly isDefinitionReviewed?: boolean;
     };
 
 interface ReviewOptions {
@@ -294,8 +296,7 @@ export async function reviewChanges(
   const check = await checkChanges(etcd, known, changes, options, reader);
   const effects = await readEffects(etcd, known, changes, options, reader);
   const isRestore = proposal.kind === "restore";
-  // The forms for a definition have passed `reviewDefinition`. A copy or deletion of its key is not reviewed.
-  const ofDefinitions = proposal.kind === "final" ? [] : changes;
+  const ofDefinitions = proposal.kind === "final" && proposal.isDefinitionReviewed ? [] : changes;
   const findings = [
     ...aboutChanges(draft),
     ...(reviewOptions.isRequest === true ? requestedSecrets(changes, known) : []),

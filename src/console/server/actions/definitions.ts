@@ -94,6 +94,7 @@ async function presentDefinition(
   const steps = [...plan.summary, ...alteredLines(plan, await writeOnlyRuleOf(context)), ...access];
   return {
     ...(own.length > 0 || steps.length === 0 ? describeChanges(own, permissions) : {}),
+    proposal: { kind: "final", changes: own, isDefinitionReviewed: true },
     at,
     steps,
     fingerprint: fingerprintOf([...steps, ...blockers]),

@@ -15,6 +15,7 @@ import {
   reviewChanges,
   type SecretAnswers,
 } from "../../../configuration/review/index.ts";
+import { definitionKeyOf } from "../../../settings/index.ts";
 import { escapeBytes } from "../../../values/index.ts";
 import { transactionOf } from "../actions/key-changes.ts";
 import type { Plan, PlanOption } from "../actions/plan.ts";
@@ -38,7 +39,10 @@ async function deletionsOf(
   deleted: RangeSet,
   { known, at }: { known: Known; at: number | undefined },
 ): Promise<Change[] | undefined> {
-  const prefixes = known.applications.flatMap(({ definition }) => prefixesOf(definition));
+  const prefixes = known.applications.flatMap(({ name, definition }) => [
+    definitionKeyOf(name),
+    ...prefixesOf(definition),
+  ]);
   const read = unionOf(prefixes.map((prefix) => rangeOf({ prefix })));
   const ranges = deleted.flatMap((range) => intersect(read, range));
   const changes: Change[] = [];
