@@ -258,6 +258,15 @@ for (const kind of kinds) {
   });
 }
 
+test("an application gets no prefix in the folders that all applications use", async (t) => {
+  const cluster = await startCluster(t, "quorate", []);
+  for (const name of ["run", "secrets"]) {
+    const create = ["app", "create", name, "--env=pay", "--yes"];
+    assert.match(await refusalOf(cluster, "root", ...create), /choose another name/);
+    await cluster.admin(...create, `--prefixes=apps/${name}/{env}/`);
+  }
+});
+
 test("an edit shows what each environment would get, and is refused if machines would refuse it", async (t) => {
   const cluster = await startCluster(t, "quorate", []);
   const { root, admin } = cluster;

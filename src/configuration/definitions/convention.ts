@@ -31,6 +31,10 @@ function conventionalEnvironment(
     );
   if (name === "shared")
     throw new OperationError('"shared" names the layer that all environments share');
+  if (application === "run" || application === "secrets")
+    throw new OperationError(
+      `other applications keep keys under ${application}/, so choose another name, or other prefixes`,
+    );
   // They are optional, because they are empty at first.
   const prefixes = conventionalPrefixesOf(application, name);
   return { name, prefixes, optional: prefixes, secrets: secretsPrefixOf(application, name) };

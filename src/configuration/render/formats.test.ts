@@ -22,7 +22,11 @@ for (const format of ["env", "properties", "json", "yaml"] as const) {
   test(`an import of rendered ${format} gives the stored values back`, () => {
     for (const { keys, text } of samplesOf(format, scaled(1000))) {
       const wanted = format === "properties" ? keys : withoutFilledMaps(keys);
-      assert.deepEqual(imported(text, { name: `app.${format}` }).keys, wanted, JSON.stringify(text));
+      assert.deepEqual(
+        imported(text, { name: `app.${format}` }).keys,
+        wanted,
+        JSON.stringify(text),
+      );
     }
   });
 }
