@@ -116,7 +116,7 @@ async function pollsAlone(t: TestContext, kind: Kind): Promise<void> {
   await using etcd = connect({ ...options, username: "app", password: "secret" });
   const machine = { etcd, name: "web", environment, group: undefined, log() {}, warn() {} };
   const reader = new SettingsReader(etcd, { environment, sources: [] }, CanaryMember.of(machine));
-  reader.relyOn(() => Promise.resolve(true));
+  reader.relyOn(() => () => Promise.resolve(true));
   const first = await reader.read();
   await root.put("other", "");
   assert.equal(await reader.read(), first);
@@ -128,11 +128,28 @@ async function pollsAlone(t: TestContext, kind: Kind): Promise<void> {
   await root.auth.grantRole("app", "prod");
 
   const plain = new SettingsReader(etcd, { sources: first.layout.sources });
-  plain.relyOn(() => Promise.resolve(true));
+  plain.relyOn(() => () => Promise.resolve(true));
   await plain.read();
   // The second member never starts, so the first loses its quorum.
   await root.cluster.add([`http://127.0.0.1:${(await freePorts(1))[0]}`]);
   await assert.rejects(plain.read(AbortSignal.timeout(1000)));
+}
+
+/** A load balancer that routes each request leaves an open watch at the cluster that it used before. */
+async function outlivesSwitch(t: TestContext, kind: Kind): Promise<void> {
+  await using old = clientOf((await startCounterpart(t, { kind })).member);
+  await using restored = clientOf((await startCounterpart(t, { kind })).member);
+  for (const value of ["1", "2", "3"]) await old.put("other", value);
+  await using watch = old.watch({ prefix: "prod/" });
+  await watch.ready;
+  const sources = [{ kind: "prefix", key: "prod/", isOptional: true }] as const;
+  const reader = new SettingsReader(restored, { sources });
+  reader.relyOn(() => watch.beginCheck());
+  // The last write brings both clusters to the same revision.
+  for (const value of ["a", "b", "c"]) {
+    await restored.put("prod/a", value);
+    assert.equal(Buffer.from((await reader.read()).keys[0]![0]!.value).toString(), value);
+  }
 }
 
 // These tests mostly wait for the next poll.
@@ -142,6 +159,9 @@ describe("an idle renderer", { concurrency: true }, () => {
   for (const kind of kinds)
     test(`notices a canary, a revoked permission and a lost quorum without a watch (${kind})`, (t) =>
       pollsAlone(t, kind));
+  for (const kind of kinds)
+    test(`does not rely on a watch that has stayed at another cluster (${kind})`, (t) =>
+      outlivesSwitch(t, kind));
   for (const counterpart of counterparts)
     test(`follows a restore that changes only a value (${nameOf(counterpart)})`, (t) =>
       followsTwin(t, counterpart));

@@ -2,6 +2,7 @@
 import type { Reading, Source } from "../../settings/index.ts";
 import type { Kv } from "../kv.ts";
 import type { Batch, Watch } from "../watch/watch.ts";
+import type { ProgressCheck } from "../watch/watcher.ts";
 import { keepCurrent, type RenderHost } from "./keep-current.ts";
 import { DeliveryProgress } from "./progress.ts";
 import { followWatch } from "./read-layers.ts";
@@ -80,7 +81,7 @@ export class Follower {
     const destination = this.#destination;
     const progress = this.#progress;
     this.#updateWatches(signal);
-    reader.relyOn((revision) => this.#hasSeen(revision));
+    reader.relyOn(() => this.#beginCheck());
     if (this.#reporter !== undefined) this.#tasks.add(this.#reporter.run(signal));
     const onChange = (): void => this.requestRender();
     if (reader.canary) this.#tasks.add(reader.canary.watch(onChange, host.pause, signal));
@@ -105,10 +106,12 @@ export class Follower {
   }
 
   /** It asks one watch after the other, because one progress notification advances all of a stream. */
-  async #hasSeen(revision: number): Promise<boolean> {
-    for (const { newest } of this.#watches.values())
-      if ((await newest?.reaches(revision)) !== true) return false;
-    return true;
+  #beginCheck(): ProgressCheck {
+    const checks = Array.from(this.#watches.values(), ({ newest }) => newest?.beginCheck());
+    return async (revision) => {
+      for (const check of checks) if ((await check?.(revision)) !== true) return false;
+      return true;
+    };
   }
 
   #updateWatches(signal: AbortSignal): void {

@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import { OperationError, ownBytes } from "../../base/index.ts";
 import { definitionKeyOf, memoized, type Source } from "../../settings/index.ts";
 import type { Kv } from "../kv.ts";
+import type { ProgressCheck } from "../watch/watcher.ts";
 import type { CanaryMember } from "./canary-member.ts";
 import { isCompacted } from "./client.ts";
 import { layersOf, type Layout, layoutOf, type Selection } from "./layout.ts";
@@ -14,9 +15,6 @@ import type { SourceKeys } from "./source-keys.ts";
 
 /** How often a read is tried if compactions keep overtaking it. */
 const attemptsMax = 5;
-
-/** Resolves with true if it is certain that every change up to this revision was passed to `changed`. */
-type HasSeen = (revision: number) => Promise<boolean>;
 
 export class SettingsReader {
   readonly canary: CanaryMember | undefined;
@@ -30,7 +28,7 @@ export class SettingsReader {
   #last: SettingsRead | undefined;
   /** False from a possible change or a failed read until the next read of all keys begins. */
   #mayBeCurrent = false;
-  #hasSeen: HasSeen | undefined;
+  #beginCheck: (() => ProgressCheck) | undefined;
 
   constructor(etcd: Kv, selection: Selection, canary?: CanaryMember) {
     const { environment, sources } = selection;
@@ -50,9 +48,9 @@ export class SettingsReader {
     return this.#definition === undefined ? this.#sources : [this.#definition, ...this.#sources];
   }
 
-  /** From now on, the caller watches the sources, so a read can ask it whether they have changed. */
-  relyOn(hasSeen: HasSeen): void {
-    this.#hasSeen = hasSeen;
+  /** From now on, the caller watches the sources, and passes each change to `changed`. */
+  relyOn(beginCheck: () => ProgressCheck): void {
+    this.#beginCheck = beginCheck;
   }
 
   /** Makes the next read fetch all keys. */
@@ -97,10 +95,11 @@ export class SettingsReader {
 
   /** Neither this nor the server does any work for each key. */
   async #isCurrent(last: SettingsRead, signal: AbortSignal | undefined): Promise<boolean> {
-    if (!this.#mayBeCurrent || this.#hasSeen === undefined) return false;
+    if (!this.#mayBeCurrent || this.#beginCheck === undefined) return false;
+    const hasSeen = this.#beginCheck();
     const revision = await readRevision(this.#etcd, this.watched, signal);
-    if (revision === undefined || revision < last.revision) return false;
-    if (!(await this.#hasSeen(revision))) return false;
+    if (revision === undefined || !(await hasSeen(revision)) || revision < last.revision)
+      return false;
     const canary = await this.canary?.read({ revision, signal });
     return isDeepStrictEqual(canary, last.canary) && this.#mayBeCurrent;
   }

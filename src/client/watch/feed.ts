@@ -14,7 +14,7 @@ import {
   type Reader,
 } from "../wire/index.ts";
 import type { ClientWatchHub } from "./hub.ts";
-import type { Watcher } from "./watcher.ts";
+import type { ProgressCheck, Watcher } from "./watcher.ts";
 import { SeenHistory } from "./rollback.ts";
 
 /**
@@ -145,10 +145,10 @@ export class Feed implements Watcher, Disposable {
     this.#hub.streamOf(this)?.requestProgress();
   }
 
-  /** Resolves with true if a member soon confirms that all events up to this revision were taken. */
-  async reaches(revision: number): Promise<boolean> {
-    const isReached = await this.#hub.streamOf(this)?.reaches(this, revision);
-    return isReached === true && this.#waiting.length === 0;
+  /** An event counts only once it was taken. */
+  beginCheck(): ProgressCheck {
+    const check = this.#hub.streamOf(this)?.beginCheck(this);
+    return async (revision) => (await check?.(revision)) === true && this.#waiting.length === 0;
   }
 
   /**

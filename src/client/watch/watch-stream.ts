@@ -24,7 +24,7 @@ import { isWithin, revisionOf } from "./event.ts";
 import { absenceMs, ProxyCheck } from "./proxy-check.ts";
 import { findRollback } from "./rollback.ts";
 import { WatchIds } from "./watch-ids.ts";
-import type { Watcher } from "./watcher.ts";
+import type { ProgressCheck, Watcher } from "./watcher.ts";
 
 type Stream = WireStream<WatchRequest, WatchResponse>;
 
@@ -65,8 +65,8 @@ export class WatchStream {
   #proxyCheck: ProxyCheck | undefined;
   /** True once a create request was dropped. All later ones would wait for its response. */
   #isBlocked = false;
-  /** Whether the current stream is served by a gRPC proxy. Undefined until that is known. */
-  #isAtProxy: boolean | undefined;
+  /** Whether the current stream's progress says anything about the reads. Undefined until that is known. */
+  #isTrusted: boolean | undefined;
 
   constructor(wire: Wire, first: Watcher, handOver: (watcher: Watcher) => void, absence: Absence) {
     this.#absence = absence;
@@ -109,17 +109,25 @@ export class WatchStream {
   }
 
   /**
-   * Resolves with true if the watcher has got all events up to this revision from a member. A proxy does
+   * Starts a check for the revision of a linearizable read, which must begin after this call. A proxy does
    * not count, because it hides that a member was restarted, and perhaps restored.
    */
-  async reaches(watcher: Watcher, revision: number): Promise<boolean> {
+  beginCheck(watcher: Watcher): ProgressCheck {
     const stream = this.#stream;
     const isOpen = (): boolean => this.#stream === stream && this.isHealthy(watcher);
-    if (!isOpen() || this.#ids.areKept !== true) return false;
-    const isAtProxy = this.#isAtProxy ?? (await this.#askForProxy());
-    if (!isOpen()) return false;
-    this.#isAtProxy = isAtProxy;
-    if (isAtProxy !== false) return false;
+    const passed = isOpen() ? watcher.nextRevision - 1 : undefined;
+    return async (revision) => {
+      if (passed === undefined || !isOpen() || this.#ids.areKept !== true) return false;
+      // A load balancer has sent the read to another cluster, and left this stream at the old one.
+      if (revision < passed) this.#isTrusted = false;
+      const isTrusted = this.#isTrusted ?? (await this.#isAtMember());
+      if (!isOpen()) return false;
+      this.#isTrusted ??= isTrusted;
+      return this.#isTrusted === true && this.#reaches(watcher, revision, isOpen);
+    };
+  }
+
+  async #reaches(watcher: Watcher, revision: number, isOpen: () => boolean): Promise<boolean> {
     for (const waitMs of progressWaitsMs) {
       if (watcher.nextRevision > revision || !isOpen()) break;
       this.requestProgress();
@@ -129,10 +137,10 @@ export class WatchStream {
   }
 
   /** A proxy responds to MemberList itself, without a header. */
-  #askForProxy(): Promise<boolean | undefined> {
+  #isAtMember(): Promise<boolean | undefined> {
     const options = { signal: this.#ended.signal, timeoutMs: progressMs };
     return this.#wire.call(methods.memberList, { linearizable: false }, options).then(
-      ({ header }) => header === undefined,
+      ({ header }) => header !== undefined,
       () => undefined,
     );
   }
@@ -168,7 +176,7 @@ export class WatchStream {
     this.#sendCreates();
     this.#scheduleProgress();
     this.#isBlocked = false;
-    this.#isAtProxy = undefined;
+    this.#isTrusted = undefined;
     this.#proxyCheck = this.#checkProxy(stream);
     return stream;
   }

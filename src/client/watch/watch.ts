@@ -111,11 +111,11 @@ export class Watch implements AsyncIterable<WatchEvent>, AsyncDisposable {
   }
 
   /**
-   * Resolves with true if a member soon confirms that the loop has had all events up to this revision.
+   * Starts a check for the revision of a linearizable read, which must begin after this call.
    * @internal
    */
-  reaches(revision: number): Promise<boolean> {
-    return this.#feed.reaches(revision);
+  beginCheck(): (revision: number) => Promise<boolean> {
+    return this.#feed.beginCheck();
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<WatchEvent, void, undefined> {

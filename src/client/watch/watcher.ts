@@ -27,3 +27,6 @@ export interface Watcher {
    */
   onFailed(error: CallError, response?: WatchResponse): void;
 }
+
+/** Resolves with true if a member soon confirms that a watch has had all events up to this revision. */
+export type ProgressCheck = (revision: number) => Promise<boolean>;
