@@ -17,7 +17,7 @@ interface Stage {
 }
 
 const flags = "app/ -o app.json";
-const idleSeconds = 30;
+const idleSeconds = 60;
 const idleRenderers = 3;
 
 /** The renderers wait at the same time. Each run takes the figure of the next one. */

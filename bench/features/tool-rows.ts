@@ -89,9 +89,9 @@ export const tools: Group<Shell> = {
       name: "etcdutl-defrag",
       title: "`etcdutl defrag` of N keys",
       sample: scripted({
-        before: "rm -rf data; cp -r stopped data; ln -f data/member/snap/db old.db",
+        before: "rm -rf data; cp -r stopped data; touch -d 2000-01-01 data/member/snap/db",
         ours: "etcdutl defrag --data-dir=data",
-        check: `${restored.check}; test ! old.db -ef data/member/snap/db`,
+        check: "test data/member/snap/db -nt snapshot.db; etcdutl hashkv data/member/snap/db",
       }),
     },
     {
