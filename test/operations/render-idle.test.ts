@@ -166,3 +166,17 @@ describe("an idle renderer", { concurrency: true }, () => {
     test(`follows a restore that changes only a value (${nameOf(counterpart)})`, (t) =>
       followsTwin(t, counterpart));
 });
+
+test("a change that the watches have missed arrives after an hour of polls", async (t) => {
+  const { member } = await startCounterpart(t, { kind: "quorate" });
+  await using etcd = clientOf(member);
+  await etcd.put("prod/a", "old");
+  const sources = [{ kind: "prefix", key: "prod/", isOptional: false }] as const;
+  const reader = new SettingsReader(etcd, { sources });
+  reader.relyOn(() => () => Promise.resolve(true));
+  const first = await reader.read();
+  await etcd.put("prod/a", "new");
+  let polls = 0;
+  while (polls < 1000 && (await reader.read()) === first) polls++;
+  assert.equal(polls, 720);
+});

@@ -15,6 +15,8 @@ import type { SourceKeys } from "./source-keys.ts";
 
 /** How often a read is tried if compactions keep overtaking it. */
 const attemptsMax = 5;
+/** An hour of polls. An intermediary can hide a restore to the same revision from the watches. */
+const reusesMax = 3_600_000 / pollMs;
 
 export class SettingsReader {
   readonly canary: CanaryMember | undefined;
@@ -26,8 +28,8 @@ export class SettingsReader {
   readonly #layoutOf = memoized((bytes: Uint8Array) => layoutOf(this.#selection, ownBytes(bytes)));
   #listed: readonly SourceKeys[] = [];
   #last: SettingsRead | undefined;
-  /** False from a possible change or a failed read until the next read of all keys begins. */
-  #mayBeCurrent = false;
+  /** How often the last read may still be returned. It is 0 after a possible change or a failed read. */
+  #reusesLeft = 0;
   #beginCheck: (() => ProgressCheck) | undefined;
 
   constructor(etcd: Kv, selection: Selection, canary?: CanaryMember) {
@@ -55,7 +57,7 @@ export class SettingsReader {
 
   /** Makes the next read fetch all keys. */
   changed(): void {
-    this.#mayBeCurrent = false;
+    this.#reusesLeft = 0;
   }
 
   /** Returns the last read again if nothing has changed since. */
@@ -63,7 +65,7 @@ export class SettingsReader {
     for (let attempt = 1; ; attempt++) {
       try {
         if (this.#last && (await this.#isCurrent(this.#last, signal))) return this.#last;
-        this.#mayBeCurrent = true;
+        this.#reusesLeft = reusesMax;
         const read = await this.#readStored(signal);
         const canary = await this.canary?.read({ revision: read.revision, signal });
         return (this.#last = { ...read, canary });
@@ -95,13 +97,13 @@ export class SettingsReader {
 
   /** Neither this nor the server does any work for each key. */
   async #isCurrent(last: SettingsRead, signal: AbortSignal | undefined): Promise<boolean> {
-    if (!this.#mayBeCurrent || this.#beginCheck === undefined) return false;
+    if (this.#reusesLeft === 0 || this.#beginCheck === undefined) return false;
     const hasSeen = this.#beginCheck();
     const revision = await readRevision(this.#etcd, this.watched, signal);
     if (revision === undefined || !(await hasSeen(revision)) || revision < last.revision)
       return false;
     const canary = await this.canary?.read({ revision, signal });
-    return isDeepStrictEqual(canary, last.canary) && this.#mayBeCurrent;
+    return isDeepStrictEqual(canary, last.canary) && this.#reusesLeft-- > 0;
   }
 
   /** Reads the definition together with the sources that it last had, which are nearly always still right. */
