@@ -141,21 +141,44 @@ function reachesSecret(graph: Map<Fields, Edge[]>, root: Fields, spelling: Spell
   return false;
 }
 
-/** A name in a file of any format begins a line, or is followed by a quote, `:`, `=`, `]` or `>`. */
+/** A name in a file of any format begins a line, tag, section or statement, or precedes a quote, `:`, `=`, `]` or `>`. */
 const nameInFile =
-  /^[ \t]*[\p{L}\p{N}_.-]+|(?<![\p{L}\p{N}_.-])[\p{L}\p{N}_.-]+(?=\\?["'\]>]|[ \t]*[:=])/gmu;
+  /(?<=^|[<[{;])[ \t]*[\p{L}\p{N}_.-]+|(?<![\p{L}\p{N}_.-])[\p{L}\p{N}_.-]+(?=\\?["'\]>]|[ \t]*[:=])/gmu;
 /** In JSON and YAML, it may also have spaces and other signs. */
 const wholeName = /(?<=^|["'{,])[^\n"'{,:]{1,100}(?=["']?:)/gm;
 const scalar = new Uint8Array();
 
-/** Whether the text has all names on the way to a secret, in any order. */
-function namesSecret(graph: Map<Fields, Edge[]>, root: Fields, text: string): boolean {
-  const found = [...new Set([nameInFile, wholeName].flatMap((form) => text.match(form) ?? []))];
-  const names = new Set(found.flatMap((name) => [name, ...name.split(".")]).map(lettersOf));
+/** Resolves JSON's escapes, and drops the zeros of UTF-16. */
+const decoded = (text: string): string =>
+  text
+    .replaceAll("\0", "")
+    .replaceAll(/\\u([\da-fA-F]{4})/g, (_, code: string) =>
+      String.fromCharCode(parseInt(code, 16)),
+    );
+
+/** A file may nest what the schema has as one name, such as `db.url`. */
+function isMadeOf(names: ReadonlySet<string>, letters: string): boolean {
+  const ends = new Set([0]);
+  for (const start of ends)
+    for (let end = start + 1; end <= letters.length; end++)
+      if (names.has(letters.slice(start, end))) ends.add(end);
+  return ends.has(letters.length);
+}
+
+/** Whether the file and its key have all names on the way to a secret, in any order. */
+function namesSecret(
+  graph: Map<Fields, Edge[]>,
+  root: Fields,
+  file: { readonly keyName: string; readonly text: string },
+): boolean {
+  const text = decoded(file.text);
+  const inText = [nameInFile, wholeName].flatMap((form) => text.match(form) ?? []);
+  const found = [...new Set([file.keyName, ...inText])];
+  const names = new Set(found.flatMap((name) => [name, ...name.split(/[./]/)]).map(lettersOf));
   const places = new Set([root]);
   for (const place of places)
     for (const { to, letters } of graph.get(place)!)
-      if (!letters || names.has(letters)) places.add(to);
+      if (!letters || isMadeOf(names, letters)) places.add(to);
   return [...places].some(
     (place) =>
       isWriteOnly(place) ||
@@ -169,17 +192,22 @@ function holdsSecret(
   root: Fields,
   file: { readonly path: readonly string[]; readonly content: unknown },
 ): boolean {
+  const isMarked = (paths: readonly (readonly string[])[], value: Uint8Array): boolean =>
+    paths.some((path) => reachesSecret(graph, root, spellingOf(path, value)));
   const pending = [file];
   for (const { path, content } of pending) {
     if (pending.length > stepsMax || path.length > depthMax) return true;
     if (typeof content === "object") {
-      for (const [name, member] of Object.entries(content ?? {}))
+      const members = Object.entries(content ?? {});
+      // A value of the wrong type is still a secret.
+      if (members.length > 0 && isMarked([path, path.slice(1)], scalar)) return true;
+      for (const [name, member] of members)
         pending.push({ path: [...path, name], content: member });
       continue;
     }
     const value = typeof content === "string" ? Buffer.from(content) : scalar;
-    if (path.some((_, at) => reachesSecret(graph, root, spellingOf(path.slice(at), value))))
-      return true;
+    const endings = path.map((_, at) => path.slice(at));
+    if (isMarked(endings, value)) return true;
   }
   return false;
 }
@@ -199,7 +227,7 @@ export function writeOnlyRuleOf(definition: Definition, schemaBytes: Uint8Array)
   const prefixes = prefixesOf(definition);
   const isFileWithSecret = (keyName: string, text: string): boolean => {
     // Parsing is slow, and most files have none of the names.
-    if (!namesSecret(graph, root, `${keyName}\n${text}`)) return false;
+    if (!namesSecret(graph, root, { keyName, text })) return false;
     const content = parsedFileOf(keyName, text, definition);
     return content === undefined || holdsSecret(graph, root, { path: [keyName], content });
   };
