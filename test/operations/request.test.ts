@@ -174,3 +174,23 @@ test("a developer requests a whole file, unless it has a marked setting", async 
   assert.match(refused.err, /a\.yaml is a secret\. A releaser/);
   await said(0, "dev", ...words("a: 2\nlicence: hush"), "--dry-run");
 });
+
+test("a file that is not parsed may have a marked setting, so its writer is asked", async (t) => {
+  const { root, said } = await startTeam(t, "quorate");
+  const key = "_quorate/applications/shop/definition";
+  const definition = JSON.parse((await root.get(key))!.text) as object;
+  await root.put(key, JSON.stringify({ ...definition, files: ["a.conf"] }));
+  const words = (text: string) => [
+    "apply",
+    `a.conf=${fileOf("a.conf", text)}`,
+    "--app=shop",
+    "--env=prod",
+  ];
+  await said(0, "rel", ...words("listen 80;"));
+  const asked = await said(1, "rel", ...words("set SHOP_LICENCE hush;"), schemaFlag(10));
+  assert.match(asked.err, /a\.conf.*unknown whether a schema marks/);
+  assert.doesNotMatch(asked.out + asked.err, /hush/);
+  await said(0, "rel", ...words("listen 81;"), schemaFlag(10), "--not-secret=a.conf");
+  await said(0, "rel", ...words("listen 81;"));
+  assert.deepEqual(await keysBelow(root, "shop/prod/"), { "a.conf": "listen 81;" });
+});

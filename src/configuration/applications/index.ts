@@ -4,6 +4,7 @@
 // contain a stored value.
 export { type KeyChange, readTransition } from "./changed-environments.ts";
 export { type Check, checkChanges } from "./check/changes.ts";
+export { isUnparsedFile } from "./check/file.ts";
 export type { Verdict } from "./check/verdict.ts";
 export {
   applicationsPrefix,

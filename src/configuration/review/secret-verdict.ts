@@ -82,7 +82,8 @@ export function verdictRuleOf({ known, rules, answers, sourceOf }: Knowledge) {
     if (stored !== "nobody") return fact("an environment has it as a secret");
     if (isDeclaredAnywhere(key, value) || isDeclaredAnywhere(source, value))
       return fact("a schema marks it, or its source, as writeOnly");
-    if (mayBeDeclared(key, value)) return guess("a broken schema may mark it as writeOnly");
+    if (mayBeDeclared(key, value))
+      return guess("it is unknown whether a schema marks it, or a setting in it, as writeOnly");
     // `saltRounds` counts something, but a `pin` of 0 may be a placeholder.
     if (isNumber(value) && isNumber(current?.value) && !endsInSecretWord(put.keyName))
       return undefined;

@@ -13,6 +13,7 @@ import {
   environmentSchemaKeyOf,
   hasLostMark,
   isDeclaredPlain,
+  isUnparsedFile,
   isWholeFile,
   type KeyChange,
   parseSchema,
@@ -25,8 +26,8 @@ import {
 
 interface Rule {
   readonly prefixes: readonly string[];
-  /** It is unknown which settings a schema marks if it is not JSON, or has lost a mark. */
-  readonly isUnknown?: boolean;
+  /** True for a key about which `rule` cannot be sure. */
+  readonly isUnknown?: ((key: Uint8Array) => boolean) | undefined;
   readonly rule: WriteOnlyRule;
   /** Undefined in the rule for the prefixes for secrets. */
   readonly schemaKey?: string;
@@ -40,10 +41,20 @@ function ruleOf(definition: Definition, schemaKey: string, schema: Uint8Array): 
   const parsed = parseObject(schema);
   const usable = parseSchema(schema);
   const isBroken = "problem" in usable;
+  const areMarksUnknown = "problem" in parsed || hasLostMark(parsed.fields, { isBroken });
+  const prefixes = prefixesOf(definition);
+  const rule = writeOnlyRuleOf(definition, schema);
+  // A search for the marked names can find a secret in a file that is not parsed, but cannot rule one out.
+  const mayContainSecret = (key: Uint8Array): boolean => {
+    const text = Buffer.from(key).toString();
+    const isUnparsedIn = (prefix: string): boolean =>
+      text.startsWith(prefix) && isUnparsedFile(definition, text.slice(prefix.length));
+    return prefixes.some(isUnparsedIn) && rule(key);
+  };
   return {
-    prefixes: prefixesOf(definition),
-    isUnknown: "problem" in parsed || hasLostMark(parsed.fields, { isBroken }),
-    rule: writeOnlyRuleOf(definition, schema),
+    prefixes,
+    isUnknown: areMarksUnknown ? () => true : mayContainSecret,
+    rule,
     schemaKey,
     schema: isBroken ? undefined : usable,
   };
@@ -84,7 +95,7 @@ function anyOf(rules: readonly Rule[]): WriteOnlyRule {
     return rules.some(
       ({ prefixes, isUnknown, rule }) =>
         prefixes.some((prefix) => text.startsWith(prefix)) &&
-        (isUnknown === true || rule(key, value)),
+        (isUnknown?.(key) === true || rule(key, value)),
     );
   };
 }
@@ -94,7 +105,7 @@ export const combinedRule = (rules: Rules): WriteOnlyRule => anyOf([...rules.val
 
 /** It is true only for a key that is known to be declared as a secret, for any environment. */
 export const declaredRule = (rules: Rules): WriteOnlyRule =>
-  anyOf([...rules.values()].map((each) => ({ ...each, isUnknown: false })));
+  anyOf([...rules.values()].map((each) => ({ ...each, isUnknown: undefined })));
 
 const rulesBySchema = new WeakMap<Rules, ReadonlyMap<string | undefined, Rule[]>>();
 
