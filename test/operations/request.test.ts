@@ -194,3 +194,29 @@ test("a file that is not parsed may have a marked setting, so its writer is aske
   await said(0, "rel", ...words("listen 81;"));
   assert.deepEqual(await keysBelow(root, "shop/prod/"), { "a.conf": "listen 81;" });
 });
+
+test("a text in a YAML file may embed a marked setting, so its writer is asked", async (t) => {
+  const { root, said } = await startTeam(t, "quorate");
+  const key = "_quorate/applications/shop/definition";
+  const definition = JSON.parse((await root.get(key))!.text) as object;
+  await root.put(key, JSON.stringify({ ...definition, files: ["a.yaml"] }));
+  const words = (text: string) => [
+    "apply",
+    `a.yaml=${fileOf("a.yaml", text)}`,
+    "--app=shop",
+    "--env=prod",
+    schemaFlag(10),
+  ];
+  for (const text of [
+    "config: |\n  licence=hush\n",
+    "env:\n  - name: LICENCE\n    value: hush\n",
+    "args: [--licence=hush]",
+  ]) {
+    const asked = await said(1, "rel", ...words(text));
+    assert.match(asked.err, /a\.yaml.*unknown whether a schema marks/);
+    assert.doesNotMatch(asked.out + asked.err, /hush/);
+  }
+  await said(0, "rel", ...words("title: Your licence has expired"));
+  await said(0, "rel", ...words("page: licence"), "--not-secret=a.yaml");
+  assert.deepEqual(await keysBelow(root, "shop/prod/"), { "a.yaml": "page: licence" });
+});

@@ -59,6 +59,11 @@ export { helpOf, isDeclaredPlain, type SettingHelp } from "./schema/help.ts";
 export { type MissingSetting, missingSettings } from "./schema/missing.ts";
 export { parseSchema, type Schema } from "./schema/parse.ts";
 export { readSchema, SchemaReader, type StoredSchema } from "./schema/read.ts";
-export { hasLostMark, type WriteOnlyRule, writeOnlyRuleOf } from "./schema/write-only.ts";
+export {
+  hasLostMark,
+  mentionRuleOf,
+  type WriteOnlyRule,
+  writeOnlyRuleOf,
+} from "./schema/write-only.ts";
 export { readTable, type Row, rowsOf, type SettingsTable } from "./table.ts";
 export { readAllowedTypes, retypedNotes, withSchemaTypes } from "./typing.ts";
