@@ -163,6 +163,7 @@ test("a developer requests a whole file, unless it has a marked setting", async 
     `a.yaml=${fileOf("a.yaml", text)}`,
     "--app=shop",
     "--env=prod",
+    "--not-secret=a.yaml",
   ];
   await said(0, "rel", ...words("a: 1"), schemaFlag(10));
   assert.deepEqual(await keysBelow(root, "shop/prod/"), { "a.yaml": "a: 1" });
@@ -175,27 +176,7 @@ test("a developer requests a whole file, unless it has a marked setting", async 
   await said(0, "dev", ...words("a: 2\nlicence: hush"), "--dry-run");
 });
 
-test("a file that is not parsed may have a marked setting, so its writer is asked", async (t) => {
-  const { root, said } = await startTeam(t, "quorate");
-  const key = "_quorate/applications/shop/definition";
-  const definition = JSON.parse((await root.get(key))!.text) as object;
-  await root.put(key, JSON.stringify({ ...definition, files: ["a.conf"] }));
-  const words = (text: string) => [
-    "apply",
-    `a.conf=${fileOf("a.conf", text)}`,
-    "--app=shop",
-    "--env=prod",
-  ];
-  await said(0, "rel", ...words("listen 80;"));
-  const asked = await said(1, "rel", ...words("set SHOP_LICENCE hush;"), schemaFlag(10));
-  assert.match(asked.err, /a\.conf.*unknown whether a schema marks/);
-  assert.doesNotMatch(asked.out + asked.err, /hush/);
-  await said(0, "rel", ...words("listen 81;"), schemaFlag(10), "--not-secret=a.conf");
-  await said(0, "rel", ...words("listen 81;"));
-  assert.deepEqual(await keysBelow(root, "shop/prod/"), { "a.conf": "listen 81;" });
-});
-
-test("a text in a YAML file may embed a marked setting, so its writer is asked", async (t) => {
+test("any whole file may contain a marked setting, so its writer is asked", async (t) => {
   const { root, said } = await startTeam(t, "quorate");
   const key = "_quorate/applications/shop/definition";
   const definition = JSON.parse((await root.get(key))!.text) as object;
@@ -211,12 +192,14 @@ test("a text in a YAML file may embed a marked setting, so its writer is asked",
     "config: |\n  licence=hush\n",
     "env:\n  - name: LICENCE\n    value: hush\n",
     "args: [--licence=hush]",
+    "SHOP_LICENCE: hush",
+    "# licence: hush\na: 1",
   ]) {
     const asked = await said(1, "rel", ...words(text));
     assert.match(asked.err, /a\.yaml.*unknown whether a schema marks/);
     assert.doesNotMatch(asked.out + asked.err, /hush/);
   }
-  await said(0, "rel", ...words("title: Your licence has expired"));
   await said(0, "rel", ...words("page: licence"), "--not-secret=a.yaml");
+  await said(0, "rel", ...words("page: licence"));
   assert.deepEqual(await keysBelow(root, "shop/prod/"), { "a.yaml": "page: licence" });
 });

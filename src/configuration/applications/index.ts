@@ -4,7 +4,6 @@
 // contain a stored value.
 export { type KeyChange, readTransition } from "./changed-environments.ts";
 export { type Check, checkChanges } from "./check/changes.ts";
-export { isUnparsedFile } from "./check/file.ts";
 export type { Verdict } from "./check/verdict.ts";
 export {
   applicationsPrefix,
@@ -59,11 +58,6 @@ export { helpOf, isDeclaredPlain, type SettingHelp } from "./schema/help.ts";
 export { type MissingSetting, missingSettings } from "./schema/missing.ts";
 export { parseSchema, type Schema } from "./schema/parse.ts";
 export { readSchema, SchemaReader, type StoredSchema } from "./schema/read.ts";
-export {
-  hasLostMark,
-  mentionRuleOf,
-  type WriteOnlyRule,
-  writeOnlyRuleOf,
-} from "./schema/write-only.ts";
+export { hasLostMark, type WriteOnlyRule, writeOnlyRuleOf } from "./schema/write-only.ts";
 export { readTable, type Row, rowsOf, type SettingsTable } from "./table.ts";
 export { readAllowedTypes, retypedNotes, withSchemaTypes } from "./typing.ts";

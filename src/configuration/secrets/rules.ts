@@ -13,10 +13,8 @@ import {
   environmentSchemaKeyOf,
   hasLostMark,
   isDeclaredPlain,
-  isUnparsedFile,
   isWholeFile,
   type KeyChange,
-  mentionRuleOf,
   parseSchema,
   prefixesOf,
   type Reader,
@@ -28,7 +26,7 @@ import {
 interface Rule {
   readonly prefixes: readonly string[];
   /** True for a key about which `rule` cannot be sure. */
-  readonly isUnknown?: WriteOnlyRule | undefined;
+  readonly isUnknown?: ((key: Uint8Array) => boolean) | undefined;
   readonly rule: WriteOnlyRule;
   /** Undefined in the rule for the prefixes for secrets. */
   readonly schemaKey?: string;
@@ -45,16 +43,12 @@ function ruleOf(definition: Definition, schemaKey: string, schema: Uint8Array): 
   const areMarksUnknown = "problem" in parsed || hasLostMark(parsed.fields, { isBroken });
   const prefixes = prefixesOf(definition);
   const rule = writeOnlyRuleOf(definition, schema);
-  const isMentioned = mentionRuleOf(definition, schema);
-  // A search for the marked names can find a secret in a file that is not parsed, but cannot rule one out.
-  const mayContainSecret = (key: Uint8Array, value?: Uint8Array): boolean => {
+  // A search for the marked names can find a secret in a whole file, but cannot rule one out.
+  const mayContainSecret = (key: Uint8Array): boolean => {
     const text = Buffer.from(key).toString();
-    return prefixes.some((prefix) => {
-      if (!text.startsWith(prefix)) return false;
-      const keyName = text.slice(prefix.length);
-      if (isUnparsedFile(definition, keyName)) return rule(key);
-      return value !== undefined && isMentioned(keyName, value);
-    });
+    const isFileIn = (prefix: string): boolean =>
+      text.startsWith(prefix) && isWholeFile(definition, text.slice(prefix.length));
+    return prefixes.some(isFileIn) && rule(key);
   };
   return {
     prefixes,
@@ -100,7 +94,7 @@ function anyOf(rules: readonly Rule[]): WriteOnlyRule {
     return rules.some(
       ({ prefixes, isUnknown, rule }) =>
         prefixes.some((prefix) => text.startsWith(prefix)) &&
-        (isUnknown?.(key, value) === true || rule(key, value)),
+        (isUnknown?.(key) === true || rule(key, value)),
     );
   };
 }

@@ -3,7 +3,6 @@ import { LineCounter, parseAllDocuments } from "yaml";
 import { repeatedKeysOf } from "../../../values/index.ts";
 import { formatOfFile } from "../../render/index.ts";
 import { type Definition, jsonOf, withoutByteOrderMark } from "../../../settings/index.ts";
-import { isWholeFile } from "../naming.ts";
 import type { Schema } from "../schema/parse.ts";
 import { isDeclared, memberOf, rootRulesOf } from "../schema/rules.ts";
 import { judgeValue } from "./fit.ts";
@@ -39,16 +38,8 @@ function yamlContentOf(text: string): Content {
 }
 
 /** A name without an extension, such as `config`, is taken to have the application's format. */
-const formatOf = (keyName: string, definition: Definition): string | undefined =>
-  /\.\w+$/.test(keyName) ? formatOfFile(keyName) : definition.format;
-
-/** Whether the key is a whole file in another format than JSON and YAML. */
-export const isUnparsedFile = (definition: Definition, keyName: string): boolean =>
-  isWholeFile(definition, keyName) &&
-  !["json", "yaml"].includes(formatOf(keyName, definition) ?? "");
-
 function contentOf(keyName: string, text: string, definition: Definition): Content {
-  const format = formatOf(keyName, definition);
+  const format = /\.\w+$/.test(keyName) ? formatOfFile(keyName) : definition.format;
   if (format === "json") return jsonContentOf(text);
   if (format === "yaml") return yamlContentOf(text);
   return notChecked("the file's name does not end in .json, .yaml or .yml");

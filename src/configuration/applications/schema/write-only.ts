@@ -246,29 +246,3 @@ export function writeOnlyRuleOf(definition: Definition, schemaBytes: Uint8Array)
     });
   };
 }
-
-/**
- * The rule is true for a JSON or YAML file in which a text names a `writeOnly` setting, as an embedded file,
- * an argument or the name of a container's variable does. Only the file's reader knows what that means.
- */
-export function mentionRuleOf(
-  definition: Definition,
-  schemaBytes: Uint8Array,
-): (keyName: string, value: Uint8Array) => boolean {
-  const parsed = parseObject(schemaBytes);
-  const root = "problem" in parsed ? {} : parsed.fields;
-  const graph = secretGraphOf(root);
-  const mentions = (text: string): boolean => namesSecret(graph, root, { keyName: "", text });
-  return (keyName, value) => {
-    if (!graph.has(root) || !isWholeFile(definition, keyName)) return false;
-    const text = Buffer.from(value).toString();
-    // Parsing is slow, and most files have none of the names among their words.
-    if (!mentions(text.replaceAll(/\\[nrt]|[\s"',]/g, "\n"))) return false;
-    const parts = new Set([parsedFileOf(keyName, text, definition)]);
-    for (const part of parts) {
-      if (part === undefined || (typeof part === "string" && mentions(part))) return true;
-      if (typeof part === "object") for (const each of Object.values(part ?? {})) parts.add(each);
-    }
-    return false;
-  };
-}
