@@ -43,6 +43,13 @@ async function smallDisk(t: TestContext): Promise<string | undefined> {
   return directory;
 }
 
+/** Deleting the ballast frees nothing if the member's own data has filled the disk. */
+async function enlarge(disk: string, megabytes: number): Promise<void> {
+  const options = `remount,size=${sizeMegabytes + megabytes}m`;
+  const { code, stderr } = await run("mount", ["-o", options, disk]);
+  assert.equal(code, 0, stderr);
+}
+
 /** Fills the disk, including any space that the server frees meanwhile. */
 function fill(directory: string): string {
   const path = join(directory, "ballast");
@@ -153,11 +160,10 @@ for (const [signal, freeMegabytes] of [
       const keys = await fillDuringWrites(server, disk);
       const exit = await server.end(signal, 20_000);
       assert.equal(exit.signal, signal, server.log.slice(-2000));
-      const ballast = join(disk, "ballast");
-      truncateSync(ballast, statSync(ballast).size - freeMegabytes * megabyte);
+      await enlarge(disk, freeMegabytes);
       const started = server.restart();
       await untilTrue("the log is repaired", () => server.log.includes("repaired WAL"));
-      if (freeMegabytes === 0) rmSync(ballast);
+      if (freeMegabytes === 0) await enlarge(disk, sizeMegabytes);
       await started;
       assert.doesNotMatch(server.log, /damage/);
       const { stdout } = await etcdctl(server.endpoint, ["get", "", "--prefix", "--keys-only"]);
@@ -181,6 +187,8 @@ test("space recover gives up history for a full disk only if that can help", asy
     await using etcd = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
     /** Leaves too little space for writes, but enough for the member's own records. */
     const crowd = async (): Promise<string> => {
+      // This commits the last writes, which would otherwise take that space afterwards.
+      await etcd.maintenance.defragment();
       const ballast = fill(disk);
       truncateSync(ballast, statSync(ballast).size - 10 * megabyte);
       await untilTrue("a write is refused", async () => !(await putBytes(server, "small", 1)));
