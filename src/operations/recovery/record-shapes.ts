@@ -40,8 +40,8 @@ const forceSchema = v.object({
   otherIds: texts,
   /**
    * True while the process that was started with --force-new-cluster has not been stopped. It has
-   * to be recorded, because a member without the autopilot does not report that it runs with that
-   * flag.
+   * to be recorded, because a member reports that it runs with that flag only through the
+   * autopilot, and only a moment after it is ready.
    */
   isRestartDue: v.optional(v.boolean()),
   /**

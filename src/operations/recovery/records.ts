@@ -63,7 +63,7 @@ export function writeForceRecord(member: LocalMember, force: ForceRecord): void 
 /** Marks the force as done, and drops the member's earlier state, which no longer describes it. */
 export function completeForceRecord(member: LocalMember): void {
   const { force } = readDataRecord(member, clusterIdIn(member) ?? "");
-  if (force?.before === undefined) return;
+  if (force === undefined) return;
   const { begunMs, otherIds } = force;
   writeForceRecord(member, { begunMs, otherIds, isRestartDue: true });
 }
