@@ -4,7 +4,14 @@ import { repeatedKeysOf } from "../../../values/index.ts";
 import { formatOfFile } from "../../render/index.ts";
 import { type Definition, jsonOf, withoutByteOrderMark } from "../../../settings/index.ts";
 import type { Schema } from "../schema/parse.ts";
-import { isDeclared, memberOf, rootRulesOf } from "../schema/rules.ts";
+import {
+  demandsSomething,
+  isDeclared,
+  keywordIn,
+  memberOf,
+  rootRulesOf,
+  type Rules,
+} from "../schema/rules.ts";
 import { judgeValue } from "./fit.ts";
 import { failed, notChecked, type Verdict } from "./verdict.ts";
 
@@ -52,6 +59,16 @@ export function parsedFileOf(keyName: string, text: string, definition: Definiti
 }
 
 /** The file is the whole object, unless the schema has a property with the file's name. */
+function rulesForFile(schema: Schema, keyName: string): Rules | undefined {
+  const root = rootRulesOf(schema);
+  if (!isDeclared(root, keyName)) return root;
+  const own = memberOf(root, keyName);
+  if (typeof own === "string") return undefined;
+  if (demandsSomething(own)) return own;
+  // This only answers the review's question about secrets, and must not turn the check off.
+  return keywordIn(own, "writeOnly") === false ? root : undefined;
+}
+
 export function checkFile(
   schema: Schema,
   definition: Definition,
@@ -59,8 +76,7 @@ export function checkFile(
 ): Verdict {
   const parsed = contentOf(keyName, text, definition);
   if ("outcome" in parsed) return parsed;
-  const root = rootRulesOf(schema);
-  const rules = isDeclared(root, keyName) ? memberOf(root, keyName) : root;
-  if (typeof rules === "string") return notChecked("the schema has no rule for this file");
+  const rules = rulesForFile(schema, keyName);
+  if (rules === undefined) return notChecked("the schema has no rule for this file");
   return judgeValue(parsed.content, rules, { isSecret: false, isFile: true });
 }

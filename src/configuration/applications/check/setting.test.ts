@@ -137,6 +137,26 @@ test("a whole file must fit the whole schema, with its own types", () => {
   assertVerdicts(fromZod, cases, { files: ["a.yaml", "a.json", "a.conf"] });
 });
 
+test("a file's own property replaces the schema, unless it only says that the file is no secret", () => {
+  const properties = {
+    port: { type: "integer" },
+    "plain.yaml": { writeOnly: false },
+    "own.yaml": { writeOnly: false, properties: { port: { type: "string" } } },
+    "free.yaml": {},
+    "secret.yaml": { writeOnly: true },
+  };
+  const unchecked = "? the schema has no rule for this file";
+  const cases: Case[] = [
+    ["plain.yaml", "port: 80", "passed"],
+    ["plain.yaml", "port: abc", "does not fit the schema: port must be an integer"],
+    ["own.yaml", "port: abc", "passed"],
+    ["own.yaml", "port: 80", "does not fit the schema: port must be a text"],
+    ["free.yaml", "port: abc", unchecked],
+    ["secret.yaml", "port: abc", unchecked],
+  ];
+  assertVerdicts({ properties }, cases, { files: cases.map(([name]) => name) });
+});
+
 test("a rule that cannot be applied leaves only its own setting unchecked", () => {
   const properties = {
     cycle: { minLength: 1, $ref: "#/properties/cycle" },
