@@ -1,6 +1,6 @@
 // The change requests, decisions and records of lost data that a release stored keep their meaning.
 import assert from "node:assert/strict";
-import { readdirSync } from "node:fs";
+import { globSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { connect } from "../../src/client/index.ts";
@@ -10,6 +10,14 @@ import { untilTrue } from "../until.ts";
 import { ctl, flagsFor, quorate, releasesSince, startOn, unpack } from "./released-data.ts";
 
 const requestsPrefix = "_quorate/requests/";
+
+/** Timelines that begin in the same second do not sort by their names, but a manifest's name ends in its time. */
+function timelinesIn(store: string): string[] {
+  const timeOf = (path: string): number => Number(path.split("-").at(-1));
+  const manifests = globSync("*/*/manifest-*", { cwd: store });
+  const inOrder = manifests.toSorted((a, b) => timeOf(a) - timeOf(b));
+  return [...new Set(inOrder.map((path) => path.split("/")[0]!))];
+}
 
 for (const release of releasesSince("0.8.0")) {
   test(`a reason of ${release.commit} is shown, and its request can be approved`, async () => {
@@ -33,6 +41,6 @@ for (const release of releasesSince("0.8.0")) {
     await server.restart(`--quorate-backup-dir=${store}`);
     await untilTrue("the backup continues", () => server.log.includes("backup continues"));
     const reported = server.log.match(/(?<=backup acknowledge )[\w-]+/g);
-    assert.deepEqual(reported, [readdirSync(store).toSorted()[1]]);
+    assert.deepEqual(reported, [timelinesIn(store)[1]]);
   });
 }

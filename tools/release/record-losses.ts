@@ -15,10 +15,12 @@ export async function recordLosses({
   const quorate = join(installed, "bin/quorate");
   const store = join(scratch, "losses");
   mkdirSync(store);
-  const timelines = (): string[] =>
-    readdirSync(store)
-      .filter((name) => /^\d/.test(name))
-      .toSorted();
+  // Timelines that begin in the same second do not sort by their names.
+  const seen = new Set<string>();
+  const timelines = (): string[] => {
+    for (const name of readdirSync(store)) if (/^\d/.test(name)) seen.add(name);
+    return [...seen];
+  };
   const ports = await freePorts(2);
   for (const [at, value] of ["acknowledged", "lost", "current"].entries()) {
     await using server = await startInstalled(installed, ports, [
