@@ -8,7 +8,7 @@ import { type Doctor, expectNoFinding } from "./doctor.ts";
 import { heldForClients } from "./gauges.ts";
 import type { Judge } from "./judge.ts";
 import { list } from "./judged-calls.ts";
-import { coreWaitOf, metricsOf, type Site, starvedShare } from "./site.ts";
+import { coreWaitOf, metricsOf, scrape, type Site, starvedShare } from "./site.ts";
 
 export const doctorOf =
   (site: Site): Doctor =>
@@ -31,6 +31,11 @@ export async function inspect(site: Site, judge: Judge, clients: Clients): Promi
   await clients.allProgress();
   const revision = await caughtUp(site, judge);
   await compareMembers(site, judge, revision);
+  // The autopilot polls, so it misses a member for up to one election timeout after its return.
+  await untilTrue("the autopilot sees every member", async () => {
+    const pages = await Promise.all(site.members.map(scrape));
+    return !pages.some((page) => /^quorate_autopilot_waiting\{.*"member-absent"/m.test(page));
+  });
   return revision;
 }
 

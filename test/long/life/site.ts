@@ -220,10 +220,13 @@ export const urlOf = ({ endpoint }: ServerProcess): string => `https://${endpoin
 /** Returns the value of a metric, or NaN if there is none. */
 export type Metrics = (name: string) => number;
 
-export async function metricsOf({ endpoint }: ServerProcess): Promise<Metrics> {
+export async function scrape({ endpoint }: ServerProcess): Promise<string> {
   const signal = AbortSignal.timeout(waitMsMax);
-  return metricsIn(await (await fetch(`http://${endpoint}/metrics`, { signal })).text());
+  return await (await fetch(`http://${endpoint}/metrics`, { signal })).text();
 }
+
+export const metricsOf = async (member: ServerProcess): Promise<Metrics> =>
+  metricsIn(await scrape(member));
 
 const metricsIn =
   (scraped: string): Metrics =>
