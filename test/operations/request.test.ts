@@ -203,3 +203,28 @@ test("any whole file may contain a marked setting, so its writer is asked", asyn
   await said(0, "rel", ...words("page: licence"));
   assert.deepEqual(await keysBelow(root, "shop/prod/"), { "a.yaml": "page: licence" });
 });
+
+test("a whole file in a folder that is declared as no secret is not asked about, but checked", async (t) => {
+  const { root, said } = await startTeam(t, "quorate");
+  const key = "_quorate/applications/shop/definition";
+  const definition = JSON.parse((await root.get(key))!.text) as object;
+  await root.put(key, JSON.stringify({ ...definition, files: ["conf/a.yaml"] }));
+  const properties = {
+    pool: { maximum: 10 },
+    licence: { writeOnly: true },
+    "conf/a.yaml": { type: "object", writeOnly: false },
+  };
+  const words = (text: string) => [
+    "apply",
+    `conf/a.yaml=${fileOf("a.yaml", text)}`,
+    "--app=shop",
+    "--env=prod",
+    `--schema=${fileOf("schema.json", JSON.stringify({ properties }))}`,
+  ];
+  await said(0, "rel", ...words("pool: 5"));
+  const refused = await said(1, "rel", ...words("pool: 50"));
+  assert.match(refused.err, /conf\/a\.yaml does not fit the schema: pool/);
+  assert.deepEqual(await keysBelow(root, "shop/prod/"), { "conf/a.yaml": "pool: 5" });
+  await said(0, "rel", ...words("licence: hush"));
+  assert.deepEqual(await keysBelow(root, "shop/prod/"), {});
+});

@@ -126,10 +126,11 @@ export function declarationOf(
     (schemaKey) => bySchema.get(schemaKey) ?? [],
   );
   const keyName = Buffer.from(key).toString().slice(prefix.length);
-  if (applying.some(({ rule }) => rule(key, value)))
-    return isWholeFile(definition, keyName) ? "file" : "secret";
+  const isFile = isWholeFile(definition, keyName);
+  if (applying.some(({ rule }) => rule(key, value))) return isFile ? "file" : "secret";
   const schema = applying.at(-1)?.schema;
-  const path = pathOf(keyName, definition.separator);
+  // As in the check, a file's property has its whole name.
+  const path = isFile ? [keyName] : pathOf(keyName, definition.separator);
   return schema !== undefined && isDeclaredPlain(schema, definition, path) ? "plain" : undefined;
 }
 

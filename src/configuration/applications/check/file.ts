@@ -5,6 +5,7 @@ import { formatOfFile } from "../../render/index.ts";
 import { type Definition, jsonOf, withoutByteOrderMark } from "../../../settings/index.ts";
 import type { Schema } from "../schema/parse.ts";
 import {
+  allowsType,
   demandsSomething,
   isDeclared,
   keywordIn,
@@ -58,17 +59,13 @@ export function parsedFileOf(keyName: string, text: string, definition: Definiti
   return "content" in parsed && typeof parsed.content === "object" ? parsed.content : undefined;
 }
 
-/** The file is the whole object, unless the schema has a property with the file's name. */
-function rulesForFile(schema: Schema, keyName: string): Rules | undefined {
-  const root = rootRulesOf(schema);
-  if (!isDeclared(root, keyName)) return root;
-  const own = memberOf(root, keyName);
-  if (typeof own === "string") return undefined;
-  if (demandsSomething(own)) return own;
-  // This only answers the review's question about secrets, and must not turn the check off.
-  return keywordIn(own, "writeOnly") === false ? root : undefined;
-}
+/** Such a property only answers the review's question about secrets, and must not turn the check off. */
+const isOnlyNoSecret = (own: Rules): boolean =>
+  keywordIn(own, "writeOnly") === false &&
+  allowsType(own, "object") &&
+  !demandsSomething(own, { apartFrom: "type" });
 
+/** The file is the whole object, unless the schema has a property with the file's name. */
 export function checkFile(
   schema: Schema,
   definition: Definition,
@@ -76,7 +73,20 @@ export function checkFile(
 ): Verdict {
   const parsed = contentOf(keyName, text, definition);
   if ("outcome" in parsed) return parsed;
-  const rules = rulesForFile(schema, keyName);
-  if (rules === undefined) return notChecked("the schema has no rule for this file");
-  return judgeValue(parsed.content, rules, { isSecret: false, isFile: true });
+  const judge = (rules: Rules): Verdict =>
+    judgeValue(parsed.content, rules, { isSecret: false, isFile: true });
+  const root = rootRulesOf(schema);
+  if (!isDeclared(root, keyName)) return judge(root);
+  const own = memberOf(root, keyName);
+  if (typeof own !== "string" && isOnlyNoSecret(own)) {
+    const verdict = judge(root);
+    return verdict.outcome === "failed"
+      ? failed(
+          `${verdict.reason}. The whole schema applies, unless the file's entry has "properties"`,
+        )
+      : verdict;
+  }
+  if (typeof own === "string" || !demandsSomething(own))
+    return notChecked("the schema has no rule for this file");
+  return judge(own);
 }

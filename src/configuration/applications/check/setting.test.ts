@@ -141,14 +141,24 @@ test("a file's own property replaces the schema, unless it only says that the fi
   const properties = {
     port: { type: "integer" },
     "plain.yaml": { writeOnly: false },
+    "typed.yaml": { type: "object", writeOnly: false },
+    "any.yaml": { type: "object", writeOnly: false, properties: {} },
+    "list.yaml": { type: "array", writeOnly: false },
+    "object.yaml": { type: "object" },
     "own.yaml": { writeOnly: false, properties: { port: { type: "string" } } },
     "free.yaml": {},
     "secret.yaml": { writeOnly: true },
   };
   const unchecked = "? the schema has no rule for this file";
+  const misfit = `does not fit the schema: port must be an integer. The whole schema applies, unless the file's entry has "properties"`;
   const cases: Case[] = [
     ["plain.yaml", "port: 80", "passed"],
-    ["plain.yaml", "port: abc", "does not fit the schema: port must be an integer"],
+    ["plain.yaml", "port: abc", misfit],
+    ["typed.yaml", "port: 80", "passed"],
+    ["typed.yaml", "port: abc", misfit],
+    ["any.yaml", "port: abc", "passed"],
+    ["list.yaml", "- abc", "passed"],
+    ["object.yaml", "port: abc", "passed"],
     ["own.yaml", "port: abc", "passed"],
     ["own.yaml", "port: 80", "does not fit the schema: port must be a text"],
     ["free.yaml", "port: abc", unchecked],

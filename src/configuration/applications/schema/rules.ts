@@ -84,8 +84,14 @@ export const allowsType = ({ parts }: Rules, type: string): boolean =>
 export const hasType = (rules: Rules, type: string): boolean =>
   keywordIn(rules, "type") !== undefined && allowsType(rules, type);
 
-export const demandsSomething = ({ parts, isIncomplete }: Rules): boolean =>
-  isIncomplete || parts.some((part) => Object.keys(part).some((name) => assertions.has(name)));
+export const demandsSomething = (
+  { parts, isIncomplete }: Rules,
+  { apartFrom }: { readonly apartFrom?: string } = {},
+): boolean =>
+  isIncomplete ||
+  parts.some((part) =>
+    Object.keys(part).some((name) => name !== apartFrom && assertions.has(name)),
+  );
 
 export const propertiesIn = (part: Fields): Readonly<Record<string, Subschema>> =>
   (part["properties"] ?? {}) as Record<string, Subschema>;
