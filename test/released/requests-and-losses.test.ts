@@ -1,8 +1,10 @@
 // The change requests, decisions and records of lost data that a release stored keep their meaning.
 import assert from "node:assert/strict";
-import { globSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { listTimelines } from "../../src/backup/archive/listing.ts";
+import { FolderStore } from "../../src/backup/store/folder-store.ts";
+import { nodeFiles } from "../../src/backup/store/node-files.ts";
 import { connect } from "../../src/client/index.ts";
 import { commit } from "../../src/configuration/history/index.ts";
 import { planApproval, readRequest, reviewOf } from "../../src/configuration/requests/index.ts";
@@ -10,14 +12,6 @@ import { untilTrue } from "../until.ts";
 import { ctl, flagsFor, quorate, releasesSince, startOn, unpack } from "./released-data.ts";
 
 const requestsPrefix = "_quorate/requests/";
-
-/** Timelines that begin in the same second do not sort by their names, but a manifest's name ends in its time. */
-function timelinesIn(store: string): string[] {
-  const timeOf = (path: string): number => Number(path.split("-").at(-1));
-  const manifests = globSync("*/*/manifest-*", { cwd: store });
-  const inOrder = manifests.toSorted((a, b) => timeOf(a) - timeOf(b));
-  return [...new Set(inOrder.map((path) => path.split("/")[0]!))];
-}
 
 for (const release of releasesSince("0.8.0")) {
   test(`a reason of ${release.commit} is shown, and its request can be approved`, async () => {
@@ -41,6 +35,7 @@ for (const release of releasesSince("0.8.0")) {
     await server.restart(`--quorate-backup-dir=${store}`);
     await untilTrue("the backup continues", () => server.log.includes("backup continues"));
     const reported = server.log.match(/(?<=backup acknowledge )[\w-]+/g);
-    assert.deepEqual(reported, [timelinesIn(store)[1]]);
+    const newestFirst = await listTimelines(new FolderStore(nodeFiles(), store));
+    assert.deepEqual(reported, [newestFirst.at(-2)]);
   });
 }
