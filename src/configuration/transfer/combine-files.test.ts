@@ -53,7 +53,9 @@ test("files are read in the order of their program, unless they are taken as wri
     [".env.production", ".env.production.local"],
     ["application.yml", "application-common.yml"],
     ["values.yml", "values-prod.yml"],
-    ["values-base.yml", "values.yml"],
+    ["values-base.yml", "values-prod.yml"],
+    ["values-defaults.yml", "values.yml"],
+    [".env.shared", ".env"],
     [".env.example", ".env"],
     [".env.example", ".env.development"],
   ] as const) {
@@ -77,6 +79,18 @@ test("files are read in the order of their program, unless they are taken as wri
     keys: { "p/a": "b" },
     notes: "",
   });
+});
+
+test("a shared layer and the main file keep the order of the command line", () => {
+  for (const layer of ["values-base.yml", "values-common.yml", "values.shared.yml"]) {
+    const [main, shared] = [{ "values.yml": "a: main" }, { [layer]: "a: shared" }];
+    const prod = { "values-prod.yml": "b: prod" };
+    assert.deepEqual(combined({ ...main, ...shared, ...prod }), {
+      keys: { "p/a": "shared", "p/b": "prod" },
+      notes: "",
+    });
+    assert.deepEqual(combined({ ...shared, ...main }), { keys: { "p/a": "main" }, notes: "" });
+  }
 });
 
 test("a prefix that would run into the names is refused", () => {

@@ -95,7 +95,11 @@ export function checkOneMode(files: readonly Imported[], chosen: readonly string
 
 const templateEnding = /[.-](?:example|sample|template|dist|defaults?|base|common|shared)$/;
 
-/** `.env.example` and `values-base.yaml` rank below the file without that ending. A Spring profile never does. */
+/** Helm reads `values-common.yaml` after `values.yaml`, but other programs read such a file first. */
+const isSharedLayer = ({ stem, extension }: FileName): boolean =>
+  extension !== "" && /[.-](?:base|common|shared)$/.test(stem);
+
+/** `.env.example` and `values-base.yaml` rank below the files of an environment. A Spring profile never does. */
 const baseOf = ({ stem, profile }: FileName): string =>
   profile === undefined ? stem.replace(templateEnding, "") : stem;
 
@@ -107,7 +111,7 @@ function takesPrecedence(high: FileName, low: FileName, chosen: readonly string[
     return high.extension === "properties" && /^ya?ml$/.test(low.extension);
   if (baseOf(high) !== high.stem) return false;
   const base = baseOf(low);
-  if (high.stem === base) return true;
+  if (high.stem === base) return !isSharedLayer(low);
   const lowRank = chosen.indexOf(low.profile ?? "");
   const highRank = chosen.indexOf(high.profile ?? "");
   if (lowRank >= 0 && highRank >= 0) return highRank > lowRank;
