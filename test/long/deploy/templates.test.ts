@@ -120,6 +120,7 @@ test(
   "the chart fails until the values choose authentication and a retention",
   { skip },
   async () => {
+    const valueFrom = { secretKeyRef: { name: "minio", key: "root-password" } };
     const cases: readonly (readonly [values: object, named: string[]])[] = [
       [{}, ["auth.none=true", "historyRetention=none"]],
       [{ auth: { none: false }, historyRetention: "720h" }, ["auth.none=true"]],
@@ -128,6 +129,26 @@ test(
       [{ auth: { existingSecret: "root" }, autoCompactionRetention: "1h" }, []],
       [{ auth: { rootPassword: "secret" }, autoCompactionRetention: 0 }, []],
       [{ extraArgs: ["--quorate-root-password-file=/a", "--auto-compaction-retention=1h"] }, []],
+      [
+        {
+          extraEnv: [
+            { name: "ETCD_ROOT_PASSWORD", valueFrom },
+            { name: "ETCD_AUTO_COMPACTION_RETENTION", value: "1h" },
+          ],
+        },
+        [],
+      ],
+      [
+        {
+          extraArgs: ["--quorate-root-password-file="],
+          extraEnv: [
+            { name: "AWS_SECRET_ACCESS_KEY", valueFrom },
+            { name: "ETCD_ROOT_PASSWORD", value: "" },
+            { name: "NOTE", value: "history-retention" },
+          ],
+        },
+        ["auth.none=true", "historyRetention=none"],
+      ],
     ];
     for (const [values, named] of cases)
       for (const flags of [[], ["--is-upgrade"]]) {

@@ -2,15 +2,21 @@
 {{- $name := include "quorate.name" . -}}
 {{- $replicas := int .Values.replicaCount -}}
 {{- $backup := .Values.backup -}}
-{{- $extra := toJson (list .Values.extraArgs .Values.extraEnv) -}}
-{{- $hasPassword := or (include "quorate.passwordSecret" .) (regexMatch "(?i)root.password" $extra) -}}
+{{- /* The extra flags and variables that have a value, one on each line. */ -}}
+{{- $extra := join "\n" .Values.extraArgs -}}
+{{- range .Values.extraEnv -}}
+  {{- if or .value .valueFrom -}}
+    {{- $extra = printf "%s\n%s" $extra .name -}}
+  {{- end -}}
+{{- end -}}
+{{- $hasPassword := or (include "quorate.passwordSecret" .) (regexMatch "(?m)^(--?quorate-root-password-file(=.+)?|ETCD_(QUORATE_ROOT_PASSWORD_FILE|ROOT_PASSWORD(_FILE)?))$" $extra) -}}
 {{- $open := list -}}
 {{- if not (or $hasPassword .Values.auth.none) -}}
   {{- $open = append $open "Authentication: set auth.existingSecret or auth.rootPassword to enable it. With auth.none=true, the chart leaves it as it is, and in a new cluster every client may read and write every key." -}}
 {{- end -}}
 {{- /* An explicit autoCompactionRetention of 0 is a choice too. */ -}}
 {{- $hasAutoCompaction := not (has (toString .Values.autoCompactionRetention) (list "" "<nil>")) -}}
-{{- if not (or .Values.historyRetention $hasAutoCompaction (regexMatch "(?i)(auto.compaction|history).retention" $extra)) -}}
+{{- if not (or .Values.historyRetention $hasAutoCompaction (regexMatch "(?m)^(--?(auto-compaction|quorate-history)-retention(=.+)?|ETCD_(AUTO_COMPACTION|QUORATE_HISTORY)_RETENTION)$" $extra)) -}}
   {{- $open = append $open "Retention: set historyRetention, for example to 720h, or autoCompactionRetention. With historyRetention=none, the history grows until writes fail, unless a client compacts it, as kube-apiserver does." -}}
 {{- end -}}
 {{- with $open -}}
