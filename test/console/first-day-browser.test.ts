@@ -81,6 +81,31 @@ test("an application is created, reordered, shared and deleted in the browser", 
   assert.deepEqual(problems, []);
 });
 
+test("the undo of a promotion covers its secret", async (t) => {
+  await using office = await startOffice("quorate", {});
+  const environments = ["staging", "prod"].map((name) => ({
+    name,
+    prefixes: [`shop/${name}/`],
+    secrets: `secrets/shop/${name}/`,
+  }));
+  await office.root.put(definitionKey, JSON.stringify({ version: 1, environments }));
+  const key = "secrets/shop/prod/password";
+  await office.root.put(key, "old");
+  await office.root.put("secrets/shop/staging/password", "new");
+  const browser = await launchBrowser();
+  t.after(() => browser.close());
+  const { page } = await openPage(browser, office.url, { ignoreHTTPSErrors: true });
+  await confirm(page, "Sign in", { User: "root", Password: passwordOf("root") });
+  await page.goto(`${office.url}#applications?name=shop&tab=Promote`);
+  await page.getByRole("checkbox", { name: /password/ }).check();
+  await press(button(page, "Promote 1 key"));
+  await confirm(page, "Promote");
+  assert.equal((await office.root.get(key))?.text, "new");
+  await press(button(page, "Undo"));
+  await confirm(page, "Undo");
+  assert.equal((await office.root.get(key))?.text, "old");
+});
+
 test("a releaser starts at a promotion that they can read, and is not offered a new application", async (t) => {
   await using office = await startOffice("quorate", {
     ann: {

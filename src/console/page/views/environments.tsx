@@ -7,7 +7,7 @@ import { Action } from "../components/action-dialog.tsx";
 import { counted, Heading, KeyName, More, Pending } from "../components/basics.tsx";
 import { CompareTabs } from "../components/compare-tabs.tsx";
 import { type ShowLastChange, useLastChanges } from "../components/last-change.tsx";
-import { Released } from "../components/released.tsx";
+import { prefixOfLastChange, Released } from "../components/released.tsx";
 import { SideBySide } from "../components/edits.tsx";
 import { mayWrite, mayWriteOrRequest, mayWriteSome } from "../rights.ts";
 import { bound, changeSettings, linkTo, setting } from "../route.ts";
@@ -151,7 +151,7 @@ export function Comparison({ page, ItemAction }: Pick<ListProps, "page" | "ItemA
   const { application, source, target, items, at } = page;
   const [chosen, choose] = useChoice(page);
   const names = chosen.map(({ key }) => key);
-  const [revision, setRevision] = useState<number>();
+  const [promoted, setPromoted] = useState<{ revision: number; prefix: string }>();
   const mayPromote = chosen.every(({ targetKey }) => mayWrite({ key: targetKey }));
   // A deletion, or a setting that differs on purpose, is promoted only if somebody ticks that very key.
   const copied = items.filter(
@@ -165,13 +165,8 @@ export function Comparison({ page, ItemAction }: Pick<ListProps, "page" | "ItemA
   };
   return (
     <>
-      {revision !== undefined && (
-        <Released
-          verb="Promoted"
-          prefix={page.targetPrefix}
-          revision={revision}
-          onUndone={() => setRevision(undefined)}
-        />
+      {promoted !== undefined && (
+        <Released verb="Promoted" {...promoted} onUndone={() => setPromoted(undefined)} />
       )}
       <div class="row toolbar">
         <p class="grow">{summaryOf(page)}</p>
@@ -186,10 +181,12 @@ export function Comparison({ page, ItemAction }: Pick<ListProps, "page" | "ItemA
             args={{ application, source, target, names, at }}
             title={`Promote from ${source} to ${target}`}
             class="primary"
-            onDone={(_values, last) => {
+            onDone={(_values, { revision }) => {
               choose([]);
               setSelectedAll(false);
-              setRevision(last.revision);
+              // A secret is written outside the target's prefix.
+              const prefix = prefixOfLastChange([page.targetPrefix]);
+              setPromoted(revision === undefined ? undefined : { revision, prefix });
             }}
           >
             {mayPromote ? "Promote" : "Request"} {counted(names.length, "key")}

@@ -5,7 +5,7 @@ import { Action, forgetLastChange, lastChange } from "../../components/action-di
 import { Choice, Icon, KeyLink, Pending } from "../../components/basics.tsx";
 import { CanaryList } from "../../components/canary-list.tsx";
 import { Feed, PauseButton, useFeed } from "../../components/feed.tsx";
-import { Released } from "../../components/released.tsx";
+import { prefixOfLastChange, Released } from "../../components/released.tsx";
 import { UnsavedRows } from "../../components/row-editor.tsx";
 import { requestsBelow, WaitingBadge } from "../../components/waiting.tsx";
 import { refresh, useCall } from "../../loading.ts";
@@ -117,10 +117,8 @@ function Tabs({ application, isLoading }: { application: Application; isLoading:
 
 function LastChange({ table }: { table: ShownTable }) {
   if (lastChange.value === undefined) return null;
-  const { revision, keys = [] } = lastChange.value;
-  const holdsAll = (prefix: string) =>
-    keys.length > 0 && keys.every((key) => key.startsWith(prefix));
-  const prefix = prefixesOf(table).find(holdsAll) ?? "";
+  const { revision } = lastChange.value;
+  const prefix = prefixOfLastChange(prefixesOf(table));
   return <Released verb="Saved" revision={revision} prefix={prefix} onUndone={forgetLastChange} />;
 }
 
