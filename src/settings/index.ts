@@ -72,6 +72,7 @@ export {
   endedProcessesMax,
   holdsCanary,
   type Process,
+  placeOf,
   processesOf,
   replacedAmong,
   statusesIn,

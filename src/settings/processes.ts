@@ -89,7 +89,7 @@ export const holdsCanary = ({ status }: Process): boolean => (status.canary?.hol
 const describesFile = (process: Process): boolean =>
   process.status.revision > 0 || holdsCanary(process);
 
-/** A process that was started next to a silent one may be its sibling, so it must have started later. */
+/** A successor has started after the last report. A process reports again when a sibling starts. */
 function replaces(later: Process, ended: Process): boolean {
   const since = ended.life === "stopped" ? ended.createRevision : ended.modRevision;
   // A machine of another environment could claim any name.
@@ -99,11 +99,13 @@ function replaces(later: Process, ended: Process): boolean {
   );
 }
 
-/** Returns the ended processes that have a successor with the same name, host and file. */
+/** Processes in the same place are siblings, or replace each other. */
+export const placeOf = ({ name, host, file }: Pick<Status, "name" | "host" | "file">): string =>
+  JSON.stringify([name, host, file]);
+
+/** Returns the ended processes that have a successor in their place. */
 export function replacedAmong(processes: readonly Process[]): Set<Process> {
-  const places = groupBy(processes, ({ status }) =>
-    JSON.stringify([status.name, status.host, status.file]),
-  );
+  const places = groupBy(processes, ({ status }) => placeOf(status));
   return new Set(
     [...places.values()].flatMap((same) =>
       same.filter((each) => each.life !== "running" && same.some((other) => replaces(other, each))),

@@ -181,8 +181,28 @@ async function waitsForPods(t: TestContext): Promise<void> {
   );
   assert.deepEqual(
     [code, out.split("\n")[0]],
-    [0, "prod: 2 of 2 running machines have this change. Stopped: pod1."],
+    [0, `prod: 2 of 2 running machines have read revision ${later}. Stopped: pod1.`],
   );
+}
+
+async function namesSilentWorker(t: TestContext, kind: Kind): Promise<void> {
+  const { root, web, shows } = await start(t, kind);
+  const keysIn = (folder: string) =>
+    root.list({ prefix: `_quorate/delivery/+shop/prod/~${folder}/` }).all();
+  const first = await web.settings({ ...prod, report: "vm" });
+  await shows(/1 of 1/);
+  const { key } = (await keysIn("status"))[0]!;
+  await using _second = await web.settings({ ...prod, report: "vm" });
+  await untilTrue("the first worker has noticed the second", async () => {
+    const statuses = await keysIn("status");
+    const [own, other] = statuses.toSorted((a, b) => a.createRevision - b.createRevision);
+    return other !== undefined && own!.modRevision > other.createRevision;
+  });
+  // Its last status stays, as after a kill.
+  const { bytes } = (await root.get(key))!;
+  await first.close();
+  await root.put(key, bytes, { keepLease: true });
+  await shows(/1 of 1 running .* Silent: vm/);
 }
 
 /** The exit shows 14 seconds after the end of the hold. */
@@ -321,6 +341,8 @@ describe("machines of an application", { concurrency: 2 }, () => {
       followsDefinition(t, kind));
     test(`a canary reaches the picked machines or a group (${kind})`, (t) =>
       picksMachines(t, kind));
+    test(`a later worker on the same host does not hide a silent one (${kind})`, (t) =>
+      namesSilentWorker(t, kind));
   }
   test("a canary may have more keys than a transaction has operations", takesLargeCanary);
   test("a key that is deleted during its reload is not gone yet", noticesUndoneKey);

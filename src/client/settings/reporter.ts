@@ -8,7 +8,9 @@ import {
   type DeliveryState,
   encodeStatus,
   type EnvironmentName,
+  hashOfKey,
   type Identity,
+  placeOf,
   reportsPrefix,
   statusesIn,
   statusesPrefixOf,
@@ -46,6 +48,8 @@ export class Reporter {
   readonly #folder: string;
   readonly #statusKey: string;
   readonly #aliveKey: string;
+  /** The prefix of the alive keys of this process, its siblings, and rarely some others. */
+  readonly #siblingsPrefix: string;
   #aliveLease: Lease | undefined;
   #statusLease: Lease | undefined;
   /** The last write that succeeded. It has no `state` once it must be repeated. */
@@ -66,7 +70,9 @@ export class Reporter {
       ? statusesPrefixOf(environment)
       : `${reportsPrefix}${identity.name}/`;
     // Each process has its own keys, so that two with the same name cannot hide each other's failures.
-    const id = randomBytes(6).toString("hex");
+    const place = hashOfKey(placeOf(identity)).slice(0, 4);
+    const id = place + randomBytes(4).toString("hex");
+    this.#siblingsPrefix = aliveKeysIn(this.#folder) + place;
     this.#statusKey = statusesIn(this.#folder) + id;
     this.#aliveKey = aliveKeysIn(this.#folder) + id;
   }
@@ -144,17 +150,20 @@ export class Reporter {
   async #verify(signal: AbortSignal): Promise<void> {
     const { results } = await this.#options.etcd
       .txn()
-      .then(op.list(this.#statusKey, { keysOnly: true }), op.list(this.#aliveKey))
+      .then(op.list(this.#statusKey, { keysOnly: true }), op.list({ prefix: this.#siblingsPrefix }))
       .commit({ signal });
     const written = this.#written;
     if (written?.state === undefined) return;
     const status = results[0]?.[0];
-    const alive = results[1]?.[0];
+    const siblings = results[1] ?? [];
+    const alive = siblings.find(({ key }) => key === this.#aliveKey);
+    // Without a newer report, that sibling would count as this process's successor if it died.
+    const hasNewSibling = siblings.some(({ createRevision }) => createRevision > written.revision);
     const isIntact =
       status?.modRevision === written.revision &&
       (await this.#clusterId(signal)) === written.cluster;
     if (alive?.lease !== written.lease.id) written.lease.release();
-    if (isIntact && written.lease.isAlive) return;
+    if (isIntact && written.lease.isAlive && !hasNewSibling) return;
     delete written.state;
     if (isIntact) return;
     this.doubtCluster();

@@ -72,6 +72,12 @@ export interface Selected {
 
 const subjects = { current: "the current settings", change: "this change", canary: "the canary" };
 
+/** Without the changed keys, nothing tells whether a machine skips or overrides them. */
+const subjectOf = (question: Question): string =>
+  question.kind === "change" && question.changes === undefined
+    ? `read revision ${question.revision}`
+    : subjects[question.kind];
+
 function rowOf(
   machine: Pick<MachineRow, "name"> & Partial<MachineRow>,
   { state, detail, keys = [] }: Finding,
@@ -160,7 +166,7 @@ function finderOf(question: Question, facts: Facts): (member: Member) => Finding
 export function judge(question: Question, selected: Selected, facts: Facts): Verdict {
   const { members, replaced, unknown, mayBeMore } = selected;
   const { since } = question;
-  const subject = subjects[question.kind];
+  const subject = subjectOf(question);
   const find = finderOf(question, facts);
   const hasExited = (process: Process): boolean => {
     if (since === undefined) return false;
