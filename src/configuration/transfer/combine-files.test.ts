@@ -56,6 +56,7 @@ test("files are read in the order of their program, unless they are taken as wri
     ["values-base.yml", "values-prod.yml"],
     ["values-defaults.yml", "values.yml"],
     [".env.shared", ".env"],
+    ["config.shared.yml", "config.yml"],
     [".env.example", ".env"],
     [".env.example", ".env.development"],
   ] as const) {

@@ -95,9 +95,9 @@ export function checkOneMode(files: readonly Imported[], chosen: readonly string
 
 const templateEnding = /[.-](?:example|sample|template|dist|defaults?|base|common|shared)$/;
 
-/** Helm reads `values-common.yaml` after `values.yaml`, but other programs read such a file first. */
+/** Helm reads `values-common.yaml` after the `values.yaml` of a chart, but a team may mean it as the base. */
 const isSharedLayer = ({ stem, extension }: FileName): boolean =>
-  extension !== "" && /[.-](?:base|common|shared)$/.test(stem);
+  /^ya?ml$/.test(extension) && /^values[.-](?:base|common|shared)$/.test(stem);
 
 /** `.env.example` and `values-base.yaml` rank below the files of an environment. A Spring profile never does. */
 const baseOf = ({ stem, profile }: FileName): string =>
