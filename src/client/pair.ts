@@ -1,5 +1,6 @@
 // A key with its value and revisions.
 import { isUtf8 } from "node:buffer";
+import { errorText } from "../base/index.ts";
 import { decodeKeyValue, type KeyValue } from "../core/proto/codecs/index.ts";
 import type { Scope } from "./keys.ts";
 
@@ -15,16 +16,27 @@ function decodeText(bytes: Uint8Array): string | undefined {
   return text.includes("\uFFFD") && !isUtf8(bytes) ? undefined : text;
 }
 
+export class NotText extends TypeError {}
+
+/** Unlike the error of `JSON.parse`, it does not quote the text. */
+export class NotJson extends SyntaxError {}
+
 function throwNotText(what: string): never {
-  throw new TypeError(`${what} is not UTF-8 text: read it as bytes instead`);
+  throw new NotText(`${what} is not UTF-8 text: read it as bytes instead`);
 }
 
 export const textOf = (bytes: Uint8Array, what: string): string =>
   decodeText(bytes) ?? throwNotText(what);
 
 /** Ignores a byte order mark, as RFC 8259 allows. Editors on Windows save files with one. */
-export const parseJson = (text: string): unknown =>
-  JSON.parse(text.startsWith("\uFEFF") ? text.slice(1) : text);
+export function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text.startsWith("\uFEFF") ? text.slice(1) : text);
+  } catch (error) {
+    const position = /(?<=JSON) at position \d+/.exec(errorText(error))?.[0] ?? "";
+    throw new NotJson(`the value is not JSON${position}`);
+  }
+}
 
 // These are not enumerable, so that binary pairs can be compared, spread and cloned, too.
 const binaryKey: PropertyDescriptor = { get: () => throwNotText("the key") };

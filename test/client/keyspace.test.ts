@@ -1,9 +1,17 @@
 // Tests typed keyspaces: their keys, their values, and entries that do not match.
 import assert from "node:assert/strict";
+import { inspect } from "node:util";
 import { type } from "arktype";
 import * as v from "valibot";
 import { z } from "zod";
-import { Code, type EtcdError, json, type StandardSchema, text } from "../../src/client/index.ts";
+import {
+  Code,
+  type Codec,
+  type EtcdError,
+  json,
+  type StandardSchema,
+  text,
+} from "../../src/client/index.ts";
 import { FaultyProxy, testsOnEachServer, take } from "./servers.ts";
 
 interface Service {
@@ -64,11 +72,47 @@ onEach("a validator sees what goes in and what comes out", async (fixture) => {
   const wrong = { port: "80" } as unknown as Service;
   const refused = {
     code: Code.InvalidArgument,
-    message: "invalid value: port: expected a number",
+    message: "invalid value: the schema refuses port",
+    issues: [{ message: "expected a number", path: ["port"] }],
+    cause: [{ message: "expected a number", path: [{ key: "port" }] }],
   };
   await assert.rejects(services.put({ name: "b" }, wrong), refused);
   await etcd.put("/v/c", '{"port":null}');
   await assert.rejects(services.get({ name: "c" }), refused);
+});
+
+onEach("a printed error has no stored value, which its issues and cause may", async (fixture) => {
+  const etcd = fixture.connect();
+  const stored = '{"port":"hush","password":"hush"}';
+  const refuse = (bytes: Uint8Array): never => assert.fail(`cannot parse ${Buffer.from(bytes).toString()}`);
+  const printed = (error: unknown): string =>
+    inspect(error, { depth: null }) + JSON.stringify(error);
+  for (const [codec, value, message] of [
+    [v.object({ port: v.number() }), stored, /the schema refuses port$/],
+    [type({ port: "1 | 2" }), stored, /the schema refuses port$/],
+    [z.strictObject({}), '{"hush":1}', /the schema refuses it$/],
+    [z.string().transform((url) => new URL(url)), '"hush"', /its codec or schema threw an error$/],
+    [{ encode: String, decode: refuse }, stored, /its codec or schema threw an error$/],
+    [json(), "hush", /the value is not JSON$/],
+    [service, '{"hush" 1}', /the value is not JSON at position 8$/],
+    [text, Buffer.from("hush\xff", "latin1"), /the value is not UTF-8 text/],
+  ] as const) {
+    await etcd.put("/printed", value);
+    const reading = etcd.keyspace("/printed", codec as Codec<unknown>).get({});
+    await assert.rejects(reading, (error: EtcdError) => {
+      assert.doesNotMatch(printed(error), /hush/);
+      assert.match(error.message, message);
+      assert.equal(error.key, "/printed");
+      assert.ok(error.issues!.length > 0 && error.cause !== undefined);
+      return true;
+    });
+  }
+  await etcd.put("/printed", "hush");
+  const pair = (await etcd.get("/printed"))!;
+  assert.throws(
+    () => pair.json(),
+    (error) => error instanceof SyntaxError && !printed(error).includes("hush"),
+  );
 });
 
 onEach("a parameter that would be read back as another key is refused", async (fixture) => {

@@ -4,7 +4,7 @@ import { Code } from "../../core/errors/index.ts";
 import { type Bytes, toBytes } from "../keys.ts";
 import { parseJson, textOf } from "../pair.ts";
 import { CallError } from "../wire/index.ts";
-import { issuesText, type StandardSchema } from "./standard-schema.ts";
+import { pathOfIssue, type StandardSchema } from "./standard-schema.ts";
 
 /** Converts the values of a keyspace to bytes and back. Either function may throw to reject a value. */
 export interface Codec<Value, Input = Value> {
@@ -40,8 +40,9 @@ const isLostInJson = (part: unknown): boolean =>
 
 /**
  * Returns a JSON codec that validates each value when it is written and when it is read. It also
- * rejects a value that would no longer be valid after a round trip through JSON. The validator's
- * issues are in the `EtcdError`'s `cause`.
+ * rejects a value that would no longer be valid after a round trip through JSON. The `EtcdError`'s
+ * message names the refused fields. Its `issues` have the validator's messages, and its `cause` has
+ * the validator's own issues. Node prints neither, because they may quote the value.
  */
 export const validated = <Input, Output>(
   schema: StandardSchema<Input, Output>,
@@ -75,9 +76,19 @@ async function validate<Input, Output>(
 ): Promise<Output> {
   const result = await schema["~standard"].validate(value);
   if (result.issues === undefined) return result.value;
-  throw new CallError(Code.InvalidArgument, `${problem}: ${issuesText(result.issues)}`, {
-    cause: result.issues,
-  });
+  const issues = Array.from(result.issues, (issue) => ({
+    message: issue.message,
+    path: pathOfIssue(issue),
+  }));
+  const fields = new Set(issues.map(({ path }) => path.join(".") || "it"));
+  throw new CallError(
+    Code.InvalidArgument,
+    `${problem}: the schema refuses ${[...fields].join(", ")}`,
+    {
+      issues,
+      cause: result.issues,
+    },
+  );
 }
 
 export const codecOf = <Value, Input>(

@@ -3,7 +3,7 @@ import { isUtf8 } from "node:buffer";
 import { errorText } from "../../base/index.ts";
 import { Code } from "../../core/errors/index.ts";
 import { is } from "../options.ts";
-import type { Keyed, Pair } from "../pair.ts";
+import { type Keyed, NotJson, NotText, type Pair } from "../pair.ts";
 import { CallError, notify } from "../wire/index.ts";
 import type { Codec } from "./codec.ts";
 import { type Parameters, type Template, textOfParameter } from "./template.ts";
@@ -84,7 +84,11 @@ export async function decodeEntry<Text extends string, Value>(
   } catch (cause) {
     // A validator's error keeps its message and its issues.
     if (cause instanceof CallError) throw cause.with({ key });
-    const message = `invalid value for key ${JSON.stringify(key)}: ${errorText(cause)}`;
-    throw new CallError(Code.InvalidArgument, message, { key, cause });
+    // Any other message may quote the value.
+    const isOwn = cause instanceof NotText || cause instanceof NotJson;
+    const why = isOwn ? cause.message : "its codec or schema threw an error";
+    const message = `invalid value for key ${JSON.stringify(key)}: ${why}`;
+    const issues = [{ message: errorText(cause), path: [] }];
+    throw new CallError(Code.InvalidArgument, message, { key, cause, issues });
   }
 }

@@ -20,13 +20,5 @@ export interface SchemaIssue {
   readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
 }
 
-/** Formats issues as in `port: expected a number; name: too short`. */
-export const issuesText = (issues: readonly SchemaIssue[]): string =>
-  issues
-    .map(({ message, path = [] }) => {
-      const field = path
-        .map((part) => String(typeof part === "object" ? part.key : part))
-        .join(".");
-      return field === "" ? message : `${field}: ${message}`;
-    })
-    .join("; ");
+export const pathOfIssue = ({ path }: SchemaIssue): string[] =>
+  Array.from(path ?? [], (part) => String(typeof part === "object" ? part.key : part));

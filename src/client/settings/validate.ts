@@ -9,7 +9,12 @@ import {
   typedTextOf,
   typeOf,
 } from "../../settings/index.ts";
-import type { SchemaIssue, SchemaResult, StandardSchema } from "../keyspace/standard-schema.ts";
+import {
+  pathOfIssue,
+  type SchemaIssue,
+  type SchemaResult,
+  type StandardSchema,
+} from "../keyspace/standard-schema.ts";
 import { isObject } from "../options.ts";
 import { CallError } from "../wire/index.ts";
 import type { SettingsDocument } from "./document.ts";
@@ -25,9 +30,7 @@ interface Issue {
 const namedSettingsMax = 10;
 
 function issueOf(issue: SchemaIssue): Issue {
-  const path = Array.from(issue.path ?? [], (part) =>
-    String(typeof part === "object" ? part.key : part),
-  );
+  const path = pathOfIssue(issue);
   const { message, keys } = issue as SchemaIssue & { readonly keys?: unknown };
   return Array.isArray(keys) ? { message, path, keys: keys.map(String) } : { message, path };
 }

@@ -47,12 +47,16 @@ export class CallError extends EtcdError {
     this.compactRevision = details.compactRevision;
     this.key = details.key;
     this.#issues = details.issues;
-    if (details.cause !== undefined) this.cause = details.cause;
+    const { cause } = details;
+    if (cause === undefined) return;
+    if (details.issues === undefined) this.cause = cause;
+    // It may quote the refused value, and Node does not call a getter when it prints an error.
+    else Object.defineProperty(this, "cause", { get: () => cause, configurable: true });
   }
 
   /**
-   * The validator's messages, if a schema refused the settings. They may quote secrets, so Node does
-   * not print them with the error.
+   * The validator's messages, if a schema or codec refused a value. They may quote secrets, so Node
+   * does not print them with the error.
    */
   get issues():
     | readonly { readonly message: string; readonly path: readonly string[] }[]
