@@ -37,8 +37,6 @@ import { keyNames } from "./omitted-keys.ts";
 interface StoredOptions extends CombineOptions {
   /** The import keeps the keys that exist. */
   readonly ifAbsent?: boolean | undefined;
-  /** The import does not replace such a key, so no note may advise deleting it. */
-  readonly isExcluded?: (key: Uint8Array) => boolean;
   readonly revision?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }
@@ -54,7 +52,8 @@ const obsoleteKeysMax = 100;
 interface StoredComparison {
   /** To be planned together with the imported keys. */
   readonly deletions: readonly WantedKey[];
-  readonly notes: readonly Note[];
+  /** The import does not replace an excluded key, so no note advises deleting it. */
+  readonly notesOf: (isExcluded: (key: Uint8Array) => boolean) => readonly Note[];
 }
 
 /**
@@ -68,12 +67,13 @@ export async function compareWithStored(
   options: StoredOptions,
 ): Promise<StoredComparison> {
   const { keys, settings } = combined;
-  if (settings.length === 0 || options.asWritten === true) return { deletions: [], notes: [] };
+  if (settings.length === 0 || options.asWritten === true)
+    return { deletions: [], notesOf: () => [] };
   const stored = await readStored(etcd, settings, options);
   if (typeof stored === "string") {
     const hasItems = settings.some(({ path }) => /\[\d+\]/.test(propertyOf(path)));
     const text = `could not look for list items of an earlier import, because ${stored}`;
-    return { deletions: [], notes: hasItems ? [{ kind: "stored", text }] : [] };
+    return { deletions: [], notesOf: () => (hasItems ? [{ kind: "stored", text }] : []) };
   }
   // A record among the files may name such an item.
   const written = keyNames(keys);
@@ -82,13 +82,10 @@ export async function compareWithStored(
   const others = stored.filter((entry) => !surplus.has(entry));
   checkNothingBelowMaps(others, settings, options);
   const filled = await filledPlaceholders(etcd, others, settings, options);
+  const remaining = others.filter((entry) => !filled.has(entry));
   return {
     deletions: [...surplus].map(({ key }) => ({ key, value: undefined })),
-    notes: compare(
-      others.filter((entry) => !filled.has(entry)),
-      combined,
-      options,
-    ),
+    notesOf: (isExcluded) => compare(remaining, combined, { ...options, isExcluded }),
   };
 }
 
@@ -202,7 +199,7 @@ function sharedFolder(settings: readonly FileEntry[], separator: string): Uint8A
 function compare(
   stored: readonly KeyEntry[],
   { keys, settings: imported, stillSet }: CombinedFiles,
-  options: StoredOptions,
+  options: StoredOptions & { readonly isExcluded: (key: Uint8Array) => boolean },
 ): Note[] {
   const keepsStored = options.ifAbsent === true;
   const [losing, winning] = keepsStored ? [imported, stored] : [stored, imported];
@@ -212,7 +209,7 @@ function compare(
   // A program may read a key that a file still sets, so no note may advise deleting it.
   const needed = keyNames([...keys, ...stillSet]);
   const mayDelete = ({ key }: KeyEntry): boolean =>
-    !needed.has(latin1FromBytes(key)) && options.isExcluded?.(key) !== true;
+    !needed.has(latin1FromBytes(key)) && !options.isExcluded(key);
   const omitted = keyNames(stillSet);
   const stale = stored.filter(({ key }) => omitted.has(latin1FromBytes(key)));
   const tree = treeOf(imported, () => {});

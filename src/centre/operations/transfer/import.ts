@@ -94,11 +94,9 @@ export async function importFiles(centre: Centre, asked: Importing): Promise<Imp
   const { writes, retyped } = withSchemaTypes(combined.keys, settingsOnly(combined, allowedTypes));
   const first = isShownFirst ? writes[0] : undefined;
   const at = asked.at ?? (first && (await currentRevision(etcd, first.key)));
-  const written = writes.map(({ key }) => key);
   const stored = await compareWithStored(etcd, combined, {
     ...naming,
     ifAbsent,
-    isExcluded: excludedKeysOf(known.applications, written, asked).isExcluded,
     revision: at,
     signal,
   });
@@ -108,6 +106,7 @@ export async function importFiles(centre: Centre, asked: Importing): Promise<Imp
     wanted.map(({ key }) => key),
     asked,
   );
+  const ofStored = stored.notesOf(isExcluded);
   const planned = await (isShownFirst ? planState : planWrites)(etcd, wanted, {
     ...planOptionsOf(centre, asked),
     exclude: isExcluded,
@@ -140,7 +139,7 @@ export async function importFiles(centre: Centre, asked: Importing): Promise<Imp
   return {
     ...plan,
     keyCount: writes.length,
-    fileNotes: { ofEach, ofAll: combined.notes, ofStored: stored.notes },
+    fileNotes: { ofEach, ofAll: combined.notes, ofStored },
     retyped: retypedNotes(retyped),
     omitted: combined.omitted,
   };
