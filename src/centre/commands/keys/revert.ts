@@ -127,23 +127,17 @@ export const undoCommand = (call: Call): Promise<number | void> =>
   withCentre(call, async (centre) => {
     const { flags } = call;
     const revision = revisionArgumentOf(call);
-    const prefix = call.arguments[1];
     const plan = await undo(centre, {
       ...bulkChoicesOf(call),
       revision,
-      target: { prefix: prefix ?? "" },
+      target: { prefix: call.arguments[1] ?? "" },
       narrows: flags.bool("readable"),
       discardsLater: flags.bool("force") || flags.bool("dry-run"),
     }).catch((error: unknown) => {
       throw withDeniedHint(call, revision, error);
     });
-    if (plan.changes.length + plan.unchanged === 0) {
-      const below = prefix === undefined ? "" : ` that begins with "${escapeForTerminal(prefix)}"`;
-      const keys = plan.mayHideKeys ? "readable key" : "key";
-      if (plan.leftOut.length === 0)
-        throw new ExitError(1, `revision ${revision} changed no ${keys}${below}`);
-      if (plan.leftOut.some(({ reason }) => reason !== "excluded"))
-        refusePlan(call, plan, "nothing was changed, because every key was left out");
-    }
+    const isEmpty = plan.changes.length + plan.unchanged === 0;
+    if (isEmpty && plan.leftOut.some(({ reason }) => reason !== "excluded"))
+      refusePlan(call, plan, "nothing was changed, because every key was left out");
     return runRestore(call, centre, plan);
   });

@@ -1,10 +1,16 @@
 // Undoes one revision.
-import { OperationError } from "../../../base/index.ts";
+import { escapeForTerminal, OperationError } from "../../../base/index.ts";
 import { isPermissionDenied } from "../../../client/index.ts";
 import { withoutOwnedMarks } from "../../changes/index.ts";
 import { keyList } from "../../values/index.ts";
 import { planUndo, type UndoPlan } from "../../history/index.ts";
-import { allKeys, readableParts, unwritable } from "../../permissions/index.ts";
+import {
+  allKeys,
+  mayHideKeys,
+  type Permissions,
+  readableParts,
+  unwritable,
+} from "../../permissions/index.ts";
 import { eventsBetween, isRecordKey } from "../../ranges/index.ts";
 import type { Obstacle } from "../bulk/bulk-plan.ts";
 import type { Centre } from "../centre.ts";
@@ -48,6 +54,17 @@ async function refusalOfWhole(centre: Centre, revision: number): Promise<Refusal
   };
 }
 
+function noKeyError({ revision, target }: Undoing, permissions: Permissions): OperationError {
+  const prefix =
+    typeof target === "object" && "prefix" in target
+      ? Buffer.from(target.prefix).toString()
+      : undefined;
+  const keys = mayHideKeys(target, permissions) ? "readable key" : "key";
+  const below =
+    prefix === undefined ? " here" : prefix && ` that begins with "${escapeForTerminal(prefix)}"`;
+  return new OperationError(`revision ${revision} changed no ${keys}${below}`);
+}
+
 export async function undo(centre: Centre, asked: Undoing): Promise<RestorePlan> {
   const { revision, target, force, listed } = asked;
   const { permissions } = await centre.identify();
@@ -59,6 +76,9 @@ export async function undo(centre: Centre, asked: Undoing): Promise<RestorePlan>
       { cause },
     );
   });
+  // An empty plan would say that all is as it was before the revision, which nobody has checked.
+  if (whole.changes.length + whole.leftOut.length + whole.unchanged === 0)
+    throw noKeyError(asked, permissions);
   const planned = await onlyListedKeys(centre, whole, revision, listed);
   const obstacle = asked.discardsLater ? undefined : obstacleOfLater(planned);
   const forbidden = listed && (await refusalOfWhole(centre, revision));
