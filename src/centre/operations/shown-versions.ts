@@ -7,6 +7,7 @@ import {
   maskedDocument,
   readMovedRule,
   secrecyAmong,
+  type ShownPast,
   type WriteOnlyRule,
 } from "../secrets/index.ts";
 import { difference, type DiffLine, type DiffSize } from "../values/index.ts";
@@ -105,13 +106,15 @@ interface ShowOptions {
    * a read for each environment to find out.
    */
   readonly earlier?: "all" | readonly Uint8Array[];
+  /** Also finds the secrets that have been deleted again. That reads their history, so it is for the history's views. */
+  readonly past?: ShownPast | undefined;
   /** Hides more, as a change does that publishes a schema. */
   readonly alsoHides?: WriteOnlyRule | undefined;
 }
 
 export async function readShow(
   centre: Centre,
-  { earlier = [], alsoHides }: ShowOptions = {},
+  { earlier = [], past, alsoHides }: ShowOptions = {},
 ): Promise<Show> {
   const { etcd, known, rules, permissions } = await centre.knowledge();
   const { applications } = known;
@@ -123,7 +126,7 @@ export async function readShow(
       ? applications
       : earlier.flatMap((key) => readersOf(applications, key).map((each) => each.application));
   const isDeclared = combinedRule(rules);
-  const isMoved = await readMovedRule(etcd, [...new Set(readers)], permissions);
+  const isMoved = await readMovedRule(etcd, [...new Set(readers)], permissions, past);
   const isWriteOnly: WriteOnlyRule = (key, value) =>
     isDeclared(key, value) || isMoved(key, value) || alsoHides?.(key, value) === true;
   return (versions) => new ShownVersions(versions, isWriteOnly, centre, applications);

@@ -2,7 +2,7 @@
 // An application declares its secrets, and the rest are guessed from their names and contents.
 export { secretsAmongSettings } from "./among-settings.ts";
 export { mask, maskedDifference, maskedDocument, secrecyAmong } from "./masking.ts";
-export { readMovedRule, unrotatedSecrets } from "./moved.ts";
+export { readMovedRule, type ShownPast, unrotatedSecrets } from "./moved.ts";
 export {
   combinedRule,
   declarationOf,

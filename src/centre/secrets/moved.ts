@@ -1,42 +1,83 @@
 // A setting that has moved to the prefix for secrets leaves its value in the history of its earlier key.
 import { equalBytes } from "../../base/index.ts";
 import { type Etcd, isCompacted, isPermissionDenied } from "../../client/index.ts";
-import { type Environment, isFolder } from "../../settings/index.ts";
+import { type Definition, type Environment, isFolder } from "../../settings/index.ts";
 import { type Application, settingNameOf, type WriteOnlyRule } from "../applications/index.ts";
+import { storedEvents } from "../history/index.ts";
 import { mayHideKeys, type Permissions } from "../permissions/index.ts";
+import { intersect, rangeOf, type RangeSet } from "../ranges/index.ts";
 
-async function keyNamesBelow(etcd: Etcd, prefix: string): Promise<string[]> {
-  const names: string[] = [];
+/** A member serves the watches that begin in the past together. */
+const parallelReadsMax = 32;
+
+/** The part of the history that is shown. */
+export interface ShownPast {
+  readonly ranges: RangeSet;
+  readonly since: number;
+  readonly signal?: AbortSignal | undefined;
+}
+
+async function* secretsBelow(
+  etcd: Etcd,
+  prefix: string,
+  past?: ShownPast,
+): AsyncGenerator<{ readonly keyBytes: Uint8Array }> {
   try {
-    for await (const { key } of etcd.list({ prefix }, { keysOnly: true }))
-      names.push(key.slice(prefix.length));
+    yield* etcd.list({ prefix }, { keysOnly: true });
+    if (past === undefined) return;
+    const options = { ...past, previous: false, onCompacted: () => {} };
+    yield* storedEvents(etcd, [rangeOf({ prefix })], options);
   } catch (error) {
     // The roles behind a token are not known in advance.
     if (!isPermissionDenied(error)) throw error;
   }
-  return names;
 }
 
-/** The rule is true for a key among an environment's settings whose name is one of its readable secrets. */
+async function testOf(
+  etcd: Etcd,
+  definition: Definition,
+  { prefixes, secrets }: Environment,
+  past: ShownPast | undefined,
+): Promise<(key: string) => boolean> {
+  const isShown = prefixes.some(
+    (prefix) => intersect(past?.ranges ?? [], rangeOf({ prefix })).length > 0,
+  );
+  const names = new Set<string>();
+  for await (const { keyBytes } of secretsBelow(etcd, secrets!, isShown ? past : undefined))
+    names.add(settingNameOf(definition, Buffer.from(keyBytes).toString().slice(secrets!.length)));
+  return (key) =>
+    names.size > 0 &&
+    prefixes.some(
+      (prefix) =>
+        key.startsWith(prefix) && names.has(settingNameOf(definition, key.slice(prefix.length))),
+    );
+}
+
+/**
+ * The rule is true for a key among an environment's settings whose name is one of its readable secrets.
+ * With `past`, a secret that has been deleted since then counts too, which takes a watch for each environment.
+ */
 export async function readMovedRule(
   etcd: Etcd,
   applications: readonly Application[],
   permissions: Permissions,
+  past?: ShownPast,
 ): Promise<WriteOnlyRule> {
+  const environments = applications
+    .flatMap(({ definition }) => definition.environments.map((each) => ({ definition, each })))
+    .filter(
+      ({ each: { secrets } }) =>
+        secrets !== undefined && !mayHideKeys({ prefix: secrets }, permissions),
+    );
   const tests: ((key: string) => boolean)[] = [];
-  for (const { definition } of applications)
-    for (const { prefixes, secrets } of definition.environments) {
-      if (secrets === undefined || mayHideKeys({ prefix: secrets }, permissions)) continue;
-      const keyNames = await keyNamesBelow(etcd, secrets);
-      const names = new Set(keyNames.map((keyName) => settingNameOf(definition, keyName)));
-      if (names.size === 0) continue;
-      for (const prefix of prefixes)
-        tests.push(
-          (key) =>
-            key.startsWith(prefix) &&
-            names.has(settingNameOf(definition, key.slice(prefix.length))),
-        );
-    }
+  for (let at = 0; at < environments.length; at += parallelReadsMax) {
+    const batch = environments.slice(at, at + parallelReadsMax);
+    tests.push(
+      ...(await Promise.all(
+        batch.map(({ definition, each }) => testOf(etcd, definition, each, past)),
+      )),
+    );
+  }
   return (key) => {
     const text = Buffer.from(key).toString();
     return tests.some((test) => test(text));

@@ -10,6 +10,7 @@ import {
   timesFrom,
 } from "../../history/index.ts";
 import { mayHideKeys } from "../../permissions/index.ts";
+import { rangeOf } from "../../ranges/index.ts";
 import { decisionKeyOf, type ReasonLine } from "../../requests/index.ts";
 import type { Centre } from "../centre.ts";
 import { readShow } from "../shown-versions.ts";
@@ -77,7 +78,7 @@ export async function readHistory(centre: Centre, asked: HistoryQuestion): Promi
   const { key, since, hasReasons, onCompacted } = asked;
   const target: Target = asked.isPrefix ? { prefix: key } : key;
   const [show, timeOf, authors] = await Promise.all([
-    readShow(centre, { earlier: "all" }),
+    readShow(centre, { earlier: "all", past: { ranges: [rangeOf(target)], since, signal } }),
     timesFrom(etcd, since),
     asked.hasAuthors ? openAuthors(centre) : undefined,
   ]);
