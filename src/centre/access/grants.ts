@@ -12,7 +12,12 @@ import {
   requestsPrefix,
   statusesPrefixOf,
 } from "../../settings/index.ts";
-import { layerPrefixesOf, ownPrefixOf, schemaPrefixOf } from "../applications/index.ts";
+import {
+  isOfSecrets,
+  layerPrefixesOf,
+  ownPrefixOf,
+  schemaPrefixOf,
+} from "../applications/index.ts";
 import type { EnvironmentRole, MadeRole } from "./role-names.ts";
 
 export interface Declared {
@@ -49,8 +54,6 @@ const usesOf = (applications: readonly Declared[], prefix: string): Use[] =>
         .map((key) => ({ application: name, environment, prefix: key })),
     ),
   );
-
-const isOfSecrets = ({ environment, prefix }: Use): boolean => prefix === environment.secrets;
 
 const labelsOf = (uses: readonly Use[]): string =>
   [...new Set(uses.map((use) => `${use.application}/${use.environment.name}`))].join(", ");

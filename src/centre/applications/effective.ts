@@ -15,7 +15,7 @@ import { textOf } from "../values/index.ts";
 import { renderLayers } from "../render/index.ts";
 import { isWholeFile, namingOf, settingNameOf } from "./naming.ts";
 import type { PrefixContent, PrefixKey, PrefixReader, WhyUnread } from "./prefixes.ts";
-import { layerPrefixesOf, ownPrefixOf } from "./environment-keys.ts";
+import { isOfSecrets, layerPrefixesOf, ownPrefixOf } from "./environment-keys.ts";
 
 export interface EffectiveSetting {
   /** Identifies the setting across environments and spellings. */
@@ -34,6 +34,8 @@ export interface EffectiveSetting {
   readonly lease: bigint;
   /** The prefix is neither the environment's own nor that of its secrets. */
   readonly isInherited: boolean;
+  /** The prefix is that of the environment's secrets. */
+  readonly isStoredAsSecret: boolean;
 }
 
 export type Cell =
@@ -103,7 +105,7 @@ export function effectiveOf(
   environment: Environment,
   contents: readonly PrefixContent[],
 ): EffectiveSettings {
-  const { prefixes, optional = [], secrets } = environment;
+  const { prefixes, optional = [] } = environment;
   const layerPrefixes = layerPrefixesOf(environment);
   const settingContents = contents.slice(0, prefixes.length);
   const layers = contents.map((content) =>
@@ -127,8 +129,17 @@ export function effectiveOf(
     const name = settingNameOf(definition, keyName);
     const prefix = layerPrefixes[layer]!;
     const origin = { key, prefix, keyName, modRevision, lease };
-    const isInherited = prefix !== ownPrefixOf(environment) && prefix !== secrets;
-    settings.set(name, { ...origin, name, path: first.path, value, type, isInherited });
+    const isStoredAsSecret = isOfSecrets({ environment, prefix });
+    const isInherited = prefix !== ownPrefixOf(environment) && !isStoredAsSecret;
+    settings.set(name, {
+      ...origin,
+      name,
+      path: first.path,
+      value,
+      type,
+      isInherited,
+      isStoredAsSecret,
+    });
   }
   let rendered: { readonly refusal: string | undefined } | undefined;
   return {
@@ -164,6 +175,3 @@ export async function readEffective(
     effectiveOf(definition, environment, contents),
   );
 }
-
-export const isStoredAsSecret = ({ secrets }: Environment, { prefix }: EffectiveSetting): boolean =>
-  prefix === secrets;

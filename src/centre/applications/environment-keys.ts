@@ -4,6 +4,14 @@ import { applicationsPrefix, type Environment, sourcesOf } from "../../settings/
 /** The prefix to which an environment's settings are written. It is also the target of its requests. */
 export const ownPrefixOf = ({ prefixes }: Environment): string => prefixes.at(-1)!;
 
+export const isOfSecrets = ({
+  environment,
+  prefix,
+}: {
+  readonly environment: Environment;
+  readonly prefix: string;
+}): boolean => prefix === environment.secrets;
+
 /** All prefixes that a machine reads, in order, with that of the secrets. */
 export const layerPrefixesOf = (environment: Environment): string[] =>
   sourcesOf(environment).map(({ key }) => key);

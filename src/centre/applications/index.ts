@@ -24,7 +24,6 @@ export {
   type Cell,
   type EffectiveSetting,
   type EffectiveSettings,
-  isStoredAsSecret,
   readEffective,
 } from "./effective.ts";
 export {
@@ -35,6 +34,7 @@ export {
 } from "./effects.ts";
 export {
   environmentSchemaKeyOf,
+  isOfSecrets,
   layerPrefixesOf,
   ownPrefixOf,
   schemaPrefixOf,

@@ -5,7 +5,6 @@ import type { Definition } from "../../settings/index.ts";
 import {
   type Cell,
   cellOf,
-  isStoredAsSecret,
   readEffective,
   type EffectiveSetting,
   type EffectiveSettings,
@@ -51,10 +50,7 @@ function comparisonOf(cells: readonly Cell[]): Row["comparison"] {
 
 /** A name that is a secret in one environment may be among the unread secrets of another. */
 function cellsOf(environments: readonly EffectiveSettings[], name: string): Cell[] {
-  const isSecret = environments.some(({ environment, settings }) => {
-    const setting = settings.get(name);
-    return setting !== undefined && isStoredAsSecret(environment, setting);
-  });
+  const isSecret = environments.some(({ settings }) => settings.get(name)?.isStoredAsSecret);
   return environments.map((effective): Cell => {
     const cell = cellOf(effective, name);
     const mayBeSecret = isSecret && effective.hasUnreadSecrets && cell.state === "absent";

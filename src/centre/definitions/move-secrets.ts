@@ -117,8 +117,8 @@ export async function planSecretMove(
   if (missing !== undefined)
     throw new OperationError(`no environment has a setting named ${escapeForTerminal(missing)}`);
 
-  const alreadySecret = table.environments.flatMap(({ environment, settings }) =>
-    [...settings.values()].filter(({ prefix }) => prefix === environment.secrets),
+  const alreadySecret = table.environments.flatMap(({ settings }) =>
+    [...settings.values()].filter(({ isStoredAsSecret }) => isStoredAsSecret),
   );
   const names = new Set([...named.map(nameOf), ...alreadySecret.map(({ name }) => name)]);
   const prefixes = settingPrefixesOf(definition);

@@ -6,7 +6,6 @@ import { escapeText } from "../values/index.ts";
 import {
   type Cell,
   type EffectiveSettings,
-  isStoredAsSecret,
   ownPrefixOf,
   PrefixReader,
   readEffective,
@@ -38,10 +37,10 @@ function sideOf(cell: Cell, other: Environment): Side | undefined {
 }
 
 /** The target keeps its spelling of the name, and a secret stays a secret. */
-function targetKeyOf({ source, target }: Environments, { cells, keyName }: Row): Uint8Array {
+function targetKeyOf({ target }: Environments, { cells, keyName }: Row): Uint8Array {
   const [from, to] = cells as [Cell, Cell];
   if (to.state === "set" && !to.isInherited) return to.key;
-  const isSecret = from.state === "set" && isStoredAsSecret(source, from);
+  const isSecret = from.state === "set" && from.isStoredAsSecret;
   const prefix = (isSecret ? target.secrets : undefined) ?? ownPrefixOf(target);
   return Buffer.from(prefix + (to.state === "set" ? to.keyName : keyName));
 }

@@ -87,8 +87,8 @@ function secretsOf(
 ): string | undefined {
   const { secrets } = environment;
   if (secrets === undefined || kept?.environment.secrets === secrets) return undefined;
-  const isLost = ({ name, prefix }: EffectiveSetting): boolean =>
-    prefix === secrets && kept?.settings.has(name) !== true;
+  const isLost = ({ name, isStoredAsSecret }: EffectiveSetting): boolean =>
+    isStoredAsSecret && kept?.settings.has(name) !== true;
   const hasAny = hasUnreadSecrets || [...settings.values()].some(isLost);
   return hasAny ? `the secrets in ${listOf([secrets])}` : undefined;
 }
@@ -141,7 +141,7 @@ function* exposureFindings(
   const secrets = before?.environment.secrets;
   if (before === undefined || secrets === undefined) return;
   const keys = [...before.settings.values()]
-    .filter(({ prefix }) => prefix === secrets)
+    .filter(({ isStoredAsSecret }) => isStoredAsSecret)
     .map(({ keyName }) => secrets + keyName);
   const exposes = (prefix: string): boolean =>
     before.hasUnreadSecrets

@@ -6,6 +6,7 @@ import { storedTypeOf, surplusItems } from "../../settings/index.ts";
 import { escapeBytes } from "../values/index.ts";
 import {
   differsOnPurpose,
+  isOfSecrets,
   type KnownApplications,
   PrefixReader,
   type ReadAtOptions,
@@ -152,9 +153,7 @@ export function obstacleOf(compared: Comparison, knowledge: Knowledge): Obstacle
   const { applications } = knowledge.known;
   const keys = [sourceKey, targetKey];
   // An empty secret has nothing to hide, but it must not pass for the target's own.
-  const isAmongSecrets = keys
-    .flatMap((key) => readersOf(applications, key))
-    .some(({ environment, prefix }) => prefix === environment.secrets);
+  const isAmongSecrets = keys.flatMap((key) => readersOf(applications, key)).some(isOfSecrets);
   if (isAmongSecrets || secrecyAmong(applications, keys, values, knowledge.isWriteOnly) !== "none")
     return "secret";
   if (source.isInherited === true) return "inherited";

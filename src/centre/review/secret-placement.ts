@@ -10,6 +10,7 @@ import {
 } from "../../settings/index.ts";
 import { escapeBytes, escapeText } from "../values/index.ts";
 import {
+  isOfSecrets,
   isWholeFile,
   type KnownApplications,
   ownPrefixOf,
@@ -54,7 +55,7 @@ function putOf(change: Change, { applications }: KnownApplications): Put | undef
   if (wanted === undefined || isFolder({ key, ...wanted })) return undefined;
   const isOwn = ({ environment, prefix }: Reader): boolean => prefix === ownPrefixOf(environment);
   const readers = readersOf(applications, key)
-    .filter(({ environment, prefix }) => prefix !== environment.secrets)
+    .filter((reader) => !isOfSecrets(reader))
     .sort((a, b) => Number(isOwn(b)) - Number(isOwn(a)) || b.prefix.length - a.prefix.length);
   const [first, second] = readers;
   if (first === undefined) return undefined;
@@ -383,9 +384,7 @@ export async function withSecretsPlaced(
 /** Developers may read requests, so none carries a secret. */
 export function requestedSecrets(changes: readonly Change[], known: KnownApplications): Finding[] {
   return foldMarkChanges(changes).flatMap(({ key }): Finding[] => {
-    const reader = readersOf(known.applications, key).find(
-      ({ environment, prefix }) => prefix === environment.secrets,
-    );
+    const reader = readersOf(known.applications, key).find(isOfSecrets);
     if (reader === undefined) return [];
     const text = `${escapeBytes(key)} is a secret, which a request cannot carry. ${whoCanSet(reader)}`;
     return [{ kind: "forbidden-secret", key, blocks: true, text }];

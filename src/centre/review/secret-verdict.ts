@@ -2,7 +2,12 @@
 // No answer is stored, and a stored key counts as none, because its value may be a placeholder.
 import { equalBytes } from "../../base/index.ts";
 import type { TypedBytes } from "../../settings/index.ts";
-import { type KnownApplications, type Reader, readersOf } from "../applications/index.ts";
+import {
+  isOfSecrets,
+  type KnownApplications,
+  type Reader,
+  readersOf,
+} from "../applications/index.ts";
 import type { Change } from "../changes/index.ts";
 import {
   combinedRule,
@@ -72,8 +77,7 @@ export function verdictRuleOf({ known, rules, answers, sourceOf }: Knowledge) {
   const mayBeDeclared = combinedRule(rules);
   const sourceReadersOf = (key: Uint8Array): Reader[] =>
     sourceOf === undefined ? [] : readersOf(known.applications, sourceOf(key));
-  const isFromSecrets = (key: Uint8Array): boolean =>
-    sourceReadersOf(key).some(({ environment, prefix }) => prefix === environment.secrets);
+  const isFromSecrets = (key: Uint8Array): boolean => sourceReadersOf(key).some(isOfSecrets);
 
   function questionOf(put: Put, stored: StoredAsSecret, isSettled: boolean): Question | undefined {
     const { key, current, wanted } = put.change;

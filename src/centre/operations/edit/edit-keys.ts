@@ -1,7 +1,7 @@
 // Saves edited keys in one transaction. Nothing is overwritten that the user has not seen.
 import { latin1FromBytes, OperationError } from "../../../base/index.ts";
 import { readAs, typeNames, type ValueType } from "../../../settings/index.ts";
-import { readersOf } from "../../applications/index.ts";
+import { isOfSecrets, readersOf } from "../../applications/index.ts";
 import { type Change, currentOf, isSameState, type StoredKeyState } from "../../changes/index.ts";
 import { changesMax, withPairs } from "../../ranges/index.ts";
 import { type ChangeReview, keyNameIn } from "../../review/index.ts";
@@ -84,16 +84,14 @@ async function reviewEdits(
     mark !== undefined ||
     !isSameState(change!.current, change!.wanted) ||
     readersOfKey(change!.key).some(
-      ({ environment, prefix }) =>
-        prefix !== environment.secrets &&
-        answers(keyNameIn(prefix, change!.key) ?? "") === "secret",
+      (reader) =>
+        !isOfSecrets(reader) && answers(keyNameIn(reader.prefix, change!.key) ?? "") === "secret",
     );
   async function reviewed(typed: readonly TypedEdit[]): Promise<Reviewed> {
     const changes = typed.filter(isNeeded).flatMap((each) => each.changes);
     const targets = asked.edits.map(({ key }) => key);
     const review = await reviewChange(centre, { kind: "edit", changes }, { ...asked, targets });
-    const isSecret = ({ key }: Change): boolean =>
-      readersOfKey(key).some(({ environment, prefix }) => prefix === environment.secrets);
+    const isSecret = ({ key }: Change): boolean => readersOfKey(key).some(isOfSecrets);
     const secrets = new Map(review.changes.filter(isSecret).map((each) => [each.origin, each]));
     return {
       review,

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { groupBy, latin1FromBytes } from "../../../base/index.ts";
 import type { Etcd, WatchEvent } from "../../../client/index.ts";
 import { markOf, type ValueType } from "../../../settings/index.ts";
-import { type Reader, readersOf, settingNameOf } from "../../applications/index.ts";
+import { isOfSecrets, type Reader, readersOf, settingNameOf } from "../../applications/index.ts";
 import { AuthorReader } from "../../history/index.ts";
 import { mayHideKeys } from "../../permissions/index.ts";
 import { historyOf, rangeOf, unionOf, withPairs } from "../../ranges/index.ts";
@@ -47,7 +47,7 @@ async function doubtfulKeys(centre: Centre, found: readonly FoundIn[]): Promise<
       const then = readersOf(applications, key);
       if (then.length === 0) continue;
       const now = readersOf(known.applications, key);
-      const wasSecret = then.some(({ environment, prefix }) => prefix === environment.secrets);
+      const wasSecret = then.some(isOfSecrets);
       const readers = [...then, ...now].filter((each) => each.environment.secrets !== undefined);
       if (wasSecret || now.length === 0) doubtful.add(latin1FromBytes(key));
       else if (readers.length > 0) settings.push({ key, revision, readers });
