@@ -251,7 +251,11 @@ const operations: readonly (readonly [number, Arbitrary<Operation>, Arbitrary<Us
   ],
   [
     1,
-    shape({ kind: kind("misdefine"), env, mistake: oneOf("no secrets", "open secrets", "nested") }),
+    shape({
+      kind: kind("misdefine"),
+      env,
+      mistake: oneOf("no secrets", "open secrets", "left secrets", "nested"),
+    }),
     mostlyRoot,
   ],
   [1, weighted([1, roleChange("grant")], [1, roleChange("revoke")]), mostlyRoot],

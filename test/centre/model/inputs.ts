@@ -38,6 +38,10 @@ export async function misdefined(
   if (mistake === "open secrets") {
     environment.prefixes.unshift(environment.secrets!);
     delete environment.secrets;
+  } else if (mistake === "left secrets") {
+    // The environment is removed, and another one reads its secrets as settings.
+    definition.environments = definition.environments.filter((other) => other !== environment);
+    definition.environments[0]!.prefixes.unshift(environment.secrets!);
   } else if (mistake === "no secrets") delete environment.secrets;
   else {
     const outer = env === "prod" ? "staging" : "prod";

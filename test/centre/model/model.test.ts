@@ -1,11 +1,14 @@
 // Seeded sequences of the centre's operations on the in-memory server, checked against the model.
+import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { seedsFrom } from "../../support/seed.ts";
 import { CommandDriver } from "./command-driver.ts";
 import { ConsoleDriver } from "./console-driver.ts";
 import { LibraryDriver } from "./library-driver.ts";
+import { runScenario } from "./scenario.ts";
 import { assertNoViolation } from "./search.ts";
 import { Site } from "./site.ts";
+import type { Step } from "./steps.ts";
 
 const site = await Site.start("memory");
 after(() => site[Symbol.asyncDispose]());
@@ -24,3 +27,31 @@ test("the commands show the same plans, and do what the model says", () =>
   assertNoViolation({ site, driver: new CommandDriver(site) }, seedsFrom(30, { count: 3 }), {
     commands: ["apply", "undo"],
   }));
+
+const licence = { kind: "set", env: "prod", values: { licence: '"hush-1-x"' } } as const;
+
+/** Few seeds reach these. */
+const rareScenarios: Record<string, readonly Step[]> = {
+  "a setting moves to the secrets, and is deleted there": [
+    { do: licence },
+    { do: { ...licence, secret: ["licence"] } },
+    { do: { kind: "set", env: "prod", values: {}, deleted: ["licence"] } },
+  ],
+  "a removed environment's secrets become another one's settings": [
+    { do: { kind: "misdefine", env: "prod", mistake: "left secrets" } },
+  ],
+  "a user undoes a change of which they may read nothing": [
+    { do: licence },
+    { do: { kind: "undo" }, user: "outsider" },
+  ],
+};
+
+for (const [name, steps] of Object.entries(rareScenarios))
+  for (const Driver of [LibraryDriver, ConsoleDriver, CommandDriver])
+    test(`${name} (${Driver.name})`, async () => {
+      const violations = await runScenario({ site, driver: new Driver(site) }, steps);
+      assert.deepEqual(
+        violations.map(({ signature }) => signature),
+        [],
+      );
+    });

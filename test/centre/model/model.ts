@@ -395,6 +395,8 @@ function intend(at: Case, operation: Operation): boolean {
       const keys = commit.keys.filter((key) => operation.exclude?.includes(key) !== true);
       if (operation.exclude?.some((key) => !commit.keys.includes(key))) return false;
       restore(at, commit.revision, keys);
+      if (!commit.keys.some((key) => mayRead(state, at.user, key)))
+        expected.refusals.push("the user may read none of its keys");
       return commit.keys.every((key) => changedAt(state, key) === commit.revision);
     }
     case "revert": {
@@ -416,6 +418,8 @@ function intend(at: Case, operation: Operation): boolean {
     case "misdefine":
       expected.refusals.push(`an environment gets the mistake "${operation.mistake}"`);
       if (operation.mistake === "nested") return exist(operation.env, "prod");
+      if (operation.mistake === "left secrets" && environmentsOf(state.keys).length < 2)
+        return false;
       return exist(operation.env) && namesIn(state.keys, secretsPrefix(operation.env)).length > 0;
     case "grant":
     case "revoke":

@@ -15,6 +15,7 @@ import {
   namesIn,
   obstacleTo,
   partsOf,
+  secretsIn,
   settingOf,
   type State,
   withWrites,
@@ -371,8 +372,28 @@ async function* rolesHold(trial: Trial): AsyncIterable<Breach> {
 }
 
 /**
+ * The values that a change has taken out of an environment's settings while it wrote the secret of that name.
+ * One that another setting has had, or that has become a setting again, is public.
+ */
+function movedValuesOf({ commits, keys: now, compactedAt }: State, env: string): string[] {
+  const versions = [...commits.map(({ before }) => before), now];
+  return commits.flatMap(({ revision, keys, before }, at) =>
+    keys.flatMap((key) => {
+      const { name } = partsOf(key);
+      const isMove = key === ownPrefix(env) + name && keys.includes(secretsPrefix(env) + name);
+      if (!isMove || revision <= compactedAt || versions[at + 1]!.has(key)) return [];
+      const open = versions.flatMap((version, index) =>
+        [...version].filter(([other]) => !isSecretKey(other) && (other !== key || index > at)),
+      );
+      return secretsIn(before.get(key) ?? "").filter((value) => !open.join().includes(value));
+    }),
+  );
+}
+
+/**
  * An environment's history lists each revision since the last compaction that changed one of its keys which
- * the user may read. It lists no other key of the application, and shows no secret.
+ * the user may read. It lists no other key of the application, and shows no secret. Whoever may read the secrets
+ * does not see what they were as settings either, even after they have been deleted.
  */
 async function* historyIsComplete(trial: Trial): AsyncIterable<Breach> {
   const { driver, caller, revisions, secrets, state, after } = trial;
@@ -404,6 +425,9 @@ async function* historyIsComplete(trial: Trial): AsyncIterable<Breach> {
           return yield ["a revision lacks its keys", [user, revision, output]];
       }
       if (secrets.some((value) => output.includes(value))) return yield ["it has a secret", output];
+      const moved = mayRead(state, user, secretsPrefix(env)) ? movedValuesOf(state, env) : [];
+      if (moved.some((value) => output.includes(value)))
+        return yield ["it has a moved secret", output];
     }
   }
 }

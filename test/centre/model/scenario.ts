@@ -12,6 +12,7 @@ import {
   hasRole,
   isSecretKey,
   obstacleTo,
+  secretsIn,
   type State,
 } from "./state.ts";
 import { type Action, type Event, recordKey, type Step } from "./steps.ts";
@@ -34,8 +35,6 @@ export interface Setup {
   /** Counts the verdicts of each operation, as in `library apply passed`. */
   readonly tally?: Map<string, number>;
 }
-
-const secretsIn = (value: unknown): string[] => JSON.stringify(value).match(/hush-[\w-]+-x/g) ?? [];
 
 class Scenario {
   readonly violations: Violation[] = [];

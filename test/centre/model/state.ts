@@ -83,6 +83,8 @@ export function partsOf(key: string): { prefix: string; env: string | undefined;
 export const looksSecret = (name: string): boolean => /(password|token)$/.test(name);
 export const isBlank = (value: Value): boolean => value === '""' || value === "null";
 
+export const secretsIn = (value: Value): string[] => value.match(/hush-[\w-]+-x/g) ?? [];
+
 export const isSecretKey = (key: string): boolean => key.startsWith("secrets/");
 
 /** `db.host` and `db/host` are spellings of one setting. */

@@ -87,7 +87,7 @@ export type Operation =
   | {
       readonly kind: "misdefine";
       readonly env: string;
-      readonly mistake: "no secrets" | "open secrets" | "nested";
+      readonly mistake: "no secrets" | "open secrets" | "left secrets" | "nested";
     }
   | RoleChange;
 
