@@ -122,7 +122,10 @@ function* lossFindings(
   const heir =
     after ??
     facts.effects.find((each) => each.after && ownPrefixOf(each.after.environment) === own)?.after;
-  const lost = [secretsOf(before, heir) ?? [], after ? [] : ownSchemaOf(facts, name)]
+  const { secrets } = before.environment;
+  const isRead = secrets !== undefined && prefixesOf(facts.versions.after).includes(secrets);
+  const lostSecrets = heir === undefined && isRead ? undefined : secretsOf(before, heir);
+  const lost = [lostSecrets ?? [], after ? [] : ownSchemaOf(facts, name)]
     .flat()
     .join(" and ");
   if (lost === "") return;
@@ -133,7 +136,10 @@ function* lossFindings(
       );
 }
 
-/** Whoever may read an environment's settings may read all of its `prefixes`. */
+/**
+ * Whoever may read an environment's settings may read all of its `prefixes`. Another environment may take the
+ * secrets as its own, as after a new name, unless that gives them to more users.
+ */
 function* exposureFindings(
   { versions, access }: Facts,
   { before }: DefinitionEffect,
@@ -147,18 +153,28 @@ function* exposureFindings(
     before.hasUnreadSecrets
       ? prefixesOverlap(prefix, secrets)
       : keys.some((key) => key.startsWith(prefix));
-  const exposing = versions.after?.environments.filter(({ prefixes }) => prefixes.some(exposes));
-  if (exposing === undefined || exposing.length === 0) return;
+  const environments = versions.after?.environments ?? [];
+  const exposing = environments.filter(({ prefixes }) => prefixes.some(exposes));
+  const taking = environments.filter(
+    ({ name, secrets: own }) =>
+      own !== undefined &&
+      exposes(own) &&
+      !versions.before?.environments.some((each) => each.name === name && each.secrets === own),
+  );
+  if (exposing.length + taking.length === 0) return;
   const usersIn = (accounts: Accounts): string[] =>
     accessOf(accounts, before.environment)
       .filter(({ holdsSecrets }) => holdsSecrets)
       .flatMap(({ read }) => read.map(({ user }) => user));
   const earlier = access ? usersIn(access.before) : [];
   const gaining = access ? usersIn(access.after).filter((user) => !earlier.includes(user)) : [];
-  yield blocking(
-    `the secrets in ${listOf([secrets])} would become settings of ${listOf(exposing.map(({ name }) => name))}, which developers and viewers can read` +
-      (gaining.length > 0 ? `. These users would gain access: ${listOf(gaining)}` : ""),
-  );
+  const subject = `the secrets in ${listOf([secrets])} would become`;
+  const users = gaining.length > 0 ? `. These users would gain access: ${listOf(gaining)}` : "";
+  const namesOf = (all: readonly Environment[]): string => listOf(all.map(({ name }) => name));
+  if (exposing.length > 0)
+    yield blocking(`${subject} settings of ${namesOf(exposing)}, which developers and viewers can read${users}`);
+  else if (taking.length > 0 && gaining.length > 0)
+    yield blocking(`${subject} secrets of ${namesOf(taking)}${users}`);
 }
 
 /** A reader of the outer prefix would get the other environment's keys, and so would its roles. */

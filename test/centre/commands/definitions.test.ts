@@ -90,6 +90,28 @@ for (const kind of kinds)
     assert.equal(honest.status, 0, honest.err);
   });
 
+for (const kind of kinds)
+  test(`a definition cannot give an environment's secrets to the users of another (${kind})`, async (t) => {
+    const { run, admin } = await startShop(t, kind);
+    await admin("app", "edit", "shop", "--env=dev,prod", "--yes");
+    await admin("app", "grant", "shop", "--env=dev", "--as=releaser", "eve", "--yes");
+    const secrets = "secrets/shop/prod/";
+    const prod = { name: "prod", prefixes: ["shop/prod/"], secrets };
+    const dev = { name: "dev", prefixes: ["shop/dev/"], optional: ["shop/dev/"], secrets };
+    const edit = (...environments: object[]) => {
+      const file = fileOf("d.json", JSON.stringify({ version: 1, environments }));
+      return run("root", "app", "edit", "shop", `--definition=${file}`, "--yes");
+    };
+    for (const environments of [[dev], [dev, prod]]) {
+      const { status, out, err } = await edit(...environments);
+      assert.equal(status, 1, out + err);
+      assert.match(err, /refused: .* would become secrets of dev. .* gain access: eve\n/);
+      assert.doesNotMatch(err, /nothing will read/);
+    }
+    const renamed = await edit({ ...dev, secrets: "secrets/shop/dev/" }, { ...prod, name: "live" });
+    assert.equal(renamed.status, 0, renamed.err);
+  });
+
 test("the advice for an undo names app grant if a held role is deleted", async (t) => {
   const { run, admin } = await startShop(t);
   const edit = async (environments: string): Promise<string> =>
