@@ -84,7 +84,8 @@ onEach("a validator sees what goes in and what comes out", async (fixture) => {
 onEach("a printed error has no stored value, which its issues and cause may", async (fixture) => {
   const etcd = fixture.connect();
   const stored = '{"port":"hush","password":"hush"}';
-  const refuse = (bytes: Uint8Array): never => assert.fail(`cannot parse ${Buffer.from(bytes).toString()}`);
+  const refuse = (bytes: Uint8Array): never =>
+    assert.fail(`cannot parse ${Buffer.from(bytes).toString()}`);
   const printed = (error: unknown): string =>
     inspect(error, { depth: null }) + JSON.stringify(error);
   for (const [codec, value, message] of [
