@@ -125,9 +125,7 @@ function* lossFindings(
   const { secrets } = before.environment;
   const isRead = secrets !== undefined && prefixesOf(facts.versions.after).includes(secrets);
   const lostSecrets = heir === undefined && isRead ? undefined : secretsOf(before, heir);
-  const lost = [lostSecrets ?? [], after ? [] : ownSchemaOf(facts, name)]
-    .flat()
-    .join(" and ");
+  const lost = [lostSecrets ?? [], after ? [] : ownSchemaOf(facts, name)].flat().join(" and ");
   if (lost === "") return;
   yield heir === undefined
     ? note(`nothing will read ${lost}, which stay stored`)
@@ -172,7 +170,9 @@ function* exposureFindings(
   const users = gaining.length > 0 ? `. These users would gain access: ${listOf(gaining)}` : "";
   const namesOf = (all: readonly Environment[]): string => listOf(all.map(({ name }) => name));
   if (exposing.length > 0)
-    yield blocking(`${subject} settings of ${namesOf(exposing)}, which developers and viewers can read${users}`);
+    yield blocking(
+      `${subject} settings of ${namesOf(exposing)}, which developers and viewers can read${users}`,
+    );
   else if (taking.length > 0 && gaining.length > 0)
     yield blocking(`${subject} secrets of ${namesOf(taking)}${users}`);
 }
