@@ -8,6 +8,7 @@ import { parseArgs } from "node:util";
 import { projectRoot as root } from "../../test/support/project-root.ts";
 import { lastRelease, lastVersion, releases } from "../../test/released/releases.ts";
 import { lacksNamespaces } from "../../test/released/scratch-machine.ts";
+import { withRelease } from "./changelog.ts";
 import { checkRelease, output } from "./installed.ts";
 import { recordData } from "./record-data.ts";
 import { recordExamples } from "./record-examples.ts";
@@ -49,14 +50,15 @@ function checkMayRelease(version: string): void {
 
 /** Does nothing if an earlier run has set this version. */
 function setVersion(version: string): void {
-  const headings: string[] =
-    readFileSync(join(root, "CHANGELOG.md"), "utf8").match(/(?<=^## ).*/gm) ?? [];
-  if (headings.includes("Unreleased") === headings.includes(version))
+  const today = new Date().toISOString().slice(0, 10);
+  edit("CHANGELOG.md", (text) => {
+    const named = withRelease(text, version, today);
+    if (named !== undefined) return named;
     throw new Refusal(
-      `CHANGELOG.md needs one section for this release: "Unreleased" or "${version}"`,
+      `CHANGELOG.md needs one section for this release: "Unreleased" or "${version} (YYYY-MM-DD)"`,
     );
+  });
   writeVersions(root, { ...versionsIn(root), quorate: version });
-  edit("CHANGELOG.md", (text) => text.replace(/^## Unreleased$/m, `## ${version}`));
   if (git("status", "--porcelain") === "") return;
   git("commit", "--all", "--message", `release: set the version to ${version}`);
   console.log(`committed: version ${version}`);
