@@ -2,10 +2,13 @@
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { connect, type Etcd } from "../../src/client/index.ts";
+import { requestsPrefix } from "../../src/settings/index.ts";
 import { sampleOr } from "../support/bulk.ts";
 import { etcdctl, longTimeouts, run } from "../e2e/command.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { projectRoot } from "../support/project-root.ts";
+import { waitMsMax } from "../support/wait-limit.ts";
 import { lastVersion, releases } from "./releases.ts";
 
 /** The files that one release wrote. */
@@ -66,6 +69,24 @@ export const startOn = (archive: string): Promise<ServerProcess> =>
     kind: "quorate",
     flags: ["--name=r"],
     prepare: ({ dataDirectory }) => unpack(archive, dataDirectory),
+  });
+
+export const connectTo = ({ endpoint }: ServerProcess): Etcd =>
+  connect({ endpoints: endpoint, timeoutMs: waitMsMax });
+
+/** The arguments that name the only open request. */
+export async function openRequestOf(etcd: Etcd): Promise<string[]> {
+  const requests = await etcd.list({ prefix: requestsPrefix }).all();
+  assert.equal(requests.length, 1);
+  const { key, modRevision } = requests[0]!;
+  return [key.slice(requestsPrefix.length), `--revision=${modRevision}`];
+}
+
+/** Parses the output of `quorate events`, and leaves out each `text`, whose wording may change. */
+export const eventsIn = (output: string): object[] =>
+  (output.match(/.+/g) ?? []).map((line) => {
+    const { text: _text, ...event } = JSON.parse(line) as Record<string, unknown>;
+    return event;
   });
 
 export const flagsFor = ({ endpoint }: ServerProcess): string[] => [

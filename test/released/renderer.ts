@@ -10,6 +10,13 @@ import { run } from "../e2e/command.ts";
 export const checkFlag = "--check=touch checked";
 export const reloadFlag = "--reload=touch reloaded";
 
+/** The program is healthy unless its file has the word "bad". */
+export const healthFlags = [
+  `--health=test -s "$QUORATE_FILE" && ! grep -q bad "$QUORATE_FILE"`,
+  "--min-healthy=0s",
+  "--health-timeout=5s",
+];
+
 export class Renderer {
   readonly output: string;
   readonly #program: string;
@@ -17,14 +24,17 @@ export class Renderer {
   readonly #args: readonly string[];
 
   /** `build` has the release's `bin`. `directory` must not be reached through a symbolic link. */
-  constructor({ build, directory, endpoint }: Record<"build" | "directory" | "endpoint", string>) {
+  constructor(
+    { build, directory, endpoint }: Record<"build" | "directory" | "endpoint", string>,
+    selection: readonly string[] = ["prod/"],
+  ) {
     this.output = join(directory, "app.json");
     this.#program = join(build, "bin/quorate");
     this.#directory = directory;
-    this.#args = ["render", "prod/", `--output=${this.output}`, `--endpoints=${endpoint}`];
+    this.#args = ["render", ...selection, `--output=${this.output}`, `--endpoints=${endpoint}`];
   }
 
-  recordPath(kind: "reloaded" | "checked" | "json"): string {
+  recordPath(kind: "reloaded" | "checked" | "json" | "last-good"): string {
     const name = createHash("sha256").update(this.output).digest("hex");
     return join(this.#directory, "quorate", `${name}.${kind}`);
   }

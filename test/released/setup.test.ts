@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { test, type TestContext } from "node:test";
 import type { Shell } from "../drills/shell.ts";
 import { projectRoot } from "../support/project-root.ts";
-import { unpack, openedReleases } from "./released-data.ts";
+import { openedReleases, releasesSince, unpack } from "./released-data.ts";
 import { lacksNamespaces as skip, scratchMachine } from "./scratch-machine.ts";
 
 /** The commands run one day after the recording, so that its certificates never expire. */
@@ -89,4 +89,12 @@ for (const release of openedReleases) {
       assert.match(await machine.paste(restore), /restore revision 27 into/);
     },
   );
+}
+
+for (const release of releasesSince("0.11.0")) {
+  test(`a setup folder of ${release.version} keeps its providers`, { skip }, async (context) => {
+    const machine = await machineOf(context, release.path("setup.tar.gz"));
+    await machine.paste(`rm /etc/etcd/providers.yaml; ${renew("current")}
+      cmp providers.yaml /etc/etcd/providers.yaml; grep AUTH_PROVIDERS /etc/etcd/etcd.conf`);
+  });
 }

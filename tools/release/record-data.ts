@@ -16,9 +16,12 @@ import { recordApplications } from "./record-applications.ts";
 import { recordAuthors } from "./record-authors.ts";
 import { recordEnvironments } from "./record-environments.ts";
 import { recordLosses } from "./record-losses.ts";
+import { recordPipeline } from "./record-pipeline.ts";
 import { recordRenderer } from "./record-renderer.ts";
 import { recordRequests } from "./record-requests.ts";
+import { recordRollout } from "./record-rollout.ts";
 import { recordSetup } from "./record-setup.ts";
+import { recordSignOn } from "./record-sign-on.ts";
 
 interface Folders {
   /** The release's package. */
@@ -157,6 +160,9 @@ export async function recordData(folders: Folders): Promise<void> {
   await recordApplications(folders);
   await recordEnvironments(folders);
   await recordRenderer(folders);
+  await recordPipeline(folders);
+  await recordRollout(folders);
+  await recordSignOn(folders);
   await recordLosses(folders);
   await recordSetup(folders);
 }

@@ -11,7 +11,7 @@ const install = "quorate install current/m1.setup";
 const retain = (age: string): string =>
   `quorate init --folder current --set quorate-backup-retention-age=${age}`;
 
-/** `folder` must already have the release's backups. */
+/** `folder` must already have the release's backups and its providers' file. */
 export async function recordSetup({
   installed,
   folder,
@@ -21,8 +21,9 @@ export async function recordSetup({
   const machine = scratchMachine(home, installed);
   await unpack(join(folder, "backups.tar.gz"), join(home, "lib/etcd/backups"), "encrypted");
   cpSync(join(folder, "backup.key"), join(home, "current/backup.key"));
+  cpSync(join(folder, "providers.yaml"), join(home, "providers.yaml"));
   // The pause dates the later files apart from the CA, as in a real setup.
-  await machine.paste(`quorate init --folder current m1=127.0.0.1 m2=127.0.0.2 m3=127.0.0.3 --dir /var/lib/etcd/backups
+  await machine.paste(`quorate init --folder current m1=127.0.0.1 m2=127.0.0.2 m3=127.0.0.3 --dir /var/lib/etcd/backups --auth-providers providers.yaml
     ${install}; cp -a /etc/etcd first-install; sleep 3`);
   await machine.paste(`${retain("1d")}; ${install}; cp -a current outdated`);
   await machine.paste(`${retain("7d")}; ${install}; quorate certs renew --all --folder outdated`);
