@@ -30,6 +30,12 @@ export interface Site {
   hasOutage: boolean;
 }
 
+/** A canary that begins with `fix` repairs a stored value. With any other, both must be good. */
+const patched = (stored: string, canary: string): string =>
+  stored.startsWith("good") || canary.startsWith("fix")
+    ? `${canary} on ${stored}`
+    : `${stored} with ${canary}`;
+
 /**
  * A value that begins with `bad` keeps the program from starting, one with `late` ends it soon after its start,
  * one with `loop` makes it crash again and again, and one with `invalid` fails the check.
@@ -148,10 +154,14 @@ export class Machine {
     const target: Target = { content: Buffer.from(text), revision, sources, keyCounts: [1] };
     const trial = canary && {
       ...target,
-      content: Buffer.from(canary.text),
+      content: Buffer.from(patched(text, canary.text)),
       canary: String(canary.modRevision),
     };
-    if (trial === undefined || rollout.offer(trial).step === "refused")
+    if (
+      trial === undefined ||
+      !rollout.admitsCanary(trial.canary, target.content) ||
+      rollout.offer(trial).step === "refused"
+    )
       this.standing = rollout.offer(target).step;
     else this.standing = "canary";
   }

@@ -288,6 +288,42 @@ test("a failed canary does not keep a stored change from its machines", async ()
   await fleet.allHave("good 1");
   assert.deepEqual(
     fleet.machines.flatMap(({ starts }) => starts).filter((each) => each.startsWith("bad")),
-    ["bad canary"],
+    ["bad canary on good 0"],
   );
 });
+
+for (const count of [2, 4])
+  test(`a bad change takes no earlier one from the canaries among ${count} machines`, async () => {
+    const fleet = await quietFleet(count);
+    const canaries = fleet.machines.slice(0, 2);
+    const haveCanaryOn = (value: string): Promise<void> =>
+      fleet.until(`the canary runs on ${value}`, () =>
+        canaries.every(({ isUp, loaded }) => isUp && loaded === `good canary on ${value}`),
+      );
+    await fleet.release("good canary", canaryKey);
+    await haveCanaryOn("good 0");
+    await fleet.release("good 1");
+    await haveCanaryOn("good 1");
+    await fleet.runFor(10_000);
+    await fleet.release("bad 2");
+    await fleet.runFor(30_000);
+    const starts = fleet.machines.flatMap((each) => each.starts);
+    assert.deepEqual(
+      starts.filter((each) => each.startsWith("bad")),
+      ["bad 2"],
+    );
+    assert.ok(fleet.machines.every(({ isUp, loaded }) => isUp && loaded === "good 1"));
+    await fleet.release("good 3");
+    await haveCanaryOn("good 3");
+  });
+
+for (const stored of ["bad 1", "invalid 1"])
+  test(`a canary can be the fix for "${stored}"`, async () => {
+    const fleet = await quietFleet(2);
+    await fleet.release(stored);
+    await fleet.runFor(20_000);
+    await fleet.release("fix canary", canaryKey);
+    await fleet.runFor(20_000);
+    for (const { isUp, loaded } of fleet.machines)
+      assert.deepEqual([isUp, loaded], [true, `fix canary on ${stored}`]);
+  });

@@ -1,6 +1,11 @@
 // Decides which attempts hold a change back, and which can be deleted. It does no I/O.
 import type { SettingsRead } from "../../client/settings/index.ts";
-import { type Attempt, encodePointer, hashOfKey } from "../../settings/index.ts";
+import {
+  type Attempt,
+  type CanaryPointer,
+  encodePointer,
+  hashOfKey,
+} from "../../settings/index.ts";
 
 /** Settings that a machine should have. */
 export interface Target extends Pick<Attempt, "revision" | "sources" | "canary"> {
@@ -16,6 +21,8 @@ export interface StoredAttempt extends Attempt {
 }
 
 const shortHash = (text: Uint8Array | string): string => hashOfKey(text).slice(0, 16);
+
+export const nameOfCanary = (pointer: CanaryPointer): string => shortHash(encodePointer(pointer));
 
 /** A version consists of revisions and a count, so it reveals nothing about a value. */
 export function targetOfRead(
@@ -36,7 +43,7 @@ export function targetOfRead(
       definition: String(modRevisions.definition),
       ...(Object.fromEntries(versions) as Target["sources"]),
     },
-    canary: pointer && shortHash(encodePointer(pointer)),
+    canary: pointer && nameOfCanary(pointer),
   };
 }
 

@@ -31,6 +31,9 @@ const replacementsMax = 3;
 /** A machine whose requests keep failing leaves the queue, which its lease alone might block forever. */
 const errorsMax = 3;
 
+/** After any other step, a machine will not get the settings without help. */
+const promisingSteps: readonly string[] = ["waiting", "queued", "trying", "starting", "healthy"];
+
 interface RolloutOptions {
   readonly name: string;
   readonly place: string;
@@ -81,6 +84,10 @@ export class Rollout {
   #proven: Target | undefined;
   #confirmed: Target | undefined;
   #refusedCanary: { readonly canary: string; readonly refusal: Refusal } | undefined;
+  /** The canary that the machine had when the stored settings changed. */
+  #suspendedCanary: string | undefined;
+  /** Stored settings that are held back, or that the program has refused. */
+  #unattainable: Uint8Array | undefined;
   /** A failure that the cluster does not know yet. */
   #unrecorded: Trial | undefined;
   /** Until something is proven, the changed sources are those of the attempt that the last process has left. */
@@ -96,6 +103,19 @@ export class Rollout {
 
   constructor(options: RolloutOptions) {
     this.#options = options;
+  }
+
+  /**
+   * Stored settings come before a canary, or the machine would go back to older ones than it has run. A new
+   * canary does not wait for settings that the machine cannot get, because it may be their fix.
+   */
+  admitsCanary(canary: string, stored: Uint8Array): boolean {
+    if (this.#lastGood === undefined || equalBytes(stored, this.#lastGood)) return true;
+    if (this.#refusedCanary?.canary === canary) return true;
+    const isUnattainable = this.#unattainable && equalBytes(stored, this.#unattainable);
+    if (isUnattainable) return this.#suspendedCanary !== canary;
+    if (this.#target?.canary === canary) this.#suspendedCanary = canary;
+    return false;
   }
 
   /** Makes these the settings to deliver, unless they are a canary that has failed. Says how far they have come. */
@@ -470,6 +490,8 @@ export class Rollout {
   #show(target: Target, is: Refusal | Progress): void {
     const last = this.#standing;
     this.#standing = { target, is };
+    if (target.canary === undefined)
+      this.#unattainable = promisingSteps.includes(is.step) ? undefined : target.content;
     if (last?.target !== target || JSON.stringify(last.is) !== JSON.stringify(is))
       this.#options.host.onChange();
   }

@@ -95,6 +95,12 @@ export class CanaryMember {
       return undefined;
     }
     const subject = `the canary of the request ${escapeBytes(canary.pointer.id)}`;
+    const stored = storedContentOf(read, receiver);
+    if (stored instanceof Uint8Array && receiver.admitsCanary?.(canary.pointer, stored) === false) {
+      progress.canaryIsNotTaken(findingOf("suspended"));
+      this.#say(log, `${subject} waits until the program is healthy with the stored settings`);
+      return undefined;
+    }
     let layers: readonly Layer[] = [];
     let result: Accepted;
     try {
@@ -116,7 +122,7 @@ export class CanaryMember {
       this.#reach = { layers, state: reachOfPatch(reading, layers, canary.patch).state };
     const taken = findingOf(this.#reach.state);
     // The status's other fields describe the stored keys, so that the approval counts as a change.
-    const content = this.#storedContent(read, receiver);
+    const content = stored instanceof Uint8Array ? stored : Buffer.from(stored.reason);
     progress.fileIsCurrent({ revision, version, reading, content }, taken);
     this.#say(log, `${subject} is in use`);
     return result;
@@ -156,15 +162,6 @@ export class CanaryMember {
     this.#watches.abort();
   }
 
-  /** A canary can be the fix for stored keys that give no content. */
-  #storedContent(read: SettingsRead, receiver: Receiver): Uint8Array {
-    try {
-      return receiver.contentOf(layersOf(read.layout, read.keys));
-    } catch (error) {
-      return Buffer.from(refusalOf(error).reason);
-    }
-  }
-
   #explainAbsence(canary: FoundCanary): void {
     const { log, warn } = this.#options;
     if (canary.kind === "suspended") this.#say(log, `the canary is suspended: ${canary.reason}`);
@@ -176,6 +173,15 @@ export class CanaryMember {
   #say(write: (message: string) => void, message: string): void {
     if (message !== this.#lastMessage) write(message);
     this.#lastMessage = message;
+  }
+}
+
+/** A canary can be the fix for stored keys that give no content. */
+function storedContentOf(read: SettingsRead, receiver: Receiver): Uint8Array | RenderFailure {
+  try {
+    return receiver.contentOf(layersOf(read.layout, read.keys));
+  } catch (error) {
+    return refusalOf(error);
   }
 }
 

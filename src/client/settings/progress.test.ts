@@ -95,3 +95,21 @@ test("a delivery is withdrawn during the reload of an added key, but of no other
   assert.deepEqual(step("done"), [13, 13]);
   assert.deepEqual(render(14, [1, 14, "c"], "due"), [13, 13]);
 });
+
+test("settings that a program has had only with a canary are withdrawn when it may go back", () => {
+  const { progress, render, step } = renderer();
+  const withCanary = (revision: number, text: string): number[] => {
+    const version = { keyCounts: [1], modRevisionMax: revision };
+    const rendering = { revision, version, reading, content: Buffer.from(text) };
+    progress.fileIsCurrent(rendering, { revision: 9, state: "delivered" });
+    return step("done");
+  };
+  render(10, [1, 10, "a"]);
+  withCanary(10, "a");
+  progress.isDeferred();
+  assert.deepEqual(step("done"), [10, 10]);
+  assert.deepEqual(withCanary(11, "b"), [11, 11]);
+  progress.isDeferred();
+  assert.deepEqual(step("done"), [0, 0]);
+  assert.deepEqual(render(11, [1, 11, "b"]), [11, 11]);
+});

@@ -26,6 +26,8 @@ export class DeliveryProgress {
   #eventRevision = 0;
   /** False while `#file` may be wrong, after a restore or a write by somebody else. */
   #isFileConfirmed = false;
+  /** True if the program has had the content of `#file` only together with a canary. */
+  #needsCanary = false;
   readonly #canary: CanaryProgress | undefined;
   #rollout: RolloutReport | undefined;
 
@@ -92,6 +94,8 @@ export class DeliveryProgress {
   isDeferred(canary?: CanaryFinding): void {
     this.#isFileConfirmed = false;
     this.#canary?.fileIsCurrent(canary);
+    // It may now go back to settings that are older than those of its status.
+    if (this.#needsCanary) this.#delivered = nothing;
   }
 
   canaryIsNotTaken(found: CanaryFinding): void {
@@ -123,6 +127,7 @@ export class DeliveryProgress {
       this.#eventRevision = 0;
     }
     this.#isFileConfirmed = true;
+    this.#needsCanary = canary !== undefined && (this.#needsCanary || !isSameContent);
     // Keep the old revision if the keys are unchanged. Every report raises the cluster's revision,
     // so following it would make the reports trigger each other.
     if (hasSameKeys) return;

@@ -1,5 +1,5 @@
 // One read of a machine's settings, and how a destination takes it.
-import type { Layer, Reading } from "../../settings/index.ts";
+import type { CanaryPointer, Layer, Reading } from "../../settings/index.ts";
 import type { Layout } from "./layout.ts";
 import type { FoundCanary } from "./read-canary.ts";
 import type { StoredRead } from "./read-layers.ts";
@@ -17,11 +17,13 @@ export type Accepted =
   | RenderDeferral
   | RenderFailure;
 
-/** How a destination takes one read. Both functions may throw an OperationError for invalid settings. */
+/** How a destination takes one read. `contentOf` and `accept` may throw an OperationError for invalid settings. */
 export interface Receiver {
   readonly reading: Reading;
   /** Returns the content that these layers would give, and delivers nothing. */
   readonly contentOf: (layers: readonly Layer[]) => Uint8Array;
+  /** Returns false if the destination must first get this content of the stored keys. */
+  readonly admitsCanary?: (pointer: CanaryPointer, stored: Uint8Array) => boolean;
   /** Delivers the layers, or fails and keeps what it had. */
   readonly accept: (layers: readonly Layer[], origin: "stored" | "canary") => Promise<Accepted>;
 }

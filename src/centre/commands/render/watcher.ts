@@ -17,6 +17,7 @@ import {
 import {
   ClusterTurns,
   LocalTurns,
+  nameOfCanary,
   type Program,
   Rollout,
   targetOfRead,
@@ -154,7 +155,11 @@ export class Watcher {
             ? { outcome: "delivered", content }
             : { outcome: "deferred" };
         };
-        return { ...source, accept };
+        return {
+          ...source,
+          accept,
+          admitsCanary: (pointer, stored) => rollout.admitsCanary(nameOfCanary(pointer), stored),
+        };
       });
   }
 }
