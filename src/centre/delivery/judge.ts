@@ -167,6 +167,8 @@ function finderOf(question: Question, facts: Facts): (member: Member) => Finding
     const { change } = question;
     const current = currentStateOf(member, facts, change?.revision);
     const isRead = change?.changes !== undefined && readsPatch(member.status, change.changes);
+    // A running canary keeps a change from its machine only if it replaces the changed keys.
+    if (isRead && current.state === "canary") return findChange(member, change);
     if (!isRead || !words[current.state].has) return current;
     const found = findChange(member, change);
     return found.state === "delivered" ? current : found;

@@ -30,10 +30,10 @@ interface Failure {
 export interface WaitResult {
   /**
    * It is `failed` if a machine will not get it without help, `missing` if a silent or stopped one lacks it, and
-   * `unknown` if all machines have it but the user cannot see all statuses.
+   * `unknown` if the last read failed, or if all machines have it but the user cannot see all statuses.
    */
   readonly outcome: "delivered" | "failed" | "missing" | "unknown" | "timeout";
-  /** The last verdict. Undefined if the cluster never responded. */
+  /** The last verdict. Undefined if the cluster never responded, or if the last read failed. */
   readonly verdict: Verdict | undefined;
   /** Why it is not delivered, and what to do. It is safe to show. */
   readonly failure?: Failure;
@@ -90,7 +90,8 @@ function lastingFailureOf(verdict: Verdict, question: WaitQuestion): Failure | u
           : `the program on ${wentBack} has failed with them`,
       advice:
         `new machines still get these settings, so fix them, or ${undo}\n` +
-        `If they are not the cause, run: ${retry}`,
+        "If an earlier change was held back already, that one may be the cause instead.\n" +
+        `If the settings are not the cause, run: ${retry}`,
     };
   }
   const outdated = namesIn(verdict, "needs-restart");
@@ -130,9 +131,17 @@ export async function waitForMachines(
     void pause(timeoutMs, cancelled).then(() => cancelled.aborted || timeout.abort());
   };
   const seen = new Map<string, MachineRow>();
+  let readError: EtcdError | undefined;
   const read = async (): Promise<{ verdict: Verdict; seesNone: boolean }> => {
-    const fleet = await Fleet.read(etcd, { permissions, signal });
-    return { verdict: await fleet.judge({ ...question, seen }), seesNone: fleet.revision === 0 };
+    try {
+      const fleet = await Fleet.read(etcd, { permissions, signal });
+      const verdict = await fleet.judge({ ...question, seen });
+      readError = undefined;
+      return { verdict, seesNone: fleet.revision === 0 };
+    } catch (error) {
+      if (error instanceof EtcdError && !signal.aborted) readError = error;
+      throw error;
+    }
   };
   let last: Verdict | undefined;
   let havingMax = 0;
@@ -161,6 +170,10 @@ export async function waitForMachines(
     }
   } finally {
     timer.abort();
+  }
+  if (readError !== undefined) {
+    const cause = `the machines' statuses cannot be read: ${escapeForTerminal(readError.message)}`;
+    return { outcome: "unknown", verdict: undefined, failure: { cause, advice: undefined } };
   }
   if (last !== undefined && missingPolls > 0)
     return { outcome: "missing", verdict: last, failure: missingOf(last, question) };

@@ -99,6 +99,46 @@ async function endsCanaryEarly(t: TestContext): Promise<void> {
   assert.equal(status, 1);
 }
 
+async function keepsChangeUnderCanary(t: TestContext): Promise<void> {
+  await using shop = await startShop(t, "quorate", 1);
+  const [port] = shop.ports;
+  await shop.root.put("shop/prod/host", "old");
+  shop.manage(0);
+  const renderer = shop.render(0, `${shop.healthOf(0)} --health-timeout 3s`);
+  await shop.shows(/1 of 1/);
+  const id = "shop/prod/1";
+  await putRequest(shop.root, id, { "shop/prod/host": "new" });
+  const { modRevision } = (await shop.root.get(`_quorate/requests/${id}`))!;
+  const canary = ["canary", id, `--revision=${modRevision}`, "--machine=web0", "--hold=0s"];
+  assert.equal((await shop.run("ann", "request", ...canary)).status, 0);
+  const set = (greeting: string) =>
+    shop.run("ann", "set", "--app=shop", "--env=prod", `greeting=${greeting}`, "--wait");
+  const hasCanary = (): Promise<void> =>
+    untilTrue("it has the canary", () => shop.space.read(`${port}.json`)!.includes("new"));
+
+  assert.equal((await set("two")).status, 0);
+  await hasCanary();
+  assert.match((await set("bad")).err, /web0 has failed/);
+  await renderer.prints(/healthy with its last good settings/);
+  await serves(port!, "two");
+  assert.equal(shop.startsWith("bad").length, 1);
+  assert.equal((await set("three")).status, 0);
+  await hasCanary();
+  assert.equal((await shop.run("ann", "request", ...canary)).status, 0);
+}
+
+async function losesToken(t: TestContext): Promise<void> {
+  await using shop = await startShop(t, "quorate", 0);
+  shop.space.write("token", await shop.root.auth.authenticate("ann", "pw"));
+  const wait = shop.space.start(
+    "exec quorate set --app shop --env prod greeting=two --token-file token --wait --timeout 10s",
+  );
+  await wait.prints(/No running machine/);
+  await shop.root.auth.changePassword("ann", "other");
+  assert.equal(await wait.status, 2);
+  assert.match(wait.output(), /statuses cannot be read: .*invalid auth token/);
+}
+
 async function stopsDuringCheck(t: TestContext): Promise<void> {
   await using shop = await startShop(t, "quorate", 1);
   const health = `trap "touch interrupted" TERM; touch checking; sleep 100 & wait`;
@@ -260,6 +300,8 @@ describe("health checks", { concurrency: 2 }, () => {
   test("a program that exits after its first healthy check goes back", failsLate);
   test("a program that dies during its canary fails it, and goes back", failsCanary);
   test("a canary that ends while its program is down has failed", endsCanaryEarly);
+  test("a bad change takes no earlier one from a machine with a canary", keepsChangeUnderCanary);
+  test("a wait whose token has ended says so, and judges no machine", losesToken);
   test("a health command that hangs does not delay the end of run", stopsDuringCheck);
   test("programs that are down take a change without a turn", curesOutage);
   test("a program that was broken before does not hold a fix back", passesBrokenMachine);
