@@ -81,7 +81,7 @@ export function decideEmpty(view: EmptyView): EmptyStep {
     return objection ? { kind: "wait", wait: objection } : { kind: "found", cluster: founding! };
   }
   for (const report of reports) {
-    const { cluster, forks = [] } = report;
+    const { cluster, forks } = report;
     if (replacerOf(report, reports) !== undefined) continue;
     const isSuperseded = reports.some(
       (one) =>

@@ -40,9 +40,9 @@ export const empty = (name: string, list: string, more: Partial<Report> = {}): R
   voters: 0,
   rejoins: false,
   isEmpty: true,
-  takesAddedId: true,
   id: 1000n + idOf(name),
   hasOldData: false,
+  forks: [],
   ...more,
 });
 

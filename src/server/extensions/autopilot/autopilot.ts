@@ -388,8 +388,7 @@ export class Autopilot {
     this.#removedSinceMs ??= clock.nowMs();
     if (clock.nowMs() - this.#removedSinceMs < electionMs) return false;
     // A member that stops keeps its files in place. It sets them aside if it is ever started again.
-    if (this.#stopping === undefined)
-      this.leave("it was removed", { isRedundant: standing.isProved });
+    if (this.#stopping === undefined) this.leave("it was removed", { isRedundant: true });
     else this.#stopping.done();
     return true;
   }

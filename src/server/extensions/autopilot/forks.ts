@@ -90,17 +90,14 @@ export const holdsNothingAfter = (fork: Fork, member: EtcdMember, storage: Stora
 const missingFrom = (known: readonly Fork[], forks: readonly Fork[]): Fork[] =>
   forks.filter(({ id, wallMs }) => !known.some((one) => one.id === id && one.wallMs === wallMs));
 
-export const hasEveryFork = (known: readonly Fork[] = [], forks: readonly Fork[] = []): boolean =>
+export const hasEveryFork = (known: readonly Fork[], forks: readonly Fork[]): boolean =>
   missingFrom(known, forks).length === 0;
 
 /**
  * If the lineage `theirs` takes precedence over `ours`, returns the fork at which the two parted. The
  * side that an operator has forced last takes precedence.
  */
-export function supersedingFork(
-  ours: readonly Fork[] = [],
-  theirs: readonly Fork[] = [],
-): Fork | undefined {
+export function supersedingFork(ours: readonly Fork[], theirs: readonly Fork[]): Fork | undefined {
   const [onlyOurs, onlyTheirs] = [missingFrom(theirs, ours), missingFrom(ours, theirs)];
   const [ourLast, theirLast] = [onlyOurs.at(-1), onlyTheirs.at(-1)];
   if (theirLast === undefined) return undefined;

@@ -73,16 +73,12 @@ test("an empty member takes an added id only if nobody can have run under it", (
   assert.equal(idFrom(withAdded(a, "b")), undefined);
 });
 
-test("the leader keeps an added place, except from a member of an earlier version", () => {
+test("the leader keeps an added place", () => {
   const decide = (list: string, others: Report[], silent = "") => {
     const members = Array.from("abc", (name) => withAdded(running(name, list, "abcd"), "d"));
     return reconcile(viewOf([...members, ...others], "bc", silent));
   };
   assert.equal(decide("abcd", [empty("d", "abcd")]).change, undefined);
-  assert.equal(
-    decide("abcd", [empty("d", "abcd", { takesAddedId: false })]).change?.kind,
-    "remove",
-  );
   const { change, waits } = decide("abc", [], "d");
   assert.equal(change, undefined);
   assert.deepEqual(

@@ -25,11 +25,8 @@ export const namesOf = (all: readonly { name: string }[]): string =>
   all.map(({ name }) => name).join(", ");
 
 /** Whether `member add` has created this member, and the empty process will take its id. */
-export const isAddedFor = (member: Member, { isEmpty, takesAddedId, peerUrls }: Report): boolean =>
-  member.name === "" &&
-  isEmpty &&
-  takesAddedId === true &&
-  member.peerUrls.some((url) => peerUrls.includes(url));
+export const isAddedFor = (member: Member, { isEmpty, peerUrls }: Report): boolean =>
+  member.name === "" && isEmpty && member.peerUrls.some((url) => peerUrls.includes(url));
 
 /** Returns what is known of each member of `cluster`, by name. `self` is this member's report. */
 export function observeMembers(

@@ -112,8 +112,8 @@ const reportSchema = v.object({
   rejoins: v.boolean(),
   /** The member has no log. It has never used `id`, and asks to be added under it. */
   isEmpty: v.boolean(),
-  /** True if, while empty, the member takes the id that `member add` has created for its address. */
-  takesAddedId: v.optional(v.boolean()),
+  /** Only 0.10.0 reads it. Without it, such a leader removes the place that `member add` has created. */
+  takesAddedId: v.optional(v.literal(true)),
   /** 0 while the member opens its files. */
   id,
   /** The disk holds the files of an earlier membership. */
@@ -123,7 +123,7 @@ const reportSchema = v.object({
   /** Set until the cluster that this member helps to bootstrap has served. */
   founding: v.optional(initialClusterSchema),
   /** The forced starts in this member's lineage, oldest first. */
-  forks: v.optional(v.array(forkSchema)),
+  forks: v.array(forkSchema),
   /** The restore with which this member's cluster began. */
   restore: v.optional(restoreSchema),
   /** Set while the member does not run, because it may hold writes that another side lacks. */

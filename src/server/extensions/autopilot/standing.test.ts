@@ -14,8 +14,7 @@ function member(name: string, members: string, view: Partial<ClusterView>, forks
 function judged(self: Report, others: Report[], { isUnique = false, plain = "" } = {}): string {
   const answers = answersOf(others, "", plain);
   const holdsNothingAfter = (): boolean => !isUnique;
-  const standing = standingOf({ self, answers, isRefused: true, holdsNothingAfter });
-  return standing.kind === "removed" && !standing.isProved ? "unproved" : standing.kind;
+  return standingOf({ self, answers, isRefused: true, holdsNothingAfter }).kind;
 }
 
 const removesB = { removedId: idOf("b") };
@@ -79,7 +78,6 @@ test("of two forced members, the earlier one stops", () => {
 
 test("a removal without a fork on record counts, unless the member is ahead or cannot compare", () => {
   assert.equal(judged(b, [member("a", "ac", removesB, [])]), "removed");
-  assert.equal(judged(b, [member("a", "ac", removesB)]), "unproved");
   assert.equal(judged(b, [member("a", "a", { ...removesB, revision: 4 }, [])]), "split");
   assert.equal(judged(b, [], { plain: "a" }), "split");
   assert.equal(judged(member("b", "ac", removesB, []), [], { plain: "a" }), "removed");

@@ -24,11 +24,8 @@ export type Standing =
   | { readonly kind: "member" }
   /** A forced side has replaced this member's, and does not serve yet. */
   | { readonly kind: "superseded" }
-  /**
-   * This member was removed. `isProved` is true if the remaining cluster is known to have every
-   * write that this member has.
-   */
-  | { readonly kind: "removed"; readonly isProved: boolean }
+  /** This member was removed, and the remaining cluster has every write that this member has. */
+  | { readonly kind: "removed" }
   /** This member may hold writes that the other side lacks. It must stop serving and keep its files. */
   | { readonly kind: "split"; readonly other: Side; readonly isReplaced?: true };
 
@@ -77,7 +74,7 @@ export function standingOf(view: StandingView): Standing {
   });
   const lacking = forked.find(({ fork }) => !view.holdsNothingAfter(fork));
   if (lacking !== undefined) return { kind: "split", other: otherSideOf(lacking.peer) };
-  if (forked.some(({ peer }) => serves(peer))) return { kind: "removed", isProved: true };
+  if (forked.some(({ peer }) => serves(peer))) return { kind: "removed" };
   const removal = removalOf(view, others);
   return removal.kind === "member" && forked.length > 0 ? { kind: "superseded" } : removal;
 }
@@ -108,14 +105,13 @@ function removalOf({ self, answers, isRefused }: StandingView, others: Report[])
     const isAhead = revision > (witness.cluster!.revision ?? Infinity);
     if (!hasApplied && (isAhead || servesApart(self, witness, answers)))
       return { kind: "split", other: sideOf(witness) };
-    // A report without forks cannot rule out a forced start.
-    return { kind: "removed", isProved: hasApplied || witness.forks !== undefined };
+    return { kind: "removed" };
   }
   const plain = members.filter(({ peerUrls }) =>
     peerUrls.some((url) => answers.get(bareUrl(url))?.kind === "withoutAutopilot"),
   );
   if (!isRefused || plain.length === 0) return { kind: "member" };
-  if (hasApplied) return { kind: "removed", isProved: true };
+  if (hasApplied) return { kind: "removed" };
   // A server without the autopilot cannot say whether it was forced. Wait for any peer that can.
   if (others.some(({ cluster }) => cluster!.removedId === self.id)) return { kind: "member" };
   return { kind: "split", other: { clusterId: self.cluster!.clusterId, members: plain } };

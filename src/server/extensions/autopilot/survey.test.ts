@@ -21,6 +21,7 @@ const reportAt = (peerUrl: string): Report => ({
   isEmpty: true,
   id: 2n,
   hasOldData: false,
+  forks: [],
 });
 
 /** Polls a server three times, and returns how many connections that took. Undefined responds with 404. */
