@@ -4,18 +4,16 @@ import {
   aliveKeysIn,
   endedProcessesMax,
   processesOf,
-  reportsPrefix,
   statusesIn,
   surplusAmong,
 } from "../../settings/index.ts";
-import { isPermissionDenied, op, type ReportClient, when } from "./client.ts";
+import { op, type ReportClient, when } from "./client.ts";
 
 /** A larger folder is read only once in so many deaths. */
 const statusesPerRead = 20;
 
 interface Owner {
   readonly folder: string;
-  readonly name: string;
   /** The short lease of the process that does the work. */
   readonly lease: bigint;
 }
@@ -33,7 +31,7 @@ async function remove(
   }
 }
 
-async function removeSurplus(
+export async function removeOldStatuses(
   etcd: ReportClient,
   { folder, lease }: Owner,
   signal: AbortSignal,
@@ -59,25 +57,4 @@ async function removeSurplus(
   } finally {
     await etcd.delete(lock, { signal });
   }
-}
-
-/** Removes the records that a machine of this name stored with format 1. Their leases never end. */
-async function removeRecords(etcd: ReportClient, name: string, signal: AbortSignal): Promise<void> {
-  const folder = `${reportsPrefix}${name}/`;
-  const records = { from: `${folder}~file-`, to: `${folder}~p` };
-  try {
-    await remove(etcd, await etcd.list(records, { signal }).all(), signal);
-  } catch (error) {
-    // A machine of an environment needs no grant on this folder.
-    if (!isPermissionDenied(error)) throw error;
-  }
-}
-
-export async function removeOldStatuses(
-  etcd: ReportClient,
-  owner: Owner,
-  signal: AbortSignal,
-): Promise<void> {
-  await removeSurplus(etcd, owner, signal);
-  await removeRecords(etcd, owner.name, signal);
 }

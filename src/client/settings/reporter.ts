@@ -206,9 +206,8 @@ export class Reporter {
   async #removeOld(signal: AbortSignal): Promise<void> {
     if (this.#hasRemovedOld || this.#written === undefined) return;
     this.#hasRemovedOld = true;
-    const { etcd, identity } = this.#options;
-    const owner = { folder: this.#folder, name: identity.name, lease: this.#written.lease.id };
-    await removeOldStatuses(etcd, owner, signal).catch(() => {});
+    const owner = { folder: this.#folder, lease: this.#written.lease.id };
+    await removeOldStatuses(this.#options.etcd, owner, signal).catch(() => {});
   }
 
   #reasonOf(error: unknown): string {

@@ -100,17 +100,13 @@ async function doubtsOtherFormats(): Promise<void> {
   };
   const old = await putLeased("web/1f", ["prod/"]);
   await putLeased("mail/2f", ["mail/"]);
-  const records = [await putLeased("web/~file-12", []), await putLeased("web/~overflow", [])];
+  await putLeased("web/~file-12", []);
   await etcd.put(`${reports.prefix}copy/1`, "a copy without a lease");
   const before = await look(2);
   assert.deepEqual([brief(before), before.tone], [["0 of 1", "web unreadable"], "neutral"]);
   fleet.render("web");
   await shows(2, "1 of 2", "web unreadable");
   await old.revoke();
-  await untilTrue("the records are removed", async () => {
-    const ids = await etcd.leases.ids();
-    return records.every(({ id }) => !ids.includes(id));
-  });
   assert.equal((await look(2)).tone, "good");
 }
 
@@ -150,5 +146,5 @@ describe("statuses", { concurrency: 2 }, () => {
   test("a new leader changes neither the count nor who has ended", survivesNewLeaders);
   test("a stop before the response to a grant leaves no lease", stopsDuringGrant);
   test("dead pods are limited by their number, and one with a canary is spared", limitsDeadPods);
-  test("a report of format 1 is unknown, and its records are removed", doubtsOtherFormats);
+  test("a running process with a status of another format is unknown", doubtsOtherFormats);
 });
