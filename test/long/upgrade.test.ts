@@ -4,7 +4,6 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { setTimeout as pause } from "node:timers/promises";
 import packageJson from "../../package.json" with { type: "json" };
 import { connect, type Etcd, op } from "../../src/client/index.ts";
 import { run } from "../e2e/command.ts";
@@ -13,56 +12,12 @@ import { steadyLeader, TestCluster } from "../e2e/test-cluster.ts";
 import { projectRoot } from "../support/project-root.ts";
 import { untilTrue } from "../support/until.ts";
 import { waitMsMax } from "../support/wait-limit.ts";
-import { lastRelease, releases } from "../released/releases.ts";
+import { lastRelease, lastVersion } from "../released/releases.ts";
 import { releasedBuild, releasedServer } from "./released-build.ts";
+import { type Stored, Writers } from "./upgrade-writers.ts";
 
 /** From 20,000 keys on a member writes `member/db.index`, which each version must use or rebuild. */
 const oldKeyCount = 21_000;
-const writerCount = 4;
-
-interface Stored {
-  readonly value: string;
-  readonly revision: number;
-}
-
-/** Each write has a key of its own, and is sent once. */
-class Writers {
-  readonly acknowledged = new Map<string, Stored>();
-  /** A write that has failed may be stored or not. */
-  readonly failed = new Set<string>();
-  readonly #running: Promise<void>[];
-  #isStopping = false;
-  #goal = 0;
-
-  constructor(etcd: Etcd) {
-    this.#running = Array.from({ length: writerCount }, (_, writer) => this.#write(etcd, writer));
-  }
-
-  async #write(etcd: Etcd, writer: number): Promise<void> {
-    for (let count = 0; !this.#isStopping; count++) {
-      const [key, value] = [
-        `new/${writer}/${count}`,
-        `${writer}:${count};`.repeat(1 + (count % 50)),
-      ];
-      await etcd.put(key, value).then(
-        ({ revision }) => this.acknowledged.set(key, { value, revision }),
-        () => this.failed.add(key),
-      );
-      // At full speed, a member that starts slowly would need one snapshot after another.
-      await pause(this.acknowledged.size < this.#goal ? 1 : 100);
-    }
-  }
-
-  async more(count: number): Promise<void> {
-    this.#goal = this.acknowledged.size + count;
-    await untilTrue(`${count} more writes`, () => this.acknowledged.size >= this.#goal);
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    this.#isStopping = true;
-    await Promise.all(this.#running);
-  }
-}
 
 async function fill(etcd: Etcd, acknowledged: Map<string, Stored>): Promise<void> {
   for (let first = 0; first < oldKeyCount; first += 100) {
@@ -101,7 +56,6 @@ async function compare(cluster: TestCluster, { acknowledged }: Writers): Promise
 }
 
 test("a rolling upgrade from the last release, and back, loses no write", async (t) => {
-  const version = Object.keys(releases).at(-1)!;
   const released = await releasedServer(lastRelease);
   await using cluster = await TestCluster.start(["quorate", "quorate", "quorate"], {
     process: { program: released },
@@ -114,7 +68,7 @@ test("a rolling upgrade from the last release, and back, loses no write", async 
 
   const stages = [
     { program: undefined, version: packageJson.version },
-    { program: released, version },
+    { program: released, version: lastVersion },
     { program: undefined, version: packageJson.version },
   ];
   for (const stage of stages) {
