@@ -6,7 +6,7 @@
 // the program and in the cluster, which is why a process that was killed needs no special recovery.
 import { equalBytes, escapeForTerminal } from "../../base/index.ts";
 import { EtcdError, isPermissionDenied } from "../../client/index.ts";
-import type { RolloutReport, RolloutStep, StaleCode } from "../../settings/index.ts";
+import type { RolloutReport, RolloutStep } from "../../settings/index.ts";
 import {
   changedSources,
   holdAmong,
@@ -16,6 +16,7 @@ import {
   type StoredAttempt,
   type Target,
 } from "./attempts.ts";
+import { CanaryChoice, type Refusal } from "./canary-choice.ts";
 import type { Found, Health, Program } from "./program.ts";
 import type { Turns } from "./turns.ts";
 
@@ -30,9 +31,6 @@ const failedChecksMax = 3;
 const replacementsMax = 3;
 /** A machine whose requests keep failing leaves the queue, which its lease alone might block forever. */
 const errorsMax = 3;
-
-/** After any other step, a machine will not get the settings without help. */
-const promisingSteps: readonly string[] = ["waiting", "queued", "trying", "starting", "healthy"];
 
 interface RolloutOptions {
   readonly name: string;
@@ -53,7 +51,6 @@ interface RolloutOptions {
   };
 }
 
-type Refusal = { readonly step: "refused"; readonly outcome: StaleCode; readonly reason: string };
 type Progress = { readonly step: RolloutStep; readonly attempt?: number | undefined };
 export type Standing = Refusal | RolloutReport;
 
@@ -83,11 +80,7 @@ export class Rollout {
   /** The stored settings, and the settings of any kind, with which the program was last healthy. */
   #proven: Target | undefined;
   #confirmed: Target | undefined;
-  #refusedCanary: { readonly canary: string; readonly refusal: Refusal } | undefined;
-  /** The canary that the machine had when the stored settings changed. */
-  #suspendedCanary: string | undefined;
-  /** Stored settings that are held back, or that the program has refused. */
-  #unattainable: Uint8Array | undefined;
+  readonly #canaries = new CanaryChoice();
   /** A failure that the cluster does not know yet. */
   #unrecorded: Trial | undefined;
   /** Until something is proven, the changed sources are those of the attempt that the last process has left. */
@@ -105,23 +98,16 @@ export class Rollout {
     this.#options = options;
   }
 
-  /**
-   * Stored settings come before a canary, or the machine would go back to older ones than it has run. A new
-   * canary does not wait for settings that the machine cannot get, because it may be their fix.
-   */
+  /** If this returns false, offer the stored settings instead. */
   admitsCanary(canary: string, stored: Uint8Array): boolean {
-    if (this.#lastGood === undefined || equalBytes(stored, this.#lastGood)) return true;
-    if (this.#refusedCanary?.canary === canary) return true;
-    const isUnattainable = this.#unattainable && equalBytes(stored, this.#unattainable);
-    if (isUnattainable) return this.#suspendedCanary !== canary;
-    if (this.#target?.canary === canary) this.#suspendedCanary = canary;
-    return false;
+    const isTaken = this.#target?.canary === canary;
+    return this.#canaries.admits(canary, { stored, lastGood: this.#lastGood, isTaken });
   }
 
   /** Makes these the settings to deliver, unless they are a canary that has failed. Says how far they have come. */
   offer(offered: Target): Standing {
-    const refused = this.#refusedCanary;
-    if (refused !== undefined && refused.canary === offered.canary) return refused.refusal;
+    const refusal = offered.canary && this.#canaries.refusalOf(offered.canary);
+    if (refusal) return refusal;
     const isKnown =
       isSameTarget(offered, this.#target) && equalBytes(offered.content, this.#target!.content);
     if (!isKnown) {
@@ -471,7 +457,7 @@ export class Rollout {
   /** A refused canary makes way for the stored settings, so that it never blocks a fix. */
   #refuse(target: Target, refusal: Refusal): void {
     const { canary } = target;
-    if (canary !== undefined) this.#refusedCanary = { canary, refusal };
+    if (canary !== undefined) this.#canaries.refuse(canary, refusal);
     if (canary !== undefined && this.#target?.canary === canary) this.#target = undefined;
     this.#show(target, refusal);
   }
@@ -490,8 +476,7 @@ export class Rollout {
   #show(target: Target, is: Refusal | Progress): void {
     const last = this.#standing;
     this.#standing = { target, is };
-    if (target.canary === undefined)
-      this.#unattainable = promisingSteps.includes(is.step) ? undefined : target.content;
+    if (target.canary === undefined) this.#canaries.storedSettingsAreAt(is.step, target.content);
     if (last?.target !== target || JSON.stringify(last.is) !== JSON.stringify(is))
       this.#options.host.onChange();
   }
