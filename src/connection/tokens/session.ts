@@ -41,17 +41,26 @@ export class LoginEnded extends Error {
 const refreshedAtShare = 1 / 2;
 /** A slow provider delays a request this long, if the present token still works. */
 const refreshWaitMs = 2000;
+/**
+ * A token expires sooner than its age suggests, because `iat` is rounded down and its delivery took
+ * time. It must also outlast `refreshWaitMs`, or a member's refusal would make an outage end the login.
+ */
+const expiryMarginMs = 5000;
+
+function lifetimeMsOf({ idToken }: Tokens): number {
+  const { iat, exp } = providerClaimsOf(idToken) ?? {};
+  return (Number(exp) - Number(iat)) * 1000;
+}
 
 /** The share of its lifetime that the ID token has used. After the clock was set back, it is unknown. */
-function usedShareOf({ idToken, receivedMs }: Tokens): number {
-  const { iat, exp } = providerClaimsOf(idToken) ?? {};
-  const ageMs = Date.now() - receivedMs;
-  return ageMs < 0 ? refreshedAtShare : ageMs / ((Number(exp) - Number(iat)) * 1000);
+function usedShareOf(tokens: Tokens): number {
+  const ageMs = Date.now() - tokens.receivedMs;
+  return ageMs < 0 ? refreshedAtShare : ageMs / lifetimeMsOf(tokens);
 }
 
 /**
  * Returns an ID token, and calls `refresh` if this one is old. A refusal by the provider ends the
- * login. During an outage, the present token is used until it expires.
+ * login. During an outage, the present token is used until it is about to expire.
  */
 export async function currentToken(
   tokens: Tokens,
@@ -63,7 +72,7 @@ export async function currentToken(
     if (usedShare < 1) return tokens.idToken;
     throw new LoginEnded("the login has expired, and the provider gave no refresh token");
   }
-  if (usedShare >= 1) return (await refresh()).idToken;
+  if ((1 - usedShare) * lifetimeMsOf(tokens) <= expiryMarginMs) return (await refresh()).idToken;
   return new Promise((resolve, reject) => {
     const usePresent = (): void => resolve(tokens.idToken);
     const cancel = after(refreshWaitMs, usePresent);
