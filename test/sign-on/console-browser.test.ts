@@ -11,6 +11,7 @@ import {
   ask,
   button,
   confirm,
+  dialog,
   field,
   press,
   sees,
@@ -94,6 +95,52 @@ test("a shared console's live view outlasts a token, and ends for a disabled per
   provider.disabled.add(ann);
   await sees(page, "Your session has expired");
   assert.deepEqual(problems, []);
+});
+
+test("an edit outlasts an outage of the provider, which the dialog names", async (t) => {
+  using provider = await TestProvider.start(6);
+  const { server, root } = await startCompany(t, providersText(provider.issuer));
+  await root.put("app/greeting", "hello");
+  using served = await startTestConsole([server.endpoint]);
+  const { page, problems } = await openPage(browser, `${served.url}#keys?prefix=app/`);
+  await signIn(page, ann);
+  await press(button(page, "Change app/greeting"));
+  await field(page, "Value of app/greeting").fill("hi");
+
+  provider.isDown = true;
+  const message = `Your identity provider could not renew your login (${provider.issuer} responded with status 503).`;
+  await sees(page.getByLabel("Age of this page"), message);
+  await press(button(page, "Review and save"));
+  await sees(dialog(page), message);
+  assert.ok(await button(dialog(page), "Save").isDisabled());
+  await assertAccessible(page);
+
+  provider.isDown = false;
+  await press(button(dialog(page), "Try again"));
+  await confirm(page, "Save");
+  assert.equal((await root.get("app/greeting"))?.text, "hi");
+  assert.deepEqual(problems, []);
+});
+
+test("a call that times out while the provider is silent names the provider", async (t) => {
+  using provider = await TestProvider.start(6);
+  const { server } = await startCompany(t, providersText(provider.issuer));
+  // This is less than the provider's time limit.
+  using served = await startTestConsole([server.endpoint], undefined, 5000);
+  const { url } = served;
+  const choice = { issuer: provider.issuer, clientId };
+  const begun = await ask<{ url: string; checks: object }>(url, "beginSignOn", choice);
+  const query = new URL(await callbackOf(begun.url, ann)).search;
+  const login = await ask<string>(url, "signIn", { choice, query, checks: begun.checks });
+  const read = () => ask(url, "folder", { prefix: "app/" }, { login });
+
+  provider.isSilent = true;
+  await assert.rejects(
+    untilTrue("the token has expired", () => read().then(() => false)),
+    { message: /^Your identity provider .*no valid response from/, cause: "noResponse" },
+  );
+  provider.isSilent = false;
+  await read();
 });
 
 test("only the tab that began a sign-in can finish it, and a deleted user's view ends", async (t) => {

@@ -16,6 +16,8 @@ const loginPage = `<!doctype html><title>Provider</title>
 export class TestProvider implements Disposable {
   readonly disabled = new Set<string>();
   isDown = false;
+  /** It accepts requests, and never responds. */
+  isSilent = false;
   refreshes = 0;
   readonly #server = createServer();
   readonly #lifetimeSeconds: number;
@@ -87,6 +89,7 @@ export class TestProvider implements Disposable {
     provider.on("refresh_token.consumed", () => this.refreshes++);
     const respond = provider.callback();
     this.#server.on("request", (request: IncomingMessage, response: ServerResponse) => {
+      if (this.isSilent) return;
       if (this.isDown) response.writeHead(503).end();
       else if (request.url!.startsWith("/interaction/")) void interact(provider, request, response);
       else void respond(request, response);

@@ -4,6 +4,7 @@ export { loginsPathOf } from "./logins-path.ts";
 export {
   callbackPath,
   currentToken,
+  LoginEnded,
   type ProviderClient,
   type SignInChecks,
   type Tokens,

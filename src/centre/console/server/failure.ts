@@ -23,6 +23,13 @@ export class SignInNeeded extends Error {
 
 export class OutcomeUnknown extends Error {}
 
+/** The login goes on once the provider is back. */
+export class ProviderOutage extends Error {
+  constructor(reason: string) {
+    super(`Your identity provider could not renew your login (${reason}).`);
+  }
+}
+
 /** etcd refuses a change of members with these errors, although one has the code of an outage. */
 const quorumRefusals = [errors.unhealthy(), errors.memberNotEnoughStarted()];
 
@@ -38,6 +45,7 @@ function kindOf(error: unknown): Failure["kind"] {
   if (error instanceof EtcdError && isQuorumRefusal(error)) return "other";
   if (error instanceof Error && [error, error.cause].some(isOutcomeUnknown))
     return "outcomeUnknown";
+  if (error instanceof ProviderOutage) return "noResponse";
   if (!(error instanceof EtcdError)) return "other";
   if (isStaleToken(error.message) || error.code === Code.Unauthenticated) return "signIn";
   return isUnanswered(error) ? "noResponse" : "other";
@@ -62,6 +70,7 @@ const causeOf = (error: unknown): string =>
 
 function explained(error: EtcdError): string {
   const { code, message, compactRevision, cause } = error;
+  if (cause instanceof ProviderOutage) return cause.message;
   if (code === Code.PermissionDenied) return `Your roles do not allow this (${message}).`;
   if (isQuorumRefusal(error))
     return `The cluster refused this change, to protect its quorum. First start or remove the members that are down (${message}).`;

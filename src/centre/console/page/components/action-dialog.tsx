@@ -118,24 +118,16 @@ function compareAgain(): void {
   refresh();
 }
 
-/** A dialog that was opened from a comparison never plans from a newer revision. */
-const Outdated = ({ reason }: { reason: string }) => (
-  <p class="notice bad row" role="alert">
-    <span class="grow">{reason}</span>
-    <button type="button" onClick={compareAgain}>
-      Compare again
-    </button>
-  </p>
-);
-
 function Problems(props: {
   preview: Loaded<Preview>;
   failure: string | undefined;
   isFromComparison: boolean;
+  onRetry: () => void;
 }) {
-  const { preview, failure, isFromComparison } = props;
+  const { preview, failure, isFromComparison, onRetry } = props;
   const plan = planOf(preview);
   const changed = plan?.refusal?.kind === "outdated" ? plan.refusal.text : undefined;
+  // A dialog that was opened from a comparison never plans from a newer revision.
   const outdated = isFromComparison ? (changed ?? preview.error) : undefined;
   const isBecomingRequest = mustRequest(plan?.recording.offers) && !plan!.recording.isRequest;
   const reason = outdated ?? preview.error ?? (isBecomingRequest ? undefined : whyForbidden(plan));
@@ -144,10 +136,19 @@ function Problems(props: {
       {failure && failure !== reason && plan?.editor?.conflict === undefined && (
         <Failure text={failure} />
       )}
-      {outdated && <Outdated reason={outdated} />}
-      {reason && !outdated && (
-        <p class="notice bad" role="alert">
-          {reason}
+      {reason && (
+        <p class="notice bad row" role="alert">
+          <span class="grow">{reason}</span>
+          {preview.error !== undefined && (
+            <button type="button" onClick={onRetry}>
+              {preview.isLoading ? "Loading…" : "Try again"}
+            </button>
+          )}
+          {outdated && (
+            <button type="button" onClick={compareAgain}>
+              Compare again
+            </button>
+          )}
         </p>
       )}
     </>
@@ -235,11 +236,18 @@ function useDialog(props: ActionRequest) {
   const start = (): void =>
     run({ action, args: { ...values, at: shown?.at }, ...fingerprintsOf(plan, isCurrent) });
   const { isWaiting, setWaiting } = useTypeCheck(preview, isCurrent, start);
+  const forgetFailure = (): void => {
+    if (state.stage === "ready") setState({ stage: "ready", report: state.report });
+  };
+  const retry = (): void => {
+    forgetFailure();
+    refresh();
+  };
   const change = (changed: object): void => {
     setValues((before) => ({ ...before, ...changed }));
     props.onChange?.({ ...values, ...changed });
     setWaiting(false);
-    if (state.stage === "ready") setState({ stage: "ready", report: state.report });
+    forgetFailure();
   };
   const { needsPreview = fields.length === 0 } = props;
   const isSeen = !needsPreview || (shown !== undefined && isCurrent);
@@ -278,6 +286,7 @@ function useDialog(props: ActionRequest) {
     submit,
     cancel,
     review,
+    retry,
   };
 }
 
@@ -302,6 +311,7 @@ function OpenDialog(props: ActionRequest) {
           preview={preview}
           failure={state.failure}
           isFromComparison={values["at"] !== undefined}
+          onRetry={dialog.retry}
         />
       )}
       {preview.data === undefined && preview.isLoading && <Pending />}

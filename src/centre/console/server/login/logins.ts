@@ -12,7 +12,7 @@ import * as v from "valibot";
 import { Code, type Etcd } from "../../../../client/index.ts";
 import type { Cancel, Clock } from "../../../../io/host/index.ts";
 import type { Login } from "../context.ts";
-import { SignInNeeded } from "../failure.ts";
+import { ProviderOutage, SignInNeeded } from "../failure.ts";
 import { mayReadEverything } from "../../../operations/index.ts";
 import { isWrongPassword, SignInDelays } from "./sign-in-delays.ts";
 
@@ -43,6 +43,15 @@ const clusterLoginOf = (credentials: Credentials): Login["credentials"] =>
   "token" in credentials
     ? { username: "", password: "", token: credentials.token }
     : { username: credentials.name, password: credentials.password, token: "" };
+
+/** A call may have spent its time waiting for a token, and then the cluster is not at fault. */
+async function checkProvider({ token }: Login["credentials"]): Promise<void> {
+  try {
+    if (typeof token === "function") await token();
+  } catch (error) {
+    if (error instanceof ProviderOutage) throw error;
+  }
+}
 
 /** A call, as far as it decides who makes it. */
 export interface LoginClaim {
@@ -156,8 +165,9 @@ export class Logins {
       // The result does not matter. The call succeeds only if the credentials are still valid.
       await mayReadEverything(etcd);
     } catch (error) {
-      const isTokenRefused =
-        credentials.token !== "" && (error as { code?: unknown }).code === Code.Unauthenticated;
+      const { code } = error as { code?: unknown };
+      if (code === Code.DeadlineExceeded) await checkProvider(credentials);
+      const isTokenRefused = credentials.token !== "" && code === Code.Unauthenticated;
       if (isTokenRefused || isWrongPassword(error)) this.#end(id);
       if (this.#byId.has(id)) throw error;
     }

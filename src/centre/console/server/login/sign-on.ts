@@ -4,16 +4,19 @@
 // nonce and the PKCE verifier in its session storage, and sends them along with the provider's response.
 // So only that tab can finish, and nobody can make another browser finish their own sign-in. A cookie
 // would not do on loopback, where every other port can read and set it. Tokens never reach the browser.
+import { errorText } from "../../../../base/index.ts";
 import { type ClusterAccess, loginClientsOf, userOfTokens } from "../../../../connection/index.ts";
 import {
   callbackPath,
   currentToken,
+  LoginEnded,
   openProvider,
   type Provider,
   type ProviderClient,
   type SignInChecks,
   type Tokens,
 } from "../../../../connection/tokens/index.ts";
+import { ProviderOutage } from "../failure.ts";
 import type { Credentials, ProviderChoice, ProviderResponse } from "./logins.ts";
 
 /** These steps need no login, and each makes requests to the cluster and the provider. */
@@ -70,6 +73,9 @@ function tokenFunctionOf(provider: Provider, first: Tokens): () => Promise<strin
     (refreshing ??= provider
       .refresh(tokens)
       .then((fresh) => (tokens = fresh))
+      .catch((error: unknown) => {
+        throw error instanceof LoginEnded ? error : new ProviderOutage(errorText(error));
+      })
       .finally(() => (refreshing = undefined)));
   return () => currentToken(tokens, refresh);
 }
