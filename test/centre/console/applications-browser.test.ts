@@ -151,6 +151,43 @@ async function reviewsEffectsAgain({ releaser, url, write, state }: Scene): Prom
   assert.equal((await state())["common/shop/level"], "warn");
 }
 
+async function rotatesSecret({ releaser, url, root }: Scene): Promise<void> {
+  const key = "prod/shop/merchant";
+  const editor = field(releaser, `Value of ${key}`);
+  const places = {
+    "applications?name=shop": "Change merchant in prod",
+    "keys?prefix=prod/shop/": `Change ${key}`,
+  };
+  for (const [place, pencil] of Object.entries(places)) {
+    await root.put(key, "hush-old");
+    await releaser.goto(`${url}#${place}`);
+    await press(button(releaser, pencil));
+    assert.equal(await editor.inputValue(), "");
+    await inspect(releaser);
+    await editor.press("Enter");
+    await editor.fill("x");
+    await sees(releaser, "1 unsaved change");
+    await editor.press("Backspace");
+    await button(releaser, "Review and save").waitFor({ state: "detached" });
+
+    await press(button(releaser, `Show the value of ${key}`));
+    await button(releaser, `Show the value of ${key}`).waitFor({ state: "detached" });
+    assert.equal(await editor.inputValue(), "hush-old");
+    assert.equal(await button(releaser, "Review and save").count(), 0);
+    await releaser.keyboard.type("z");
+    assert.equal(await editor.inputValue(), "z");
+    await press(button(releaser, `Discard the change to ${key}`));
+
+    await press(button(releaser, pencil));
+    await editor.pressSequentially("new");
+    await editor.press("Enter");
+    await sees(dialog(releaser), "single undo");
+    assert.doesNotMatch(await releaser.content(), /hush/);
+    await confirm(releaser, "Save");
+    assert.equal((await root.get(key))?.text, "new");
+  }
+}
+
 const steps = {
   "an application is declared from suggested prefixes, and the console then opens on it": declares,
   "a wrong value needs an override, which the history shows": overrides,
@@ -158,6 +195,7 @@ const steps = {
   "deleting an override shows the value that then applies": deletesOverride,
   "a promotion explains inherited values, and its preview names a copied host": explainsPromotion,
   "a change whose effect is no longer the previewed one needs a new review": reviewsEffectsAgain,
+  "a secret's editor opens empty, and typing replaces the secret": rotatesSecret,
 };
 
 test("an application in the browser", async (t) => {

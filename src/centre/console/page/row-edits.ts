@@ -5,13 +5,15 @@ import type { RowEdit, SettingHelp } from "../server/index.ts";
 
 export interface OpenRow extends RowEdit {
   readonly help?: SettingHelp | undefined;
+  /** The editor began empty, because the value is a secret. */
+  readonly isHidden?: boolean;
 }
 
 /** The rows that are open for editing. */
 export const openRows = signal<readonly OpenRow[]>([]);
 
-export const isEdited = ({ text, encoding, opened }: RowEdit): boolean =>
-  text !== opened?.text || encoding !== opened.encoding;
+export const isEdited = ({ text, encoding, opened, isHidden }: OpenRow): boolean =>
+  isHidden === true ? text !== "" : text !== opened?.text || encoding !== opened.encoding;
 
 export const editedRows = computed(() => openRows.value.filter(isEdited));
 

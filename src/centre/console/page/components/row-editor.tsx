@@ -17,24 +17,71 @@ import {
 import { Action } from "./action-dialog.tsx";
 import type { Respell } from "./action-preview.tsx";
 import { counted, Icon } from "./basics.tsx";
+import { ShowButton } from "./secrets.tsx";
 import { ChoiceMenu, HelpText } from "./setting-help.tsx";
+import { announceError } from "./toast.tsx";
 
 /** After a double click, the second response must not replace what has been typed. */
 export function openOnce(row: OpenRow): void {
   if (!openRows.value.some(({ key }) => key === row.key)) setRow(row);
 }
 
-/** With `from`, it opens a key that does not exist yet, with the value of that other key. */
-export async function openRow(key: string, from = key): Promise<void> {
-  const found = await call("rowDraft", { key: from, target: key });
+interface RowSource {
+  /** Set if the row's key does not exist yet, and begins with the value of this other key. */
+  readonly from?: string | undefined;
+  readonly isHidden: boolean;
+}
+
+async function loadRow(key: string, { from = key, isHidden }: RowSource): Promise<OpenRow> {
+  const found = await call("rowDraft", { key: from, target: key, hidesValue: isHidden });
   if (found === null) throw new Error(`${from} no longer exists.`);
   const { modRevision, help, ...opened } = found;
   const { encoding, text } = opened;
   const copy = { modRevision: 0, origin: { key: from, modRevision } };
-  openOnce({ key, ...(from === key ? { modRevision } : copy), opened, encoding, text, help });
+  const row = { key, ...(from === key ? { modRevision } : copy), encoding, text, help };
+  return isHidden ? { ...row, isHidden } : { ...row, opened };
+}
+
+export const openRow = async (key: string, source: RowSource): Promise<void> =>
+  openOnce(await loadRow(key, source));
+
+/** Puts the secret into its editor, unless the user has typed or closed that meanwhile. */
+async function showSecret(edit: OpenRow): Promise<void> {
+  const shown = await loadRow(edit.key, { from: edit.origin?.key, isHidden: false });
+  if (openRows.value.includes(edit)) setRow(shown);
 }
 
 const editorLinesMax = 12;
+
+/** Returns the reference for the element that contains the editor's field. */
+function useFocus(
+  edit: OpenRow,
+  { takesFocus, isTyping }: { takesFocus: boolean; isTyping: boolean },
+) {
+  const { text, isHidden = false } = edit;
+  const cell = useRef<HTMLDivElement>(null);
+  const field = () => cell.current!.querySelector<HTMLElement>("textarea, select")!;
+  useLayoutEffect(() => {
+    if (takesFocus || isTyping) field().focus();
+  }, [isTyping]);
+  const wasHidden = useRef(isHidden);
+  // Typing replaces a secret that has just been shown. A file is more likely to be edited.
+  useLayoutEffect(() => {
+    if (!wasHidden.current || isHidden || isEdited(edit)) return;
+    const input = field();
+    input.focus();
+    if (input instanceof HTMLTextAreaElement && !text.trimEnd().includes("\n")) input.select();
+  }, [isHidden]);
+  return cell;
+}
+
+/** In a value of one line, Enter would add a line feed that nobody meant. */
+function reviewOnEnter(event: KeyboardEvent, text: string): void {
+  if (event.key !== "Enter" || event.shiftKey || event.isComposing) return;
+  if (text.includes("\n") && !event.ctrlKey && !event.metaKey) return;
+  event.preventDefault();
+  document.querySelector<HTMLElement>(".unsaved .primary")?.click();
+}
 
 export function RowEditor(props: {
   edit: OpenRow;
@@ -43,21 +90,11 @@ export function RowEditor(props: {
   showsHelp?: boolean;
 }) {
   const { edit, isStale, takesFocus } = props;
-  const { key, text, encoding, help } = edit;
+  const { key, text, encoding, help, isHidden = false } = edit;
   const [isTyping, setTyping] = useState(false);
   const choices = isTyping || encoding !== "text" ? undefined : help?.choices;
-  const cell = useRef<HTMLDivElement>(null);
-  useLayoutEffect(() => {
-    if (takesFocus || isTyping)
-      cell.current!.querySelector<HTMLElement>("textarea, select")!.focus();
-  }, [isTyping]);
-  // In a value of one line, Enter would add a line feed that nobody meant.
-  const reviewOnEnter = (event: KeyboardEvent): void => {
-    if (event.key !== "Enter" || event.shiftKey || event.isComposing) return;
-    if (text.includes("\n") && !event.ctrlKey && !event.metaKey) return;
-    event.preventDefault();
-    document.querySelector<HTMLElement>(".unsaved .primary")?.click();
-  };
+  const cell = useFocus(edit, { takesFocus, isTyping });
+  const show = (): void => void showSecret(edit).catch(announceError);
   return (
     <>
       <div class="cell" ref={cell}>
@@ -77,11 +114,13 @@ export function RowEditor(props: {
             spellcheck={false}
             autocapitalize="off"
             autocorrect="off"
+            placeholder={isHidden ? "New value" : undefined}
             value={text}
             onInput={({ currentTarget }) => setRow({ ...edit, text: currentTarget.value })}
-            onKeyDown={reviewOnEnter}
+            onKeyDown={(event) => reviewOnEnter(event, text)}
           />
         )}
+        {isHidden && text === "" && <ShowButton name={key} isShown={false} onToggle={show} />}
         <button
           class="quiet"
           aria-label={`Discard the change to ${key}`}
@@ -94,7 +133,10 @@ export function RowEditor(props: {
       {help && <HelpText help={props.showsHelp ? help : { ...help, description: undefined }} />}
       {encoding !== "text" && <small>{encodingHints[encoding]}</small>}
       {edit.modRevision === 0 && !isEdited(edit) && (
-        <button class="quiet" onClick={() => setRow({ ...edit, opened: undefined })}>
+        <button
+          class="quiet"
+          onClick={() => setRow({ ...edit, opened: undefined, isHidden: false })}
+        >
           {text === "" ? "Set an empty value" : "Set this value here"}
         </button>
       )}

@@ -127,7 +127,7 @@ function TableRow(props: { row: Row; author: ComponentChildren; onToggle: () => 
   const [takesFocus, setTakesFocus] = useState(false);
   const open = (): void => {
     setTakesFocus(true);
-    openRow(key).catch(announceError);
+    openRow(key, { isHidden: row.isSecret }).catch(announceError);
   };
   return (
     <tr class={edit && isEdited(edit) ? "edited" : undefined}>

@@ -65,18 +65,25 @@ export const folder = checked(folderShape, async (context, args) => {
   };
 });
 
-/** `target` is the key that will be written, if it overrides this one. */
-const draftKeyShape = v.object({ ...keyShape.entries, target: arg.optionalText });
+const draftKeyShape = v.object({
+  ...keyShape.entries,
+  /** The key that will be written, if it overrides this one. */
+  target: arg.optionalText,
+  /** The draft is empty, because the user has not asked to see the value. */
+  hidesValue: arg.flag,
+});
 
 /** Returns the whole value for editing in a row, or null if the key does not exist. */
-export const rowDraft = checked(draftKeyShape, async (context, { key, target = key }) => {
+export const rowDraft = checked(draftKeyShape, async (context, args) => {
+  const { key, target = key, hidesValue } = args;
   const pair = await revealKey(centreOf(context), { key: unescaped(key) });
   if (pair === undefined) return null;
-  const plain = draftOf(pair.bytes);
+  const bytes = hidesValue === true ? new Uint8Array() : pair.bytes;
+  const plain = draftOf(bytes);
   // A text field would drop carriage returns, and would not show control characters.
-  const needsEscapes = plain.encoding === "text" && render(pair.bytes, "Text") !== plain.text;
+  const needsEscapes = plain.encoding === "text" && render(bytes, "Text") !== plain.text;
   return {
-    ...(needsEscapes ? draftOf(pair.bytes, "escaped") : plain),
+    ...(needsEscapes ? draftOf(bytes, "escaped") : plain),
     lease: pair.lease === 0n ? "" : id64Hex(pair.lease),
     modRevision: pair.modRevision,
     help: await readHelp(centreOf(context), unescaped(target)),

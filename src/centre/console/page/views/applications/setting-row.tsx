@@ -145,7 +145,8 @@ function Failure({ failure: { key, reason, fix } }: { failure: StoredFailure }) 
 function openCell(cell: Cell): void {
   const { ownKey: key } = cell;
   const empty = { encoding: "text", text: "" } as const;
-  if (cell.state === "set") openRow(key, cell.key).catch(announceError);
+  if (cell.state === "set")
+    openRow(key, { from: cell.key, isHidden: cell.value === undefined }).catch(announceError);
   else
     openOnce({ key, modRevision: 0, ...empty, opened: { ...empty, lease: "" }, help: cell.help });
 }
@@ -222,6 +223,7 @@ function KeyButtons(props: { cell: SetCell; name: string; environment: string })
       ? environment
       : `${inheritedFrom}, from which ${environment} inherits`;
   const empty = { encoding: "text", text: "", lease: "" } as const;
+  const label = cell.value === undefined ? "Show and change for all" : "Change for all";
   return (
     <>
       {inheritedFrom !== undefined && (
@@ -231,14 +233,14 @@ function KeyButtons(props: { cell: SetCell; name: string; environment: string })
           loadArgs={() => loadEditArguments(key)}
           writes={[key]}
           title={`Edit ${key}`}
-          aria-label={`Change for all: ${name} in ${place}`}
+          aria-label={`${label}: ${name} in ${place}`}
           verb="Save"
           fields={[valueField]}
           respell={respellInEditor}
           needsPreview
           class="quiet"
         >
-          Change for all
+          {label}
         </Action>
       )}
       <Action
