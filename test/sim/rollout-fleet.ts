@@ -30,11 +30,9 @@ export interface Site {
   hasOutage: boolean;
 }
 
-/** A canary that begins with `fix` repairs a stored value. With any other, both must be good. */
+/** The program runs only if both values are good. */
 const patched = (stored: string, canary: string): string =>
-  stored.startsWith("good") || canary.startsWith("fix")
-    ? `${canary} on ${stored}`
-    : `${stored} with ${canary}`;
+  stored.startsWith("good") ? `${canary} on ${stored}` : `${stored} with ${canary}`;
 
 /**
  * A value that begins with `bad` keeps the program from starting, one with `late` ends it soon after its start,
@@ -48,6 +46,7 @@ export class Machine {
   /** Each value that the program has been started with. */
   readonly starts: string[] = [];
   standing = "";
+  hasRefusedCanary = false;
   /** True from the death of its renderer, or the expiry of its turn, until its program runs with a settled value. */
   isExcused = false;
   /** A local fault. The program fails its health check, and does not survive a restart. */
@@ -157,12 +156,9 @@ export class Machine {
       content: Buffer.from(patched(text, canary.text)),
       canary: String(canary.modRevision),
     };
-    if (
-      trial === undefined ||
-      !rollout.admitsCanary(trial.canary, target.content) ||
-      rollout.offer(trial).step === "refused"
-    )
-      this.standing = rollout.offer(target).step;
+    const isAdmitted = trial !== undefined && rollout.admitsCanary(trial.canary, target.content);
+    this.hasRefusedCanary = isAdmitted && rollout.offer(trial).step === "refused";
+    if (!isAdmitted || this.hasRefusedCanary) this.standing = rollout.offer(target).step;
     else this.standing = "canary";
   }
 
@@ -192,6 +188,10 @@ export class Machine {
         await moment();
         if (String(content).startsWith("invalid"))
           return { outcome: "check-failed", reason: "invalid" };
+        const base = / on (.*)/.exec(String(content))?.[1];
+        assert.doesNotMatch(String(content), / with /, "a canary never carries a bad stored value");
+        if (base !== undefined)
+          assert.equal(base, String(this.#saved), "going back from a canary loses nothing else");
         this.file = String(content);
         this.#isLoaded = false;
         await pause(100);

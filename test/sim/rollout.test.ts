@@ -302,6 +302,7 @@ for (const count of [2, 4])
       );
     await fleet.release("good canary", canaryKey);
     await haveCanaryOn("good 0");
+    await fleet.runFor(3000);
     await fleet.release("good 1");
     await haveCanaryOn("good 1");
     await fleet.runFor(10_000);
@@ -317,13 +318,38 @@ for (const count of [2, 4])
     await haveCanaryOn("good 3");
   });
 
-for (const stored of ["bad 1", "invalid 1"])
-  test(`a canary can be the fix for "${stored}"`, async () => {
-    const fleet = await quietFleet(2);
-    await fleet.release(stored);
-    await fleet.runFor(20_000);
-    await fleet.release("fix canary", canaryKey);
-    await fleet.runFor(20_000);
-    for (const { isUp, loaded } of fleet.machines)
-      assert.deepEqual([isUp, loaded], [true, `fix canary on ${stored}`]);
-  });
+test("a canary that starts during a hold waits for its end", async () => {
+  const fleet = await quietFleet(2);
+  await fleet.release("bad 1");
+  await fleet.runFor(20_000);
+  await fleet.release("good canary", canaryKey);
+  await fleet.runFor(10_000);
+  assert.ok(fleet.machines.every((each) => each.loaded === "good 0" && !each.hasRefusedCanary));
+  await fleet.release("good 2");
+  await fleet.until("they have the canary", () =>
+    fleet.machines.every(({ isUp, loaded }) => isUp && loaded === "good canary on good 2"),
+  );
+});
+
+test("a new machine that starts during a canary has settings to go back to", async () => {
+  const fleet = await quietFleet(0);
+  await fleet.release("good canary", canaryKey);
+  const added = new Machine(fleet.site, "added", { takesCanary: true });
+  added.file = added.loaded = "";
+  added.start();
+  await fleet.until("it has the canary", () => added.isUp && added.loaded.includes("canary"));
+  await fleet.runFor(3000);
+  await fleet.release("bad 1");
+  await fleet.runFor(20_000);
+  assert.deepEqual([added.isUp, added.loaded], [true, "good 0"]);
+});
+
+test("a stored change does not hide that a canary was failing", async () => {
+  const fleet = await quietFleet(1);
+  const [machine] = fleet.machines;
+  await fleet.release("bad canary", canaryKey);
+  await fleet.until("it tries it", () => machine!.loaded.startsWith("bad"));
+  await fleet.release("bad 1");
+  await fleet.runFor(20_000);
+  assert.deepEqual([machine!.loaded, machine!.hasRefusedCanary], ["good 0", true]);
+});

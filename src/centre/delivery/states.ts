@@ -288,8 +288,9 @@ export function canaryStateOf(
   // A machine that cannot read the pointer does not know the request's revision.
   if ((state === "denied" || state === "invalid") && [0, pointer.revision].includes(revision))
     return { state };
-  if (revision !== pointer.revision || ["none", "suspended"].includes(state))
-    return { state: "waiting" };
+  if (revision !== pointer.revision || state === "none") return { state: "waiting" };
+  if (state === "suspended")
+    return { state: "waiting", detail: "It must first be healthy with the stored settings." };
   if (state === "pending") return rolloutStateOf(member, facts) ?? { state: "waiting" };
   if (state === "delivered") return delivered(member);
   if (state === "skipped" || state === "overridden")

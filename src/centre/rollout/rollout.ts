@@ -6,7 +6,7 @@
 // the program and in the cluster, which is why a process that was killed needs no special recovery.
 import { equalBytes, escapeForTerminal } from "../../base/index.ts";
 import { EtcdError, isPermissionDenied } from "../../client/index.ts";
-import type { RolloutReport, RolloutStep } from "../../settings/index.ts";
+import type { RolloutReport, RolloutStep, StaleCode } from "../../settings/index.ts";
 import {
   changedSources,
   holdAmong,
@@ -16,7 +16,6 @@ import {
   type StoredAttempt,
   type Target,
 } from "./attempts.ts";
-import { CanaryChoice, type Refusal } from "./canary-choice.ts";
 import type { Found, Health, Program } from "./program.ts";
 import type { Turns } from "./turns.ts";
 
@@ -51,6 +50,7 @@ interface RolloutOptions {
   };
 }
 
+type Refusal = { readonly step: "refused"; readonly outcome: StaleCode; readonly reason: string };
 type Progress = { readonly step: RolloutStep; readonly attempt?: number | undefined };
 export type Standing = Refusal | RolloutReport;
 
@@ -80,7 +80,7 @@ export class Rollout {
   /** The stored settings, and the settings of any kind, with which the program was last healthy. */
   #proven: Target | undefined;
   #confirmed: Target | undefined;
-  readonly #canaries = new CanaryChoice();
+  #refusedCanary: { readonly canary: string; readonly refusal: Refusal } | undefined;
   /** A failure that the cluster does not know yet. */
   #unrecorded: Trial | undefined;
   /** Until something is proven, the changed sources are those of the attempt that the last process has left. */
@@ -98,16 +98,25 @@ export class Rollout {
     this.#options = options;
   }
 
-  /** If this returns false, offer the stored settings instead. */
+  /**
+   * A canary runs only on top of the last good settings, so that going back loses no stored change. If this
+   * returns false, offer the stored settings. A failed canary is admitted, so that `offer` reports it.
+   */
   admitsCanary(canary: string, stored: Uint8Array): boolean {
-    const isTaken = this.#target?.canary === canary;
-    return this.#canaries.admits(canary, { stored, lastGood: this.#lastGood, isTaken });
+    if (this.#lastGood !== undefined && equalBytes(stored, this.#lastGood)) return true;
+    const { target, is } = this.#standing ?? {};
+    const isUnproven = is?.step === "trying" || is?.step === "starting" || this.#failedChecks > 0;
+    if (target?.canary === canary && is?.step !== "refused" && isUnproven) {
+      const reason = "the stored settings changed before the program had stayed healthy with it";
+      this.#refuse(target, { step: "refused", outcome: "went-back", reason });
+    }
+    return this.#refusedCanary?.canary === canary;
   }
 
   /** Makes these the settings to deliver, unless they are a canary that has failed. Says how far they have come. */
   offer(offered: Target): Standing {
-    const refusal = offered.canary && this.#canaries.refusalOf(offered.canary);
-    if (refusal) return refusal;
+    const refused = this.#refusedCanary;
+    if (refused !== undefined && refused.canary === offered.canary) return refused.refusal;
     const isKnown =
       isSameTarget(offered, this.#target) && equalBytes(offered.content, this.#target!.content);
     if (!isKnown) {
@@ -457,7 +466,7 @@ export class Rollout {
   /** A refused canary makes way for the stored settings, so that it never blocks a fix. */
   #refuse(target: Target, refusal: Refusal): void {
     const { canary } = target;
-    if (canary !== undefined) this.#canaries.refuse(canary, refusal);
+    if (canary !== undefined) this.#refusedCanary = { canary, refusal };
     if (canary !== undefined && this.#target?.canary === canary) this.#target = undefined;
     this.#show(target, refusal);
   }
@@ -476,7 +485,6 @@ export class Rollout {
   #show(target: Target, is: Refusal | Progress): void {
     const last = this.#standing;
     this.#standing = { target, is };
-    if (target.canary === undefined) this.#canaries.storedSettingsAreAt(is.step, target.content);
     if (last?.target !== target || JSON.stringify(last.is) !== JSON.stringify(is))
       this.#options.host.onChange();
   }

@@ -94,7 +94,7 @@ export class DeliveryProgress {
   isDeferred(canary?: CanaryFinding): void {
     this.#isFileConfirmed = false;
     this.#canary?.fileIsCurrent(canary);
-    // It may now go back to settings that are older than those of its status.
+    // A canary was the fix for stored keys that give no content, and it may now go back to older ones.
     if (this.#needsCanary) this.#delivered = nothing;
   }
 
