@@ -28,6 +28,8 @@ export interface Site {
   readonly errors: unknown[];
   /** While a dependency is down, the programs respond, but fail their health checks. */
   hasOutage: boolean;
+  /** A program with this in its settings does not need the dependency. */
+  cure?: string;
 }
 
 /** The program runs only if both values are good. */
@@ -75,6 +77,11 @@ export class Machine {
     if (this.loaded.startsWith("loop") && crashesMs.some((ms) => upMs >= ms && upMs < ms + 300))
       return false;
     return !this.loaded.startsWith("bad") && upMs >= 0;
+  }
+
+  get #isInOutage(): boolean {
+    const { hasOutage, cure } = this.#site;
+    return hasOutage && (cure === undefined || !this.loaded.includes(cure));
   }
 
   get isRunning(): boolean {
@@ -170,7 +177,7 @@ export class Machine {
         moment().then(() => ({ content: Buffer.from(this.file), isLoaded: this.#isLoaded })),
       check: () =>
         moment().then(() =>
-          this.isUp && !this.#site.hasOutage && this.fault === "none"
+          this.isUp && !this.#isInOutage && this.fault === "none"
             ? { kind: "healthy" }
             : { kind: "unhealthy", reason: "down", responds: this.isUp },
         ),

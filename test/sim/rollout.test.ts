@@ -353,3 +353,30 @@ test("a stored change does not hide that a canary was failing", async () => {
   await fleet.runFor(20_000);
   assert.deepEqual([machine!.loaded, machine!.hasRefusedCanary], ["good 0", true]);
 });
+
+test("a canary that has passed survives two stored changes in a row", async () => {
+  const fleet = await quietFleet(1);
+  const [machine] = fleet.machines;
+  const has = (value: string): Promise<void> => fleet.until(value, () => machine!.loaded === value);
+  await fleet.release("good canary", canaryKey);
+  await fleet.runFor(10_000);
+  await fleet.release("good 1");
+  await has("good canary on good 1");
+  await fleet.release("good 2");
+  await has("good canary on good 2");
+});
+
+test("a machine that only its canary keeps healthy holds no stored change back", async () => {
+  const fleet = await quietFleet(3, 3);
+  const other = fleet.machines[2]!;
+  await fleet.allHave("good 0");
+  Object.assign(fleet.site, { hasOutage: true, cure: "canary" });
+  await fleet.runFor(9000);
+  await fleet.release("good canary", canaryKey);
+  await fleet.runFor(10_000);
+  other.kill();
+  await fleet.release("good 1");
+  await fleet.runFor(15_000);
+  other.start();
+  await fleet.until("the other machine has it", () => other.loaded === "good 1", 20_000);
+});

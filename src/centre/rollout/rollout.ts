@@ -16,8 +16,8 @@ import {
   type StoredAttempt,
   type Target,
 } from "./attempts.ts";
-import type { Found, Health, Program } from "./program.ts";
-import type { Turns } from "./turns.ts";
+import type { RolloutOptions } from "./options.ts";
+import type { Found, Health } from "./program.ts";
 
 /** The pauses between health checks: during a change, while the program is in doubt or has a canary, and otherwise. */
 const startingMs = 200;
@@ -30,25 +30,6 @@ const failedChecksMax = 3;
 const replacementsMax = 3;
 /** A machine whose requests keep failing leaves the queue, which its lease alone might block forever. */
 const errorsMax = 3;
-
-interface RolloutOptions {
-  readonly name: string;
-  readonly place: string;
-  /** How long the program has to become healthy. */
-  readonly timeoutMs: number;
-  /** How long it must then pass every check, because a program may fail just after it has begun to listen. */
-  readonly minHealthyMs: number;
-  readonly program: Program;
-  readonly turns: Turns;
-  readonly host: {
-    readonly nowMs: () => number;
-    /** Returns early when the signal aborts. */
-    readonly pause: (ms: number, signal: AbortSignal) => Promise<void>;
-    readonly log: (message: string) => void;
-    /** Called when `offer` would give another result. */
-    readonly onChange: () => void;
-  };
-}
 
 type Refusal = { readonly step: "refused"; readonly outcome: StaleCode; readonly reason: string };
 type Progress = { readonly step: RolloutStep; readonly attempt?: number | undefined };
@@ -81,6 +62,7 @@ export class Rollout {
   #proven: Target | undefined;
   #confirmed: Target | undefined;
   #refusedCanary: { readonly canary: string; readonly refusal: Refusal } | undefined;
+  #passedCanary: Trial | undefined;
   /** A failure that the cluster does not know yet. */
   #unrecorded: Trial | undefined;
   /** Until something is proven, the changed sources are those of the attempt that the last process has left. */
@@ -105,8 +87,11 @@ export class Rollout {
   admitsCanary(canary: string, stored: Uint8Array): boolean {
     if (this.#lastGood !== undefined && equalBytes(stored, this.#lastGood)) return true;
     const { target, is } = this.#standing ?? {};
-    const isUnproven = is?.step === "trying" || is?.step === "starting" || this.#failedChecks > 0;
-    if (target?.canary === canary && is?.step !== "refused" && isUnproven) {
+    const isFirstTry =
+      (is?.step === "trying" || is?.step === "starting") &&
+      this.#passedCanary?.target.canary !== canary;
+    const isFailing = is?.step === "healthy" && this.#failedChecks > 0;
+    if (target?.canary === canary && (isFirstTry || isFailing)) {
       const reason = "the stored settings changed before the program had stayed healthy with it";
       this.#refuse(target, { step: "refused", outcome: "went-back", reason });
     }
@@ -232,7 +217,10 @@ export class Rollout {
     }
     const interrupted = own.find(({ failed }) => !failed);
     const isResumed = isSameTarget(target, interrupted);
-    const trial = { target, wasDown: isResumed ? interrupted!.wasDown : this.#isDown };
+    // A program that only its canary keeps healthy says nothing about the stored settings.
+    const passed = this.#passedCanary;
+    const isCured = passed?.wasDown === true && passed.target.canary === this.#given?.canary;
+    const trial = { target, wasDown: isResumed ? interrupted!.wasDown : this.#isDown || isCured };
     if (this.#isDown && (interrupted !== undefined || target.canary !== undefined))
       return this.#change(trial, signal);
     if (this.#isDown && hasTarget) {
@@ -345,6 +333,8 @@ export class Rollout {
           this.#say(`the last good settings have failed too: ${result.reason}`);
         return result.kind === "unhealthy" || result.kind === "refused" ? this.#backOff() : 0;
       }
+      if (result.kind === "healthy" && trial.target.canary !== undefined)
+        this.#passedCanary = trial;
       if (result.kind === "healthy") return this.#confirm(trial.target);
       if (result.kind === "refused" && replacements === 0 && !this.#isDown) {
         const attempts = await turns.attempts();
