@@ -187,7 +187,7 @@ function setValues(at: Case, operation: SetValues): void {
     const secret = known.get(secretsPrefix(env) + name);
     if (secret === undefined) writeTo(at, { env, name, value, isNamed: true }, operation);
     else write(at, secretsPrefix(env) + name, value);
-    if (secret !== undefined && !isBlank(secret) && value === '""' && !overwrite.includes(name))
+    if (secret !== undefined && !isBlank(secret) && isBlank(value) && !overwrite.includes(name))
       expected.refusals.push("a secret becomes empty");
   }
   for (const given of deleted) {
