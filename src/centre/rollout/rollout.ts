@@ -333,9 +333,10 @@ export class Rollout {
           this.#say(`the last good settings have failed too: ${result.reason}`);
         return result.kind === "unhealthy" || result.kind === "refused" ? this.#backOff() : 0;
       }
-      if (result.kind === "healthy" && trial.target.canary !== undefined)
-        this.#passedCanary = trial;
-      if (result.kind === "healthy") return this.#confirm(trial.target);
+      if (result.kind === "healthy") {
+        if (trial.target.canary !== undefined) this.#passedCanary = trial;
+        return this.#confirm(trial.target);
+      }
       if (result.kind === "refused" && replacements === 0 && !this.#isDown) {
         const attempts = await turns.attempts();
         await turns.remove(attempts.filter((each) => each.place === place && !each.failed));
