@@ -94,11 +94,11 @@ function checkDistinct(ids: readonly (readonly [id: string, shown: string])[]): 
 }
 
 /** In a script, `NAME=$VALUE` is empty if the variable is not set. */
-function refusalOfBlank({ effective, secrets, idOf }: Place, asked: Setting): Refusal | undefined {
+function refusalOfBlank({ effective, idOf }: Place, asked: Setting): Refusal | undefined {
   const confirmed = asked.overwrites?.overwrite.map(idOf) ?? [];
   const blank = asked.values.find(({ name, value }) => {
     const stored = effective.settings.get(idOf(name));
-    const isSecret = stored !== undefined && stored.prefix === secrets && stored.value.length > 0;
+    const isSecret = stored?.isStoredAsSecret === true && stored.value.length > 0;
     return isSecret && value.length === 0 && !confirmed.includes(idOf(name));
   });
   if (blank === undefined) return undefined;
