@@ -40,6 +40,24 @@ const rareScenarios: Record<string, readonly Step[]> = {
   "a removed environment's secrets become another one's settings": [
     { do: { kind: "misdefine", env: "prod", mistake: "left secrets" } },
   ],
+  "a secret that must be a string is given a null": [
+    { do: { kind: "apply", env: "prod", file: { licence: "null" }, schema: "licence" } },
+    { do: { ...licence, values: { licence: "null" } } },
+    { do: { kind: "import", prefix: "secrets/shop/prod/", file: { licence: "null" } } },
+  ],
+  "a name has two spellings in an environment": [
+    { event: "put", key: "shop/prod/db.host", text: "by hand" },
+    { do: { kind: "promote", from: "staging", to: "prod", names: ["db/host"] } },
+    { do: { kind: "set", env: "prod", values: { "db/host": '"other"' } } },
+    { do: { kind: "promote", from: "prod", to: "staging", names: ["db/host"] } },
+  ],
+  "an import excludes a name in another spelling": [
+    { do: { kind: "import", prefix: "shop/shared/", file: { "db.host": "1" }, exclude: ["db/*"] } },
+  ],
+  "a developer sets a name that is a secret in another environment": [
+    { do: { ...licence, secret: ["licence"] } },
+    { do: { ...licence, env: "staging", values: { licence: '"hush-2-x"' } }, user: "developer" },
+  ],
   "a user undoes a change of which they may read nothing": [
     { do: licence },
     { do: { kind: "undo" }, user: "outsider" },

@@ -83,9 +83,16 @@ export interface Case {
 
 const fromEnd = <Item>(items: readonly Item[], back = 0): Item | undefined => items.at(-1 - back);
 
+/** The schema makes it a secret, and a string. */
+const isDeclaredIn = (keys: Keys, env: string, name: string): boolean =>
+  name === "licence" && keys.get(schemaKey(env)) === schemas.licence;
+
 const isSecretIn = (keys: Keys, env: string, name: string): boolean =>
-  keys.has(secretsPrefix(env) + name) ||
-  (name === "licence" && keys.get(schemaKey(env)) === schemas.licence);
+  keys.has(secretsPrefix(env) + name) || isDeclaredIn(keys, env, name);
+
+/** A null is stored as an empty value, which can be read as the string that the schema asks for. */
+const withSchemaType = (keys: Keys, env: string, name: string, value: Value): Value =>
+  isBlank(value) && isDeclaredIn(keys, env, name) ? '""' : value;
 
 const isSecretAnywhere = (keys: Keys, name: string): boolean =>
   environmentsOf(keys).some((env) => isSecretIn(keys, env, name));
@@ -128,7 +135,7 @@ function writeTo(
   if (stored !== undefined && stored !== value && !isNamed) {
     expected.refusals.push("a file replaces a stored secret");
   }
-  write(at, key, value);
+  write(at, key, withSchemaType(known, env, name, value));
   write(at, ownPrefix(env) + name, undefined);
 }
 
@@ -187,6 +194,9 @@ function setValues(at: Case, operation: SetValues): void {
     const secret = known.get(secretsPrefix(env) + name);
     if (secret === undefined) writeTo(at, { env, name, value, isNamed: true }, operation);
     else write(at, secretsPrefix(env) + name, value);
+    // The user has named the type, so the schema does not replace it.
+    if (value === "null" && secret !== value && isDeclaredIn(known, env, name))
+      expected.refusals.push("a misfit");
     if (secret !== undefined && !isBlank(secret) && isBlank(value) && !overwrite.includes(name))
       expected.refusals.push("a secret becomes empty");
   }
@@ -208,8 +218,8 @@ function importFile(at: Case, operation: Import): void {
   if (!mayRead(at.state, at.user, prefix)) expected.denials.push("the user may not read it");
   const matches = (each: string, name: string): boolean =>
     each.endsWith("*")
-      ? name.startsWith(each.slice(0, -1)) && !overwrite.includes(name)
-      : each === name;
+      ? settingOf(name).startsWith(settingOf(each.slice(0, -1))) && !overwrite.includes(name)
+      : settingOf(each) === settingOf(name);
   if (exclude.some((each) => !Object.keys(file).some((name) => matches(each, name))))
     expected.doubts.push("an exclusion matches nothing");
   for (const [name, value] of Object.entries(file)) {
@@ -221,7 +231,7 @@ function importFile(at: Case, operation: Import): void {
       !isSecretIn(at.known, env ?? "", name);
     if (isPassword && isSetting && isBlank(value) && operation.notSecret?.includes(name) !== true)
       continue;
-    if (isSecretKey(prefix)) write(at, prefix + name, value);
+    if (isSecretKey(prefix)) write(at, prefix + name, withSchemaType(at.known, env!, name, value));
     else if (env !== undefined) {
       writeTo(at, { env, name, value, isNamed: overwrite.includes(name) }, operation);
     } else {
@@ -280,7 +290,6 @@ function promote(at: Case, operation: Promote): void {
     // The target keeps its spelling, also one that it inherits.
     const spelling = partsOf(target ?? source).name;
     writeTo(at, { env: to, name: spelling, value, isNamed: true }, answers);
-    dropOtherSpellings(at, ownPrefix(to), spelling);
   }
 }
 

@@ -197,8 +197,18 @@ function* samePlan({ plan, libraryPlan, planned, action }: Trial): Iterable<Brea
     yield ["other changes", outputs];
 }
 
+/** The review knows only the secrets that the user may read, so only root is asked about such a name. */
+function writesNameOfUnreadSecret({ state, caller, plan }: Trial): boolean {
+  const names = plan.changes.map(({ key }) => partsOf(key).name);
+  return [...state.keys.keys()].some(
+    (key) =>
+      isSecretKey(key) && !mayRead(state, caller.user, key) && names.includes(partsOf(key).name),
+  );
+}
+
 /** A user with fewer rights gets root's verdict, or "unknown". Another login gets the password's. */
-function* sameVerdict({ plan, planned, rootPlan, passwordPlan }: Trial): Iterable<Breach> {
+function* sameVerdict(trial: Trial): Iterable<Breach> {
+  const { plan, planned, rootPlan, passwordPlan } = trial;
   const summary = (of: Plan): string => `${of.verdict} ${of.changes.map(({ key }) => key).join()}`;
   if (passwordPlan !== undefined && plan.verdict !== "unknown") {
     if (summary(plan) !== summary(passwordPlan)) {
@@ -206,6 +216,7 @@ function* sameVerdict({ plan, planned, rootPlan, passwordPlan }: Trial): Iterabl
     }
   }
   if (rootPlan === undefined || plan.verdict !== "passed") return;
+  if (whyNot(rootPlan) === "secret-elsewhere" && writesNameOfUnreadSecret(trial)) return;
   const outputs = [plan.output, rootPlan.output];
   if (rootPlan.verdict !== "passed" && /nothing to do/.test(plan.output)) {
     yield ["nothing to do, where root is stopped", outputs];

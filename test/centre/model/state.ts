@@ -135,10 +135,8 @@ export function effectiveKeys(keys: Keys, env: string): Map<string, string[]> {
   const result = new Map<string, string[]>();
   for (const prefix of prefixesOf(env)) {
     for (const [setting, names] of Map.groupBy(namesIn(keys, prefix), settingOf)) {
-      result.set(
-        setting,
-        names.map((name) => prefix + name),
-      );
+      // Operations take the last of a name's spellings, and warn that machines refuse them.
+      result.set(setting, names.map((name) => prefix + name).toReversed());
     }
   }
   return result;
