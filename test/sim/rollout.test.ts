@@ -354,29 +354,73 @@ test("a stored change does not hide that a canary was failing", async () => {
   assert.deepEqual([machine!.loaded, machine!.hasRefusedCanary], ["good 0", true]);
 });
 
-test("a canary that has passed survives two stored changes in a row", async () => {
+for (const isRepeated of [false, true])
+  test(`a canary that has passed survives two stored changes in a row${isRepeated ? ", also if it was started again" : ""}`, async () => {
+    const fleet = await quietFleet(1);
+    const [machine] = fleet.machines;
+    const has = (value: string) => fleet.until(value, () => machine!.loaded === value);
+    for (let starts = isRepeated ? 2 : 1; starts > 0; starts--) {
+      await fleet.release("good canary", canaryKey);
+      await fleet.runFor(10_000);
+    }
+    await fleet.release("good 1");
+    await has("good canary on good 1");
+    await fleet.release("good 2");
+    await has("good canary on good 2");
+  });
+
+test("a canary that has passed survives a failed check at a stored change", async () => {
   const fleet = await quietFleet(1);
-  const [machine] = fleet.machines;
-  const has = (value: string): Promise<void> => fleet.until(value, () => machine!.loaded === value);
   await fleet.release("good canary", canaryKey);
   await fleet.runFor(10_000);
+  fleet.site.hasOutage = true;
+  // One check fails.
+  await fleet.runFor(1050);
   await fleet.release("good 1");
-  await has("good canary on good 1");
-  await fleet.release("good 2");
-  await has("good canary on good 2");
+  await fleet.until("it reads the change", () => fleet.machines[0]!.standing !== "canary");
+  fleet.site.hasOutage = false;
+  await fleet.until("it runs again", () => fleet.machines[0]!.loaded === "good canary on good 1");
 });
 
-test("a machine that only its canary keeps healthy holds no stored change back", async () => {
-  const fleet = await quietFleet(3, 3);
-  const other = fleet.machines[2]!;
+test("a canary waits for a change that was undone during its trial", async () => {
+  const fleet = await quietFleet(1);
+  const [machine] = fleet.machines;
   await fleet.allHave("good 0");
-  Object.assign(fleet.site, { hasOutage: true, cure: "canary" });
+  await fleet.release("good 1");
+  await fleet.until("it starts", () => machine!.loaded === "good 1" && machine!.isUp);
+  await fleet.release("good 0");
+  await fleet.release("good canary", canaryKey);
+  await fleet.runFor(15_000);
+  assert.deepEqual(machine!.starts, ["good 1", "good 0", "good canary on good 0"]);
+});
+
+for (const downMs of [0, 9000])
+  test(`a program that has been down for ${downMs} ms takes a canary only when it is healthy again`, async () => {
+    const fleet = await quietFleet(2);
+    await fleet.allHave("good 0");
+    fleet.site.hasOutage = true;
+    await fleet.runFor(downMs);
+    await fleet.release("good canary", canaryKey);
+    await fleet.runFor(15_000);
+    assert.deepEqual(
+      fleet.machines.map(({ starts, standing }) => [starts, standing]),
+      fleet.machines.map(() => [[], "unhealthy"]),
+    );
+    fleet.site.hasOutage = false;
+    await fleet.until("they have the canary", () =>
+      fleet.machines.every(({ isUp, loaded }) => isUp && loaded === "good canary on good 0"),
+    );
+  });
+
+test("a stored change reaches the programs that are down while a canary waits for them", async () => {
+  const fleet = await quietFleet(2, 2);
+  await fleet.allHave("good 0");
+  Object.assign(fleet.site, { hasOutage: true, cure: "fix" });
   await fleet.runFor(9000);
   await fleet.release("good canary", canaryKey);
-  await fleet.runFor(10_000);
-  other.kill();
-  await fleet.release("good 1");
-  await fleet.runFor(15_000);
-  other.start();
-  await fleet.until("the other machine has it", () => other.loaded === "good 1", 20_000);
+  await fleet.runFor(5000);
+  await fleet.release("good fix");
+  await fleet.until("they have both", () =>
+    fleet.machines.every(({ isUp, loaded }) => isUp && loaded === "good canary on good fix"),
+  );
 });

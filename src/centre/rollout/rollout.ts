@@ -62,7 +62,7 @@ export class Rollout {
   #proven: Target | undefined;
   #confirmed: Target | undefined;
   #refusedCanary: { readonly canary: string; readonly refusal: Refusal } | undefined;
-  #passedCanary: Trial | undefined;
+  #passedCanary: string | undefined;
   /** A failure that the cluster does not know yet. */
   #unrecorded: Trial | undefined;
   /** Until something is proven, the changed sources are those of the attempt that the last process has left. */
@@ -81,17 +81,14 @@ export class Rollout {
   }
 
   /**
-   * A canary runs only on top of the last good settings, so that going back loses no stored change. If this
-   * returns false, offer the stored settings. A failed canary is admitted, so that `offer` reports it.
+   * If this returns false, offer the stored settings. A canary fails if they interrupt its first try, and a failed
+   * one is admitted, so that `offer` reports it.
    */
   admitsCanary(canary: string, stored: Uint8Array): boolean {
-    if (this.#lastGood !== undefined && equalBytes(stored, this.#lastGood)) return true;
+    if (this.#isReadyForCanary(stored)) return true;
     const { target, is } = this.#standing ?? {};
-    const isFirstTry =
-      (is?.step === "trying" || is?.step === "starting") &&
-      this.#passedCanary?.target.canary !== canary;
-    const isFailing = is?.step === "healthy" && this.#failedChecks > 0;
-    if (target?.canary === canary && (isFirstTry || isFailing)) {
+    const isTrying = is?.step === "trying" || is?.step === "starting";
+    if (target?.canary === canary && isTrying && this.#passedCanary !== canary) {
       const reason = "the stored settings changed before the program had stayed healthy with it";
       this.#refuse(target, { step: "refused", outcome: "went-back", reason });
     }
@@ -156,6 +153,18 @@ export class Rollout {
     return this.#failedChecks >= failedChecksMax;
   }
 
+  /**
+   * A canary begins only while the program is healthy with the stored settings. So going back loses no stored
+   * change, and no program depends on its canary, which the next stored change takes away.
+   */
+  #isReadyForCanary(stored: Uint8Array): boolean {
+    if (this.#lastGood === undefined || !equalBytes(stored, this.#lastGood)) return false;
+    // A new process may find its canary in place. Its first steps show whether the program is down.
+    if (this.#standing === undefined) return true;
+    const { target, is } = this.#standing;
+    return target.canary === undefined ? is.step === "healthy" : is.step !== "unhealthy";
+  }
+
   /** Each relapse doubles the time, because the checks can miss a crash after which the program restarts quickly. */
   #hasStayedHealthy(relapses = 0): boolean {
     const { host, minHealthyMs } = this.#options;
@@ -217,13 +226,9 @@ export class Rollout {
     }
     const interrupted = own.find(({ failed }) => !failed);
     const isResumed = isSameTarget(target, interrupted);
-    // A program that only its canary keeps healthy says nothing about the stored settings.
-    const passed = this.#passedCanary;
-    const isCured = passed?.wasDown === true && passed.target.canary === this.#given?.canary;
-    const trial = { target, wasDown: isResumed ? interrupted!.wasDown : this.#isDown || isCured };
-    if (this.#isDown && (interrupted !== undefined || target.canary !== undefined))
-      return this.#change(trial, signal);
-    if (this.#isDown && hasTarget) {
+    const trial = { target, wasDown: isResumed ? interrupted!.wasDown : this.#isDown };
+    if (this.#isDown && interrupted !== undefined) return this.#change(trial, signal);
+    if (this.#isDown && (hasTarget || target.canary !== undefined)) {
       this.#show(target, { step: "unhealthy" });
       return this.#rest(doubtMs);
     }
@@ -262,6 +267,7 @@ export class Rollout {
     const { program, turns, place } = this.#options;
     this.#show(target, { step: "healthy" });
     this.#retryMs = doubtMs;
+    this.#passedCanary = target.canary ?? this.#passedCanary;
     if (this.#confirmed !== target) {
       if (target.canary === undefined) {
         this.#proven = target;
@@ -333,10 +339,7 @@ export class Rollout {
           this.#say(`the last good settings have failed too: ${result.reason}`);
         return result.kind === "unhealthy" || result.kind === "refused" ? this.#backOff() : 0;
       }
-      if (result.kind === "healthy") {
-        if (trial.target.canary !== undefined) this.#passedCanary = trial;
-        return this.#confirm(trial.target);
-      }
+      if (result.kind === "healthy") return this.#confirm(trial.target);
       if (result.kind === "refused" && replacements === 0 && !this.#isDown) {
         const attempts = await turns.attempts();
         await turns.remove(attempts.filter((each) => each.place === place && !each.failed));
