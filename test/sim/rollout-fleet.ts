@@ -165,7 +165,8 @@ export class Machine {
     };
     const isAdmitted = trial !== undefined && rollout.admitsCanary(trial.canary, target.content);
     this.hasRefusedCanary = isAdmitted && rollout.offer(trial).step === "refused";
-    if (!isAdmitted || this.hasRefusedCanary) this.standing = rollout.offer(target).step;
+    if (!isAdmitted || this.hasRefusedCanary)
+      this.standing = rollout.offer(target, trial?.canary).step;
     else this.standing = "canary";
   }
 

@@ -313,7 +313,7 @@ for (const count of [2, 4])
       starts.filter((each) => each.startsWith("bad")),
       ["bad 2"],
     );
-    assert.ok(fleet.machines.every(({ isUp, loaded }) => isUp && loaded === "good 1"));
+    assert.ok(fleet.machines.every(({ isUp, loaded }) => isUp && loaded.endsWith("good 1")));
     await fleet.release("good 3");
     await haveCanaryOn("good 3");
   });
@@ -423,4 +423,35 @@ test("a stored change reaches the programs that are down while a canary waits fo
   await fleet.until("they have both", () =>
     fleet.machines.every(({ isUp, loaded }) => isUp && loaded === "good canary on good fix"),
   );
+});
+
+test("a machine keeps its canary while a change is held back, but not after the canary's end", async () => {
+  const fleet = await quietFleet(2);
+  const loaded = (): string[] => fleet.machines.map((each) => each.loaded).toSorted();
+  await fleet.release("good canary", canaryKey);
+  await fleet.runFor(12_000);
+  // From now on, the programs are healthy only with the canary.
+  Object.assign(fleet.site, { hasOutage: true, cure: "canary" });
+  await fleet.release("good 1");
+  await fleet.runFor(25_000);
+  assert.deepEqual(loaded(), ["good 0", "good canary on good 0"]);
+  assert.deepEqual(fleet.machines.map(({ standing }) => standing).toSorted(), [
+    "held",
+    "still-down",
+  ]);
+  await fleet.write(fleet.etcd.delete(canaryKey));
+  await fleet.runFor(3000);
+  assert.deepEqual(loaded(), ["good 0", "good 0"]);
+});
+
+test("a canary does not begin while the program is down after the last one", async () => {
+  const fleet = await quietFleet(1);
+  const [machine] = fleet.machines;
+  await fleet.release("good canary", canaryKey);
+  await fleet.runFor(10_000);
+  fleet.site.hasOutage = true;
+  await fleet.until("it goes back", () => machine!.loaded === "good 0");
+  await fleet.release("good other canary", canaryKey);
+  await fleet.runFor(15_000);
+  assert.deepEqual(machine!.starts, ["good canary on good 0", "good 0"]);
 });

@@ -275,6 +275,8 @@ export function changeStateOf(
   return { ...found, detail };
 }
 
+const repairable: ReadonlySet<State> = new Set(["no-keys", "invalid-settings", "check-failed"]);
+
 export function canaryStateOf(
   member: Member,
   facts: Facts,
@@ -284,7 +286,11 @@ export function canaryStateOf(
   const failure = failureOf(member.status);
   if (run.kind !== "active") return { state: holds > 0 ? "lingering" : "reverted" };
   if (member.status.reloadFailed) return { state: "reload-failed" };
-  if (failure !== undefined) return { state: holds === pointer.revision ? "kept" : failure };
+  if (failure !== undefined && holds === pointer.revision) return { state: "kept" };
+  // The canary may repair the stored keys, so their fault counts only once the machine has judged it.
+  const isJudged =
+    revision === pointer.revision && !["none", "suspended", "pending"].includes(state);
+  if (failure !== undefined && (isJudged || !repairable.has(failure))) return { state: failure };
   // A machine that cannot read the pointer does not know the request's revision.
   if ((state === "denied" || state === "invalid") && [0, pointer.revision].includes(revision))
     return { state };

@@ -1,4 +1,5 @@
 // What a rollout needs of a program. No method throws, and each returns within a bounded time.
+import { equalBytes } from "../../base/index.ts";
 
 export type Health =
   | { readonly kind: "healthy" }
@@ -32,3 +33,9 @@ export interface Program {
   readonly saveLastGood: (content: Uint8Array | undefined) => Promise<void>;
   readonly loadLastGood: () => Promise<Uint8Array | undefined>;
 }
+
+export const responds = (health: Health): boolean =>
+  health.kind === "healthy" || (health.kind === "unhealthy" && health.responds === true);
+
+export const has = ({ content, isLoaded }: Found, wanted: Uint8Array | undefined): boolean =>
+  isLoaded && content !== undefined && wanted !== undefined && equalBytes(content, wanted);

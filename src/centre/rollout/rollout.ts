@@ -17,7 +17,7 @@ import {
   type Target,
 } from "./attempts.ts";
 import type { RolloutOptions } from "./options.ts";
-import type { Found, Health } from "./program.ts";
+import { has, type Health, responds } from "./program.ts";
 
 /** The pauses between health checks: during a change, while the program is in doubt or has a canary, and otherwise. */
 const startingMs = 200;
@@ -44,12 +44,6 @@ interface Trial {
   readonly wasDown: boolean;
 }
 
-const responds = (result: Result): boolean =>
-  result.kind === "healthy" || (result.kind === "unhealthy" && result.responds === true);
-
-const has = ({ content, isLoaded }: Found, wanted: Uint8Array | undefined): boolean =>
-  isLoaded && content !== undefined && wanted !== undefined && equalBytes(content, wanted);
-
 export class Rollout {
   readonly #options: RolloutOptions;
   #target: Target | undefined;
@@ -63,6 +57,7 @@ export class Rollout {
   #confirmed: Target | undefined;
   #refusedCanary: { readonly canary: string; readonly refusal: Refusal } | undefined;
   #passedCanary: string | undefined;
+  #runningCanary: string | undefined;
   /** A failure that the cluster does not know yet. */
   #unrecorded: Trial | undefined;
   /** Until something is proven, the changed sources are those of the attempt that the last process has left. */
@@ -95,8 +90,13 @@ export class Rollout {
     return this.#refusedCanary?.canary === canary;
   }
 
-  /** Makes these the settings to deliver, unless they are a canary that has failed. Says how far they have come. */
-  offer(offered: Target): Standing {
+  /**
+   * Makes these the settings to deliver, unless they are a canary that has failed. Says how far they have come.
+   * `runningCanary` is the one for this machine, also if it has to wait for these settings.
+   */
+  offer(offered: Target, runningCanary = offered.canary): Standing {
+    if (runningCanary !== this.#runningCanary) this.wake();
+    this.#runningCanary = runningCanary;
     const refused = this.#refusedCanary;
     if (refused !== undefined && refused.canary === offered.canary) return refused.refusal;
     const isKnown =
@@ -153,16 +153,23 @@ export class Rollout {
     return this.#failedChecks >= failedChecksMax;
   }
 
+  /** A hold leaves such a canary in place, because the program may have come to depend on it. */
+  get #hasRunningCanary(): boolean {
+    const canary = this.#given?.canary;
+    return canary !== undefined && canary === this.#runningCanary && canary === this.#passedCanary;
+  }
+
   /**
    * A canary begins only while the program is healthy with the stored settings. So going back loses no stored
-   * change, and no program depends on its canary, which the next stored change takes away.
+   * change, and the next stored change, which is tried without the canary, takes no cure away.
    */
   #isReadyForCanary(stored: Uint8Array): boolean {
     if (this.#lastGood === undefined || !equalBytes(stored, this.#lastGood)) return false;
     // A new process may find its canary in place. Its first steps show whether the program is down.
     if (this.#standing === undefined) return true;
     const { target, is } = this.#standing;
-    return target.canary === undefined ? is.step === "healthy" : is.step !== "unhealthy";
+    if (target.canary === undefined) return is.step === "healthy";
+    return is.step !== "unhealthy" && is.step !== "refused";
   }
 
   /** Each relapse doubles the time, because the checks can miss a crash after which the program restarts quickly. */
@@ -220,7 +227,7 @@ export class Rollout {
     const hold = holdAmong(attempts, target, machine);
     if (hold !== undefined) {
       this.#showHold(target, hold);
-      if (target.canary !== undefined) return this.#rest(doubtMs);
+      if (target.canary !== undefined || this.#hasRunningCanary) return this.#rest(doubtMs);
       if (this.#lastGood === undefined || has(found, this.#lastGood)) return this.#rest(idleMs);
       return hasTurn || this.#isDown ? this.#change(undefined, signal) : this.#queue(undefined);
     }

@@ -97,6 +97,22 @@ for (const kind of kinds) {
   });
 }
 
+test("a canary that repairs an invalid setting passes, and one that leaves it fails", async (t) => {
+  const { root, said, request, start } = await startShop(t, "quorate");
+  await using small = await start("small");
+  await root.put("shop/prod/pool", "70");
+  await untilTrue("the refusal", async () => {
+    const statuses = await root.list({ prefix: "_quorate/delivery/" }).all();
+    return statuses.some(({ text }) => text.includes("invalid-settings"));
+  });
+  const other = await request("shop/prod/mode", "on");
+  assert.match(await said(1, "canary", ...other, "--machine=small"), /small: refused/);
+  const fix = await request("shop/prod/pool", "7");
+  await said(0, "canary", ...fix, "--machine=small", "--hold=0s");
+  assert.equal(small.value.pool, 7);
+  await said(0, "approve", ...fix);
+});
+
 test("the approver of a shared setting learns of its canary, or that it is hidden", async (t) => {
   const { root, admin, said, saidTo, request, start } = await startShop(t, "quorate");
   await admin("app", "grant", "shop", "--as=shared", "eve", "--yes");

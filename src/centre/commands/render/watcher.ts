@@ -145,7 +145,9 @@ export class Watcher {
         const accept: Receiver["accept"] = async (layers, origin): Promise<Accepted> => {
           const content = source.contentOf(layers);
           source.note(layers, origin);
-          const standing = rollout.offer(targetOfRead(read, { content, origin }));
+          const canary = read.canary?.kind === "active" ? read.canary.pointer : undefined;
+          const target = targetOfRead(read, { content, origin });
+          const standing = rollout.offer(target, canary && nameOfCanary(canary));
           const isReported =
             standing.step !== "refused" && (standing.step !== "healthy" || hasHealthCheck);
           progress.rolloutIs(isReported ? standing : undefined);
