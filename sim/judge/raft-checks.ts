@@ -216,14 +216,16 @@ export class RaftChecks {
     const stays = witness.wasLeader && isLeader && raft.term === witness.term;
     this.#noteLog(witness, raft, stays);
     if (isLeader && !stays) this.#elected(witness, raft);
+    const ledTerm = witness.wasLeader ? witness.term : undefined;
     witness.term = raft.term;
     witness.wasLeader = isLeader;
-    this.#noteProgress(witness, raft);
+    this.#noteProgress(witness, raft, ledTerm);
     witness.voters = raft.tracker.config;
     if (isLeader) checkTracker(witness, raft);
   }
 
-  #noteProgress(witness: RaftWitness, raft: RaftState): void {
+  /** `ledTerm` is the term in which the member was the leader before this event. */
+  #noteProgress(witness: RaftWitness, raft: RaftState, ledTerm?: number): void {
     const { committed, applied } = raft.log;
     if (committed !== witness.committed) {
       hold(
@@ -231,7 +233,7 @@ export class RaftChecks {
         "commit only grows",
         () => `${witness.name} went from commit ${witness.committed} to ${committed}`,
       );
-      this.#noteCommit(witness, raft, committed);
+      this.#noteCommit(witness, raft, ledTerm);
       witness.committed = committed;
     }
     if (applied === witness.applied) return;
@@ -332,7 +334,8 @@ export class RaftChecks {
     );
   }
 
-  #noteCommit(witness: RaftWitness, raft: RaftState, committed: number): void {
+  #noteCommit(witness: RaftWitness, raft: RaftState, ledTerm: number | undefined): void {
+    const { committed } = raft.log;
     const known = Math.min(this.committedIndex, committed);
     const term = raft.log.term(known);
     hold(
@@ -349,8 +352,12 @@ export class RaftChecks {
     }
     // Bootstrap entries are committed without a quorum.
     if (isFirst) return;
+    if (raft.role !== "leader") {
+      // After a pause, one event can bring a leader both its acknowledgements and a later term.
+      if (raft.log.term(committed) === ledTerm) return this.#checkQuorum(witness, raft, committed);
+      return this.#checkEarlyCommit(witness, raft, committed);
+    }
     this.#checkQuorum(witness, raft, committed);
-    if (raft.role !== "leader") return this.#checkEarlyCommit(witness, raft, committed);
     hold(
       raft.log.term(committed) === raft.term,
       "a leader counts only its own term",
@@ -379,7 +386,6 @@ export class RaftChecks {
 
   /** Checks that a committed entry is on the disks of a quorum. */
   #checkQuorum(witness: RaftWitness, raft: RaftState, index: number): void {
-    if (raft.role !== "leader") return;
     const term = raft.log.term(index);
     const haveIt = (voters: ReadonlySet<Id64>): boolean => {
       let count = 0;

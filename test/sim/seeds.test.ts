@@ -50,6 +50,8 @@ const searches = [
     damage: true,
   })),
   ...seedsFrom(100, { count: 1 }).map((seed) => ({ seed, registers: true })),
+  // A paused leader commits and is deposed in one event.
+  { seed: 20270160, earlyCommit: true },
 ];
 
 /** A member loses data that it has synced, and nothing else goes wrong. Only a repair brings it back. */
