@@ -157,6 +157,7 @@ bulkTest(
     assert.ok(written > 20 && written < 70, `${written} MiB`);
     free(site.disks[0]!);
     await accepts(full!);
+    await away!.restart();
     await recovers(site);
   },
 );

@@ -41,6 +41,7 @@ for (const [outcome, advisories, code, output] of [
         NPM_CONFIG_REGISTRY: url,
         npm_config_noproxy: "127.0.0.1",
         npm_config_offline: "false",
+        npm_config_loglevel: "notice",
       },
     });
     assert.match(done.stdout + done.stderr, output);
