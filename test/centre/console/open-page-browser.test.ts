@@ -227,15 +227,6 @@ test("an action in an application does what its place suggests", async () => {
       ["debug", "8080"],
     );
 
-    for (const [text, name] of [
-      ["orders", "db/url"],
-      ["db.host", "db/host"],
-    ] as const) {
-      await field(page, "Search settings").fill(text);
-      await button(page, name).waitFor();
-      assert.equal(await page.locator("tbody tr").count(), 1);
-    }
-
     const revision = await write({ "staging/gw/db/host": "new", "prod/gw/db/host": "new" });
     await page.goto(`${url}#applications?name=gw&tab=History&environment=staging`);
     await press(button(card(page, `Revision ${revision}`), "Undo"));
@@ -245,6 +236,24 @@ test("an action in an application does what its place suggests", async () => {
       [await textOf("staging/gw/db/host"), await textOf("prod/gw/db/host")],
       ["staging", "new"],
     );
+  });
+});
+
+test("a search of settings does not show what the search before it found in a long value", async () => {
+  await declare("find", ["prod"]);
+  await inTab(browser, `${url}#applications?name=find`, async (page) => {
+    const rows = page.locator("tbody tr");
+    await field(page, "Search settings").fill("orders");
+    await button(page, "db/url").waitFor();
+    assert.equal(await rows.count(), 1);
+
+    // The second search gets no response.
+    await page.route("**/api/applicationSearch", () => {});
+    const asked = page.waitForRequest("**/api/applicationSearch");
+    await field(page, "Search settings").fill("db.host");
+    await asked;
+    await button(page, "db/host").waitFor();
+    assert.equal(await rows.count(), 1);
   });
 });
 

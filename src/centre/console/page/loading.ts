@@ -43,6 +43,8 @@ export interface Loaded<Data> {
   /** Set if `data` could not be refreshed. The frame says so. */
   readonly isStale?: boolean;
   readonly isLoading: boolean;
+  /** Set while `data` is the response to earlier arguments. */
+  readonly hasNewArguments?: boolean;
 }
 
 /** What a view has of a call. */
@@ -125,7 +127,13 @@ export function useCall<Name extends CallName>(
   );
   const { data, error, age } = state;
   useAge(freshness === "fixed" ? undefined : age);
-  return { data, error, isStale: age?.failure !== undefined, isLoading: state.asked !== asked };
+  return {
+    data,
+    error,
+    isStale: age?.failure !== undefined,
+    isLoading: state.asked !== asked,
+    hasNewArguments: state.question !== question,
+  };
 }
 
 const reconnectMs = 3000;

@@ -35,7 +35,7 @@ function useSearch({ name, table }: Application, version: unknown) {
   const isEnabled = settled !== "" && table.rows.some(({ cells }) => cells.some(isPartial));
   const loaded = useCall("applicationSearch", { name, text: settled }, { isEnabled, version });
   const isSearching = text !== settled || loaded.isLoading;
-  const found = new Set(text === settled ? loaded.data : []);
+  const found = new Set(text === settled && !loaded.hasNewArguments ? loaded.data : []);
   const hasText = (cell: Row["cells"][number]): boolean =>
     cell.state === "set" && cell.value?.text.toLowerCase().includes(text.toLowerCase()) === true;
   const matches = (row: Row): boolean =>
