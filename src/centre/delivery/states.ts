@@ -286,6 +286,8 @@ export function canaryStateOf(
   const failure = failureOf(member.status);
   if (run.kind !== "active") return { state: holds > 0 ? "lingering" : "reverted" };
   if (member.status.reloadFailed) return { state: "reload-failed" };
+  if (revision === pointer.revision && (state === "went-back" || state === "held"))
+    return { state };
   if (failure !== undefined && holds === pointer.revision) return { state: "kept" };
   // The canary may repair the stored keys, so their fault counts only once the machine has judged it.
   const isJudged =
