@@ -108,6 +108,11 @@ interface CanaryFacts {
 }
 
 export type Patch = ChangeRequest["changes"];
+/** A change without a value deletes its key. */
+export type KeyChanges = readonly {
+  readonly key: Uint8Array;
+  readonly value?: Uint8Array | undefined;
+}[];
 
 export type CanaryStatus =
   | { readonly kind: "active"; readonly patch: Patch }
@@ -136,7 +141,11 @@ export function canaryStatusOf(pointer: CanaryPointer, facts: CanaryFacts): Cana
 }
 
 /** Returns the keys that this source would have after the approval, in the order of a read. */
-export function patchedKeys(source: Source, keys: readonly StoredKey[], patch: Patch): StoredKey[] {
+export function patchedKeys(
+  source: Source,
+  keys: readonly StoredKey[],
+  patch: KeyChanges,
+): StoredKey[] {
   // A read ends just beyond the limit, so a deletion must not make its keys look complete.
   if (keys.length > layerKeysMax) return [...keys];
   const start = encodeUtf8(source.key);

@@ -19,6 +19,7 @@ export {
   slotOf,
   encodePointer,
   parsePointer,
+  type KeyChanges,
   type Patch,
   patchedKeys,
   whyNotGroup,

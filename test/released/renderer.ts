@@ -34,7 +34,7 @@ export class Renderer {
     this.#args = ["render", ...selection, `--output=${this.output}`, `--endpoints=${endpoint}`];
   }
 
-  recordPath(kind: "reloaded" | "checked" | "json" | "last-good"): string {
+  recordPath(kind: "reloaded" | "checked" | "json" | "last-good" | "canary"): string {
     const name = createHash("sha256").update(this.output).digest("hex");
     return join(this.#directory, "quorate", `${name}.${kind}`);
   }

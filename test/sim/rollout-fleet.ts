@@ -1,216 +1,62 @@
-// Machines that take changes in turns, against a simulated cluster. Their programs exist only in memory.
+// Machines that take changes in turns, with the check that few of their programs are down at a time.
 import assert from "node:assert/strict";
 import type { SimClientHost } from "../../sim/client/host.ts";
-import {
-  ClusterTurns,
-  type Program,
-  Rollout,
-  type Target,
-} from "../../src/centre/rollout/index.ts";
-import { connect, type Etcd, EtcdError, type Lease } from "../../src/client/index.ts";
-import { sleep } from "../../src/client/wire/index.ts";
+import { endpoints, startQuietWorld } from "../../sim/client/quiet-world.ts";
+import { connect } from "../../src/client/index.ts";
+import { Machine, settingsKey, type Site } from "./rollout-machine.ts";
 
-export const folder = "delivery/";
-export const settingsKey = "settings";
-export const canaryKey = "canary";
-const minHealthyMs = 1000;
-const lateMs = 600;
-/** Of a crash loop, the checks see only these crashes. After the second, there is a gap of more than `minHealthyMs`. */
-const crashesMs = [600, 1500, 3500, 5500, 7500, 9500, 11_500, 13_500];
-const readMs = 500;
-
-export interface Site {
-  readonly host: SimClientHost;
-  readonly endpoints: string[];
-  readonly atOnce: number;
-  readonly timeoutMs: number;
-  readonly log: string[];
-  readonly errors: unknown[];
-  /** While a dependency is down, the programs respond, but fail their health checks. */
-  hasOutage: boolean;
-  /** A program with this in its settings does not need the dependency. */
-  cure?: string;
+export async function startFleet(
+  host: SimClientHost,
+  options: { endpoints: string[]; atOnce: number; count: number; timeoutMs?: number },
+) {
+  const site: Site = { timeoutMs: 4000, ...options, host, log: [], errors: [], hasOutage: false };
+  const etcd = connect({ endpoints: site.endpoints, host, timeoutMs: 100_000 });
+  const put = (key: string, value: string) => etcd.put(key, value, { idempotent: true });
+  await host.runUntil(put(settingsKey, "good 0"));
+  const machines = Array.from(
+    { length: options.count },
+    (_, at) => new Machine(site, `web${at}`, { takesCanary: at < 2 }),
+  );
+  for (const machine of machines) machine.start();
+  const story = (): string => site.log.slice(-80).join("\n");
+  const step = async (): Promise<void> => {
+    await host.step();
+    if (site.errors.length > 0) throw site.errors[0];
+    for (const machine of machines) machine.observe();
+    const down = machines.filter(({ isUp, isExcused }) => !isUp && !isExcused);
+    if (down.length > site.atOnce)
+      assert.fail(`down: ${down.map(({ name }) => name).join()}\n${story()}`);
+  };
+  const until = async (what: string, isTrue: () => boolean, limitMs = 90_000): Promise<void> => {
+    for (let ms = 0; ms < limitMs && !isTrue(); ms++) await step();
+    assert.ok(isTrue(), `${what}\n${story()}`);
+  };
+  const runFor = async (ms: number): Promise<void> => {
+    for (let left = ms; left > 0; left--) await step();
+  };
+  const write = (work: Promise<unknown>): Promise<void> => {
+    let isDone = false;
+    work.then(
+      () => (isDone = true),
+      (error: unknown) => site.errors.push(error),
+    );
+    return until("a write ends", () => isDone);
+  };
+  return {
+    site,
+    etcd,
+    machines,
+    until,
+    runFor,
+    write,
+    release: (value: string, key = settingsKey) => write(put(key, value)),
+    allHave: (value: string) =>
+      until(`all have ${value}`, () =>
+        machines.every((each) => each.isUp && each.loaded === value && each.standing === "healthy"),
+      ),
+    triedBy: (value: string) => machines.filter(({ starts }) => starts.includes(value)),
+  };
 }
 
-/** The program runs only if both values are good. */
-const patched = (stored: string, canary: string): string =>
-  stored.startsWith("good") ? `${canary} on ${stored}` : `${stored} with ${canary}`;
-
-/**
- * A value that begins with `bad` keeps the program from starting, one with `late` ends it soon after its start,
- * one with `loop` makes it crash again and again, and one with `invalid` fails the check.
- */
-export class Machine {
-  /** If it is empty, the program does not start. */
-  file = "good 0";
-  /** What the program was last started with. */
-  loaded = "good 0";
-  /** Each value that the program has been started with. */
-  readonly starts: string[] = [];
-  standing = "";
-  hasRefusedCanary = false;
-  /** True from the death of its renderer, or the expiry of its turn, until its program runs with a settled value. */
-  isExcused = false;
-  /** A local fault. The program fails its health check, and does not survive a restart. */
-  fault: "none" | "unhealthy" | "gone" = "none";
-  /** A key that only this machine reads. It overrides the stored value if it begins with `bad`. */
-  ownKey: { readonly value: string; readonly version: number } | undefined;
-  readonly name: string;
-  readonly #site: Site;
-  readonly #takesCanary: boolean;
-  #upAtMs = 0;
-  #isLoaded = true;
-  #saved: Uint8Array | undefined;
-  #kill: (() => void) | undefined;
-  #lease: Lease | undefined;
-
-  constructor(site: Site, name: string, { takesCanary } = { takesCanary: false }) {
-    this.#site = site;
-    this.name = name;
-    this.#takesCanary = takesCanary;
-  }
-
-  get isUp(): boolean {
-    const upMs = this.#site.host.nowMs() - this.#upAtMs;
-    if (this.fault === "gone" || this.loaded === "") return false;
-    if (this.loaded.startsWith("late") && upMs > lateMs) return false;
-    if (this.loaded.startsWith("loop") && crashesMs.some((ms) => upMs >= ms && upMs < ms + 300))
-      return false;
-    return !this.loaded.startsWith("bad") && upMs >= 0;
-  }
-
-  get #isInOutage(): boolean {
-    const { hasOutage, cure } = this.#site;
-    return hasOutage && (cure === undefined || !this.loaded.includes(cure));
-  }
-
-  get isRunning(): boolean {
-    return this.#kill !== undefined;
-  }
-
-  /** Call it at every step of the simulation. */
-  observe(): void {
-    if (!this.isRunning || this.#lease?.isAlive === false || this.fault !== "none")
-      this.isExcused = true;
-    else if (this.isUp && this.#isLoaded && this.#lease === undefined)
-      this.isExcused &&= this.loaded.startsWith("late");
-  }
-
-  /** The process ends wherever it is, without another request or write. */
-  kill(): void {
-    this.#kill?.();
-    this.#kill = undefined;
-    this.#lease = undefined;
-  }
-
-  start(): void {
-    const { host, endpoints, atOnce, log, errors } = this.#site;
-    const etcd = connect({ endpoints, host });
-    const life = { isOver: false };
-    this.#kill = () => {
-      life.isOver = true;
-      etcd.close();
-    };
-    const pause = async (ms: number, signal?: AbortSignal): Promise<void> => {
-      await sleep(host, ms, signal);
-      if (life.isOver) await new Promise(() => {});
-    };
-    const grant = etcd.lease.bind(etcd);
-    etcd.lease = async (options) => (this.#lease = await grant(options));
-    const turns = new ClusterTurns(etcd, { folder, atOnce });
-    const leave = turns.leave.bind(turns);
-    turns.leave = () => {
-      if (!life.isOver) this.#lease = undefined;
-      return leave();
-    };
-    const rollout = new Rollout({
-      name: this.name,
-      place: this.name,
-      timeoutMs: this.#site.timeoutMs,
-      minHealthyMs,
-      program: this.#program(pause),
-      turns,
-      host: {
-        nowMs: () => host.nowMs(),
-        pause,
-        log: (message) => void log.push(`${host.nowMs()} ${this.name}: ${message}`),
-        onChange() {},
-      },
-    });
-    const follow = async (): Promise<void> => {
-      for (; ; await pause(readMs))
-        await this.#offer(etcd, rollout).catch((error: unknown) => {
-          if (!(error instanceof EtcdError)) throw error;
-        });
-    };
-    for (const task of [rollout.run(new AbortController().signal), follow()])
-      task.catch((error: unknown) => life.isOver || errors.push(error));
-  }
-
-  async #offer(etcd: Etcd, rollout: Rollout): Promise<void> {
-    const { pairs, revision } = await etcd.list({ from: canaryKey, to: `${settingsKey}!` }).first();
-    const stored = pairs.find(({ key }) => key === settingsKey)!;
-    const canary = pairs.find(({ key }) => key === canaryKey && this.#takesCanary);
-    const own = this.ownKey;
-    const sources = {
-      settings: String(stored.modRevision),
-      ...(own && { [this.name]: String(own.version) }),
-    };
-    const text = own?.value.startsWith("bad") ? `${own.value}, ${stored.text}` : stored.text;
-    const target: Target = { content: Buffer.from(text), revision, sources, keyCounts: [1] };
-    const trial = canary && {
-      ...target,
-      content: Buffer.from(patched(text, canary.text)),
-      canary: String(canary.modRevision),
-    };
-    const isAdmitted = trial !== undefined && rollout.admitsCanary(trial.canary, target.content);
-    this.hasRefusedCanary = isAdmitted && rollout.offer(trial).step === "refused";
-    if (!isAdmitted || this.hasRefusedCanary)
-      this.standing = rollout.offer(target, trial?.canary).step;
-    else this.standing = "canary";
-  }
-
-  #program(pause: (ms: number) => Promise<void>): Program {
-    const { host } = this.#site;
-    const moment = (): Promise<void> => pause(1 + host.source.below(20));
-    return {
-      inspect: () =>
-        moment().then(() => ({ content: Buffer.from(this.file), isLoaded: this.#isLoaded })),
-      check: () =>
-        moment().then(() =>
-          this.isUp && !this.#isInOutage && this.fault === "none"
-            ? { kind: "healthy" }
-            : { kind: "unhealthy", reason: "down", responds: this.isUp },
-        ),
-      loadLastGood: () => moment().then(() => this.#saved),
-      saveLastGood: async (content) => {
-        await moment();
-        assert.doesNotMatch(
-          String(content),
-          /^bad|^late|^loop|canary/,
-          "only stored values that ran are the last good ones",
-        );
-        this.#saved = content;
-      },
-      deliver: async (content) => {
-        await moment();
-        if (String(content).startsWith("invalid"))
-          return { outcome: "check-failed", reason: "invalid" };
-        const base = / on (.*)/.exec(String(content))?.[1];
-        assert.doesNotMatch(String(content), / with /, "a canary never carries a bad stored value");
-        if (base !== undefined)
-          assert.equal(base, String(this.#saved), "going back from a canary loses nothing else");
-        this.file = String(content);
-        this.#isLoaded = false;
-        await pause(100);
-        this.loaded = this.file;
-        if (this.fault === "unhealthy") this.fault = "gone";
-        this.starts.push(this.loaded);
-        this.#upAtMs = host.nowMs() + 200 + host.source.below(1500);
-        await pause(100);
-        this.#isLoaded = true;
-        return undefined;
-      },
-    };
-  }
-}
+export const quietFleet = (count = 5, atOnce = 1) =>
+  startFleet(startQuietWorld(1), { endpoints, atOnce, count });

@@ -5,12 +5,15 @@ import {
   type CanaryPointer,
   encodePointer,
   hashOfKey,
+  type KeyChanges,
 } from "../../settings/index.ts";
 
 /** Settings that a machine should have. */
 export interface Target extends Pick<Attempt, "revision" | "sources" | "canary"> {
   readonly content: Uint8Array;
   readonly keyCounts: readonly number[];
+  /** What its canary changes. */
+  readonly patch?: KeyChanges;
 }
 
 export interface StoredAttempt extends Attempt {
@@ -25,26 +28,25 @@ const shortHash = (text: Uint8Array | string): string => hashOfKey(text).slice(0
 export const nameOfCanary = (pointer: CanaryPointer): string => shortHash(encodePointer(pointer));
 
 /** A version consists of revisions and a count, so it reveals nothing about a value. */
-export function targetOfRead(
-  { revision, layout, version, modRevisions, canary }: SettingsRead,
-  { content, origin }: { readonly content: Uint8Array; readonly origin: "stored" | "canary" },
-): Target {
-  const { keyCounts } = version;
+export function sourcesOfRead({ layout, version, modRevisions }: SettingsRead): Target["sources"] {
   const versions = layout.sources.map(({ key }, at) => [
     shortHash(key),
-    [modRevisions.sources[at], keyCounts[at]].join("."),
+    [modRevisions.sources[at], version.keyCounts[at]].join("."),
   ]);
-  const pointer = origin === "canary" ? canary?.pointer : undefined;
   return {
-    content,
-    revision,
-    keyCounts,
-    sources: {
-      definition: String(modRevisions.definition),
-      ...(Object.fromEntries(versions) as Target["sources"]),
-    },
-    canary: pointer && nameOfCanary(pointer),
+    definition: String(modRevisions.definition),
+    ...(Object.fromEntries(versions) as Target["sources"]),
   };
+}
+
+export function targetOfRead(
+  read: SettingsRead,
+  { content, origin }: { readonly content: Uint8Array; readonly origin: "stored" | "canary" },
+): Target {
+  const { revision, version, canary } = read;
+  const stored = { content, revision, keyCounts: version.keyCounts, sources: sourcesOfRead(read) };
+  if (origin === "stored" || canary?.kind !== "active") return stored;
+  return { ...stored, canary: nameOfCanary(canary.pointer), patch: canary.patch };
 }
 
 type AttemptTarget = Pick<Attempt, "sources" | "canary">;

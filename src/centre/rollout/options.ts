@@ -1,4 +1,5 @@
 // What a rollout is given: its machine, its limits, and everything that does I/O.
+import type { Target } from "./attempts.ts";
 import type { Program } from "./program.ts";
 import type { Turns } from "./turns.ts";
 
@@ -11,6 +12,8 @@ export interface RolloutOptions {
   readonly minHealthyMs: number;
   readonly program: Program;
   readonly turns: Turns;
+  /** Reads the versions of the stored settings now. Returns undefined if they cannot be read. */
+  readonly readSources: () => Promise<Target["sources"] | undefined>;
   readonly host: {
     readonly nowMs: () => number;
     /** Returns early when the signal aborts. */

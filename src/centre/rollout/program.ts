@@ -21,6 +21,9 @@ export interface Found {
   readonly isLoaded: boolean;
 }
 
+/** The last good stored settings, and the canary that has passed on them. */
+export type SavedName = "last-good" | "canary";
+
 export interface Program {
   readonly inspect: () => Promise<Found>;
   /** Returns when the old process has gone or has reloaded. The last good settings need no check. */
@@ -29,9 +32,9 @@ export interface Program {
     options: { readonly isLastGood: boolean },
   ) => Promise<DeliveryFailure | undefined>;
   readonly check: () => Promise<Health>;
-  /** Keeps the last good settings across a restart of this process. Undefined removes them. */
-  readonly saveLastGood: (content: Uint8Array | undefined) => Promise<void>;
-  readonly loadLastGood: () => Promise<Uint8Array | undefined>;
+  /** Keeps the content across a restart of this process. Undefined removes it. */
+  readonly save: (name: SavedName, content: Uint8Array | undefined) => Promise<void>;
+  readonly load: (name: SavedName) => Promise<Uint8Array | undefined>;
 }
 
 export const responds = (health: Health): boolean =>

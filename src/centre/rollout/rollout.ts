@@ -16,7 +16,10 @@ import {
   type StoredAttempt,
   type Target,
 } from "./attempts.ts";
+import { HealthChecks } from "./health-checks.ts";
+import { LastGood } from "./last-good.ts";
 import type { RolloutOptions } from "./options.ts";
+import type { StateOfPatch } from "./patch-state.ts";
 import { has, type Health, responds } from "./program.ts";
 
 /** The pauses between health checks: during a change, while the program is in doubt or has a canary, and otherwise. */
@@ -24,8 +27,6 @@ const startingMs = 200;
 const doubtMs = 1000;
 const idleMs = 5000;
 const retryMsMax = 60_000;
-/** A program is down after this many failed checks in a row. */
-const failedChecksMax = 3;
 /** How often newer settings may replace those of a running change. Without a limit, it might never end. */
 const replacementsMax = 3;
 /** A machine whose requests keep failing leaves the queue, which its lease alone might block forever. */
@@ -48,31 +49,31 @@ export class Rollout {
   readonly #options: RolloutOptions;
   #target: Target | undefined;
   #standing: { readonly target: Target; readonly is: Refusal | Progress } | undefined;
-  /** What the program was last given, unless that was `#lastGood`. */
+  /** What the program was last given, unless that was the last good stored settings. */
   #given: Target | undefined;
-  /** Never a canary. Until the program has been healthy, it is what the program started with. */
-  #lastGood: Uint8Array | undefined;
+  readonly #lastGood: LastGood;
   /** The stored settings, and the settings of any kind, with which the program was last healthy. */
   #proven: Target | undefined;
   #confirmed: Target | undefined;
   #refusedCanary: { readonly canary: string; readonly refusal: Refusal } | undefined;
-  #passedCanary: string | undefined;
-  #runningCanary: string | undefined;
+  #stateOfPatch: StateOfPatch | undefined;
+  /** It had to wait for a hold or for the cluster, so newer settings may be stored that have not been offered yet. */
+  #delayed: Target | undefined;
   /** A failure that the cluster does not know yet. */
   #unrecorded: Trial | undefined;
   /** Until something is proven, the changed sources are those of the attempt that the last process has left. */
   #changedEarlier: readonly string[] = [];
-  /** Whether the program responded to the last check that it had with `#lastGood`. */
+  /** Whether the program responded to the last check that it had with the last good settings. */
   #respondedBefore = false;
-  #failedChecks = 0;
-  /** Undefined after a delivery or a failed check. */
-  #healthySinceMs: number | undefined;
+  readonly #health: HealthChecks;
   #retryMs = doubtMs;
   #wakeUp = new AbortController();
   #lastMessage = "";
 
   constructor(options: RolloutOptions) {
     this.#options = options;
+    this.#health = new HealthChecks(options);
+    this.#lastGood = new LastGood(options.program);
   }
 
   /**
@@ -83,20 +84,16 @@ export class Rollout {
     if (this.#isReadyForCanary(stored)) return true;
     const { target, is } = this.#standing ?? {};
     const isTrying = is?.step === "trying" || is?.step === "starting";
-    if (target?.canary === canary && isTrying && this.#passedCanary !== canary) {
+    if (target?.canary === canary && isTrying && this.#lastGood.passedName !== canary) {
       const reason = "the stored settings changed before the program had stayed healthy with it";
       this.#refuse(target, { step: "refused", outcome: "went-back", reason });
     }
     return this.#refusedCanary?.canary === canary;
   }
 
-  /**
-   * Makes these the settings to deliver, unless they are a canary that has failed. Says how far they have come.
-   * `runningCanary` is the one for this machine, also if it has to wait for these settings.
-   */
-  offer(offered: Target, runningCanary = offered.canary): Standing {
-    if (runningCanary !== this.#runningCanary) this.wake();
-    this.#runningCanary = runningCanary;
+  /** Makes these the settings to deliver, unless they are a canary that has failed. Says how far they have come. */
+  offer(offered: Target, stateOfPatch: StateOfPatch): Standing {
+    this.#stateOfPatch = stateOfPatch;
     const refused = this.#refusedCanary;
     if (refused !== undefined && refused.canary === offered.canary) return refused.refusal;
     const isKnown =
@@ -121,17 +118,19 @@ export class Rollout {
 
   /** Runs until the signal aborts, or until the program has exited and no change is the cause. */
   async run(signal: AbortSignal): Promise<void> {
-    const { program, turns, host } = this.#options;
+    const { turns, host } = this.#options;
     signal.addEventListener("abort", () => this.wake(), { once: true });
-    this.#lastGood = (await program.loadLastGood()) ?? (await program.inspect()).content;
-    // An empty file that only sets the owner is nothing to go back to.
-    if (this.#lastGood?.length === 0 && !responds(await program.check()))
-      this.#lastGood = undefined;
+    await this.#lastGood.load();
+    // An offer that came before this could not know that the program has its canary.
+    if (this.#lastGood.canary !== undefined) {
+      this.#target = undefined;
+      host.onChange();
+    }
     let errors = 0;
     try {
       while (!signal.aborted) {
         this.#wakeUp = new AbortController();
-        const health = await this.#check();
+        const health = await this.#health.check();
         if (health.kind === "exited" && this.#given?.canary === undefined) return;
         let pauseMs = doubtMs;
         try {
@@ -139,6 +138,7 @@ export class Rollout {
           errors = 0;
         } catch (error) {
           this.#explain(error);
+          this.#delayed = this.#target;
           if (++errors >= errorsMax) await turns.leave();
           if (isPermissionDenied(error)) pauseMs = idleMs;
         }
@@ -149,14 +149,8 @@ export class Rollout {
     }
   }
 
-  get #isDown(): boolean {
-    return this.#failedChecks >= failedChecksMax;
-  }
-
-  /** A hold leaves such a canary in place, because the program may have come to depend on it. */
-  get #hasRunningCanary(): boolean {
-    const canary = this.#given?.canary;
-    return canary !== undefined && canary === this.#runningCanary && canary === this.#passedCanary;
+  #updateLastGood(): Promise<void> {
+    return this.#lastGood.update(this.#stateOfPatch, this.#refusedCanary?.canary);
   }
 
   /**
@@ -164,55 +158,46 @@ export class Rollout {
    * change, and the next stored change, which is tried without the canary, takes no cure away.
    */
   #isReadyForCanary(stored: Uint8Array): boolean {
-    if (this.#lastGood === undefined || !equalBytes(stored, this.#lastGood)) return false;
+    const lastGood = this.#lastGood;
+    if (lastGood.stored === undefined || !equalBytes(stored, lastGood.stored)) return false;
     // A new process may find its canary in place. Its first steps show whether the program is down.
     if (this.#standing === undefined) return true;
     const { target, is } = this.#standing;
-    if (target.canary === undefined) return is.step === "healthy";
-    return is.step !== "unhealthy" && is.step !== "refused";
-  }
-
-  /** Each relapse doubles the time, because the checks can miss a crash after which the program restarts quickly. */
-  #hasStayedHealthy(relapses = 0): boolean {
-    const { host, minHealthyMs } = this.#options;
-    return host.nowMs() - (this.#healthySinceMs ?? Infinity) >= minHealthyMs * 2 ** relapses;
-  }
-
-  async #check(): Promise<Health> {
-    const { program, host } = this.#options;
-    const health = await program.check();
-    this.#healthySinceMs =
-      health.kind === "healthy" ? (this.#healthySinceMs ?? host.nowMs()) : undefined;
-    const counts = { healthy: 0, unhealthy: this.#failedChecks + 1, exited: failedChecksMax };
-    this.#failedChecks = counts[health.kind];
-    return health;
+    if (target.canary !== undefined) return is.step !== "unhealthy" && is.step !== "refused";
+    // After an undo, the canary that has passed on these settings simply goes on.
+    if (lastGood.canary !== undefined) return is.step !== "trying" && is.step !== "starting";
+    return is.step === "healthy";
   }
 
   /** Returns the pause before the next step. */
   async #step(health: Health, signal: AbortSignal): Promise<number> {
     const { program, turns, place } = this.#options;
     if (signal.aborted) return 0;
-    if (health.kind !== "healthy" && this.#isDown && this.#given?.canary !== undefined) {
+    const lastGood = this.#lastGood;
+    await this.#updateLastGood();
+    if (health.kind !== "healthy" && this.#health.isDown && this.#given?.canary !== undefined) {
       await this.#fail({ target: this.#given, wasDown: false }, health.reason);
       return this.#change(undefined, signal);
     }
     const target = this.#target;
     if (target === undefined) return this.#rest(idleMs);
     const found = await program.inspect();
-    if (has(found, this.#lastGood)) this.#respondedBefore = responds(health);
+    if (has(found, lastGood.stored)) this.#respondedBefore = responds(health);
     const hasTarget = has(found, target.content);
     if (hasTarget) this.#given = target;
+    else if (has(found, lastGood.canary?.content)) this.#given = lastGood.canary;
     if (hasTarget && health.kind === "healthy") {
-      if (this.#hasStayedHealthy() || this.#confirmed === target) return this.#confirm(target);
+      if (this.#health.hasStayedHealthy() || this.#confirmed === target)
+        return this.#confirm(target);
       this.#show(target, { step: "starting" });
       return startingMs;
     }
-    const isNew = (found.content?.length ?? 0) === 0 && this.#lastGood === undefined;
+    const isNew = (found.content?.length ?? 0) === 0 && lastGood.content === undefined;
     // One failed check neither lets a machine skip the queue, nor may the change be blamed for it.
-    if (health.kind !== "healthy" && !this.#isDown && !isNew) return doubtMs;
+    if (health.kind !== "healthy" && !this.#health.isDown && !isNew) return doubtMs;
     if (hasTarget && health.kind !== "healthy")
       this.#say(`the program is not healthy: ${health.reason}`);
-    if (hasTarget && has(found, this.#lastGood)) {
+    if (hasTarget && has(found, lastGood.stored)) {
       this.#show(target, { step: "unhealthy" });
       return this.#rest(doubtMs);
     }
@@ -227,19 +212,25 @@ export class Rollout {
     const hold = holdAmong(attempts, target, machine);
     if (hold !== undefined) {
       this.#showHold(target, hold);
-      if (target.canary !== undefined || this.#hasRunningCanary) return this.#rest(doubtMs);
-      if (this.#lastGood === undefined || has(found, this.#lastGood)) return this.#rest(idleMs);
-      return hasTurn || this.#isDown ? this.#change(undefined, signal) : this.#queue(undefined);
+      this.#delayed = target;
+      if (target.canary !== undefined) return this.#rest(doubtMs);
+      if (lastGood.content === undefined || has(found, lastGood.content))
+        return this.#rest(lastGood.canary === undefined ? idleMs : doubtMs);
+      return hasTurn || this.#health.isDown
+        ? this.#change(undefined, signal)
+        : this.#queue(undefined);
     }
+    if (await this.#isOutdated(target)) return this.#rest(doubtMs);
     const interrupted = own.find(({ failed }) => !failed);
     const isResumed = isSameTarget(target, interrupted);
-    const trial = { target, wasDown: isResumed ? interrupted!.wasDown : this.#isDown };
-    if (this.#isDown && interrupted !== undefined) return this.#change(trial, signal);
-    if (this.#isDown && (hasTarget || target.canary !== undefined)) {
+    const trial = { target, wasDown: isResumed ? interrupted!.wasDown : this.#health.isDown };
+    if (this.#health.isDown && interrupted !== undefined) return this.#change(trial, signal);
+    if (this.#health.isDown && (hasTarget || target.canary !== undefined)) {
       this.#show(target, { step: "unhealthy" });
       return this.#rest(doubtMs);
     }
-    if (this.#isDown && !isOnTrial(attempts, target, machine)) return this.#cure(target, signal);
+    if (this.#health.isDown && !isOnTrial(attempts, target, machine))
+      return this.#cure(target, signal);
     if (!hasTurn) return this.#queue(target);
     const hasBegun = await turns.begin(this.#attemptOf(trial, { failed: false }));
     return hasBegun && this.#target === target && !signal.aborted ? this.#change(trial, signal) : 0;
@@ -252,9 +243,18 @@ export class Rollout {
       await turns.record(this.#attemptOf(this.#unrecorded, { failed: true }));
     this.#unrecorded = undefined;
     return turns.attempts().catch((error: unknown) => {
-      if (this.#isDown && isPermissionDenied(error)) return [];
+      if (this.#health.isDown && isPermissionDenied(error)) return [];
       throw error;
     });
+  }
+
+  /** The change that ends a hold also has its attempt deleted, maybe before this machine has read that change. */
+  async #isOutdated(target: Target): Promise<boolean> {
+    if (this.#delayed !== target) return false;
+    const sources = await this.#options.readSources();
+    if (sources === undefined || !isSameTarget({ ...target, sources }, target)) return true;
+    this.#delayed = undefined;
+    return false;
   }
 
   async #rest(pauseMs: number): Promise<number> {
@@ -271,16 +271,12 @@ export class Rollout {
 
   /** The attempt is deleted before the turn ends, or the next machine would take it for that of a vanished one. */
   async #confirm(target: Target): Promise<number> {
-    const { program, turns, place } = this.#options;
+    const { turns, place } = this.#options;
     this.#show(target, { step: "healthy" });
     this.#retryMs = doubtMs;
-    this.#passedCanary = target.canary ?? this.#passedCanary;
     if (this.#confirmed !== target) {
-      if (target.canary === undefined) {
-        this.#proven = target;
-        this.#lastGood = target.content;
-        await program.saveLastGood(undefined);
-      }
+      if (target.canary === undefined) this.#proven = target;
+      await this.#lastGood.confirm(target);
       if (this.#unrecorded && isSameTarget(this.#unrecorded.target, target))
         this.#unrecorded = undefined;
       await turns.remove(obsoleteAmong(await turns.attempts(), target, place));
@@ -298,7 +294,7 @@ export class Rollout {
     await this.#options.turns.leave();
     const result = await this.#deliver(target, { signal, step: "starting", isReplaceable: true });
     if (result.kind === "refused") return this.#backOff();
-    if (target.canary === undefined) this.#lastGood ??= target.content;
+    if (target.canary === undefined) this.#lastGood.stored ??= target.content;
     if (result.kind === "healthy") return this.#confirm(target);
     if (!("reason" in result)) return 0;
     if (result.kind === "exited" || (this.#respondedBefore && !responds(result))) {
@@ -320,7 +316,8 @@ export class Rollout {
     let trial = first;
     let failed = cause;
     for (let replacements = 0; ;) {
-      if (trial === undefined && this.#lastGood === undefined) {
+      await this.#updateLastGood();
+      if (trial === undefined && this.#lastGood.content === undefined) {
         this.#given = undefined;
         return this.#rest(doubtMs);
       }
@@ -347,7 +344,7 @@ export class Rollout {
         return result.kind === "unhealthy" || result.kind === "refused" ? this.#backOff() : 0;
       }
       if (result.kind === "healthy") return this.#confirm(trial.target);
-      if (result.kind === "refused" && replacements === 0 && !this.#isDown) {
+      if (result.kind === "refused" && replacements === 0 && !this.#health.isDown) {
         const attempts = await turns.attempts();
         await turns.remove(attempts.filter((each) => each.place === place && !each.failed));
         return this.#backOff();
@@ -370,7 +367,7 @@ export class Rollout {
     }: { signal: AbortSignal; step: RolloutStep; isReplaceable: boolean },
   ): Promise<Result | { readonly kind: "refused" }> {
     const { program, host, timeoutMs } = this.#options;
-    const content = target?.content ?? this.#lastGood!;
+    const content = target?.content ?? this.#lastGood.content!;
     const known = target ?? this.#target;
     if (target === undefined) this.#say("going back to the last good settings");
     else this.#say(`trying the settings of revision ${target.revision}`);
@@ -378,7 +375,7 @@ export class Rollout {
     const isRetry = this.#standing?.target === target && this.#standing?.is.step === "refused";
     if (target !== undefined && !isRetry) this.#show(target, { step });
     this.#confirmed = undefined;
-    await program.saveLastGood(this.#lastGood);
+    await this.#lastGood.save();
     const isThere = has(await program.inspect(), content);
     const failure = isThere
       ? undefined
@@ -389,16 +386,19 @@ export class Rollout {
         this.#refuse(target, { step: "refused", outcome: failure.outcome, reason: failure.reason });
       return { kind: "refused" };
     }
-    this.#given = target;
-    this.#healthySinceMs = undefined;
+    this.#given = target ?? this.#lastGood.canary;
+    this.#health.restart();
     if (target !== undefined) this.#show(target, { step });
     if (failure !== undefined) return { kind: "unhealthy", reason: failure.reason };
     let relapses = 0;
     for (const untilMs = host.nowMs() + timeoutMs; ; await host.pause(startingMs, signal)) {
-      const wasHealthy = this.#healthySinceMs !== undefined;
-      const health = await this.#check();
+      const wasHealthy = this.#health.isHealthy;
+      const health = await this.#health.check();
       if (wasHealthy && health.kind !== "healthy") relapses++;
-      if (health.kind === "healthy" && (target === undefined || this.#hasStayedHealthy(relapses)))
+      if (
+        health.kind === "healthy" &&
+        (target === undefined || this.#health.hasStayedHealthy(relapses))
+      )
         return health;
       if (signal.aborted) return { kind: "stopped" };
       if (health.kind === "exited") return health;
@@ -458,7 +458,7 @@ export class Rollout {
     const reason = `${escapeForTerminal(name)} ${cause}`;
     if (target.canary !== undefined)
       return this.#refuse(target, { step: "refused", outcome: step, reason });
-    const isStillDown = step === "went-back" && this.#isDown;
+    const isStillDown = step === "went-back" && this.#health.isDown;
     this.#show(target, { step: isStillDown ? "still-down" : step, attempt: modRevision });
     if (step === "held")
       this.#say(`the settings of revision ${target.revision} are held back: ${reason}`);

@@ -59,7 +59,7 @@ export function childProgram(child: Foreground, options: ChildOptions): Program 
       exited = followStart();
       return undefined;
     },
-    loadLastGood: async () => undefined,
-    saveLastGood: async () => {},
+    load: async () => undefined,
+    save: async () => {},
   };
 }

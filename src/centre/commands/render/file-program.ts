@@ -2,7 +2,7 @@
 import { rm } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { escapeForTerminal } from "../../../base/index.ts";
-import type { Health, Program } from "../../rollout/index.ts";
+import type { Health, Program, SavedName } from "../../rollout/index.ts";
 import { OperationError } from "../../../connection/index.ts";
 import { type Call, childEnvironment } from "../../../io/command-line/index.ts";
 import { digestOf, readRegularFile } from "./digests.ts";
@@ -24,10 +24,10 @@ export function fileProgram(
 ): Program {
   const output = resolve(call.flags.string("output"));
   const { environment } = call;
-  const lastGoodPath = async (): Promise<string> =>
+  const pathOf = async (name: SavedName): Promise<string> =>
     join(
       await stateDirectory({ environment, output, mayCreate: true }),
-      `${digestOf(output)}.last-good`,
+      `${digestOf(output)}.${name}`,
     );
   let hasWarned = false;
   return {
@@ -43,13 +43,13 @@ export function fileProgram(
       const reason = call.flags.string("reload") === "" ? undefined : await file.reload();
       return reason === undefined ? undefined : { outcome: "reload-failed", reason };
     },
-    loadLastGood: () =>
-      lastGoodPath()
+    load: (name) =>
+      pathOf(name)
         .then(readRegularFile)
         .catch(() => undefined),
-    async saveLastGood(content) {
+    async save(name, content) {
       try {
-        const path = await lastGoodPath();
+        const path = await pathOf(name);
         await (content === undefined ? rm(path, { force: true }) : writePrivateFile(path, content));
       } catch (error) {
         if (hasWarned) return;

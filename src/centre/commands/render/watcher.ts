@@ -18,8 +18,10 @@ import {
   ClusterTurns,
   LocalTurns,
   nameOfCanary,
+  patchStateIn,
   type Program,
   Rollout,
+  sourcesOfRead,
   targetOfRead,
 } from "../../rollout/index.ts";
 import type { Call } from "../../../io/command-line/index.ts";
@@ -122,6 +124,8 @@ export class Watcher {
       timeoutMs: flags.durationMs("health-timeout"),
       minHealthyMs: flags.durationMs("min-healthy"),
       program,
+      readSources: () =>
+        new SettingsReader(etcd, selection).read(this.signal).then(sourcesOfRead, () => undefined),
       turns:
         environment !== undefined && flags.isChanged("health")
           ? new ClusterTurns(etcd, {
@@ -145,9 +149,8 @@ export class Watcher {
         const accept: Receiver["accept"] = async (layers, origin): Promise<Accepted> => {
           const content = source.contentOf(layers);
           source.note(layers, origin);
-          const canary = read.canary?.kind === "active" ? read.canary.pointer : undefined;
           const target = targetOfRead(read, { content, origin });
-          const standing = rollout.offer(target, canary && nameOfCanary(canary));
+          const standing = rollout.offer(target, (patch) => patchStateIn(read, patch));
           const isReported =
             standing.step !== "refused" && (standing.step !== "healthy" || hasHealthCheck);
           progress.rolloutIs(isReported ? standing : undefined);
