@@ -1,4 +1,4 @@
-// Records two canaries that have failed, and a machine that has gone back from the one that was approved anyway.
+// Records a canary that has passed, two that have failed, and a machine that has gone back from the one that was approved anyway.
 // test/released/README.md describes the files.
 import assert from "node:assert/strict";
 import { copyFileSync, mkdirSync, readFileSync, realpathSync } from "node:fs";
@@ -43,6 +43,11 @@ export async function recordRollout({
   await quorate("app", "create", "shop", "--env=prod");
   await quorate("set", "colour=blue", "greeting=hello", ...prod);
   await using _watcher = renderer.watch("--report=web1", ...healthFlags);
+  await untilHealthy();
+  const passed = await request("set", "colour=green", ...prod);
+  await quorate("request", "canary", ...passed, "--machine=web1", "--hold=0s");
+  copyFileSync(renderer.recordPath("canary"), join(folder, "rendered.canary"));
+  await quorate("request", "withdraw", passed[0]!);
   await untilHealthy();
   await failCanary("colour=bad");
   await quorate("request", "approve", ...(await failCanary("greeting=bad")), "--override-check");
