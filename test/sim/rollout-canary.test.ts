@@ -230,3 +230,19 @@ test("a canary does not begin while the program is down after the last one", asy
   await fleet.runFor(15_000);
   assert.deepEqual(machine!.starts, ["good canary on good 0", "good 0"]);
 });
+
+for (const change of ["bad 1", "good 1"])
+  test(`an undo during the trial of "${change}" leads back to the canary`, async () => {
+    const fleet = await quietFleet(1);
+    const [machine] = fleet.machines;
+    await fleet.release("good canary", canaryKey);
+    await fleet.runFor(10_000);
+    await fleet.release(change);
+    const isGood = change.startsWith("good");
+    await fleet.until("it tries", () => machine!.loaded === change && machine!.isUp === isGood);
+    await fleet.release("good 0");
+    await fleet.runFor(15_000);
+    // A program that was healthy without its canary takes the undo like any other change.
+    const undo = isGood ? ["good 0"] : [];
+    assert.deepEqual(machine!.starts.slice(1), [change, ...undo, "good canary on good 0"]);
+  });

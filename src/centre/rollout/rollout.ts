@@ -121,11 +121,7 @@ export class Rollout {
     const { turns, host } = this.#options;
     signal.addEventListener("abort", () => this.wake(), { once: true });
     await this.#lastGood.load();
-    // An offer that came before this could not know that the program has its canary.
-    if (this.#lastGood.canary !== undefined) {
-      this.#target = undefined;
-      host.onChange();
-    }
+    if (this.#lastGood.canary !== undefined) this.#awaitOffer();
     let errors = 0;
     try {
       while (!signal.aborted) {
@@ -149,6 +145,12 @@ export class Rollout {
     }
   }
 
+  /** Whether a canary is admitted depends on the last good settings, so an offer may not outlast their change. */
+  #awaitOffer(): void {
+    this.#target = undefined;
+    this.#options.host.onChange();
+  }
+
   #updateLastGood(): Promise<void> {
     return this.#lastGood.update(this.#stateOfPatch, this.#refusedCanary?.canary);
   }
@@ -165,8 +167,7 @@ export class Rollout {
     const { target, is } = this.#standing;
     if (target.canary !== undefined) return is.step !== "unhealthy" && is.step !== "refused";
     // After an undo, the canary that has passed on these settings simply goes on.
-    if (lastGood.canary !== undefined) return is.step !== "trying" && is.step !== "starting";
-    return is.step === "healthy";
+    return is.step === "healthy" || lastGood.canary !== undefined;
   }
 
   /** Returns the pause before the next step. */
@@ -276,6 +277,7 @@ export class Rollout {
     this.#retryMs = doubtMs;
     if (this.#confirmed !== target) {
       if (target.canary === undefined) this.#proven = target;
+      if (target.canary === undefined && this.#target?.canary !== undefined) this.#awaitOffer();
       await this.#lastGood.confirm(target);
       if (this.#unrecorded && isSameTarget(this.#unrecorded.target, target))
         this.#unrecorded = undefined;
