@@ -63,20 +63,30 @@ for (const release of releasesSince("0.11.0")) {
     await untilTrue("the fix arrives", () => contentOf(renderer)["greeting"] === "fixed");
   });
 
-  for (const colour of ["blue", "green"])
-    test(`a renderer that ended with a bad file goes back to the ${colour} settings that it saved in ${release.version}`, async () => {
-      await using server = await startOn(archive);
-      await using etcd = connectTo(server);
-      // The saved canary counts only if its value is stored by now.
-      if (colour === "green") await etcd.put("shop/prod/colour", colour);
-      const renderer = rendererOf(server);
-      await renderer.once();
-      assert.equal(contentOf(renderer)["greeting"], "bad");
-      mkdirSync(dirname(renderer.recordPath("last-good")), { mode: 0o700 });
-      for (const kind of ["last-good", "canary"] as const)
-        copyFileSync(release.path(`rendered.${kind}`), renderer.recordPath(kind));
-      await using _watcher = renderer.watch("--report=web2", ...healthFlags);
-      await untilTrue("it goes back", () => contentOf(renderer)["greeting"] !== "bad");
-      assert.deepEqual(contentOf(renderer), { ...lastGood, colour });
-    });
+  test(`a renderer that ended with a bad file goes back to its last good settings of ${release.version}`, async () => {
+    await using server = await startOn(archive);
+    const renderer = rendererOf(server);
+    await renderer.once();
+    assert.equal(contentOf(renderer)["greeting"], "bad");
+    mkdirSync(dirname(renderer.recordPath("last-good")), { mode: 0o700 });
+    copyFileSync(release.path("rendered.last-good"), renderer.recordPath("last-good"));
+    await using _watcher = renderer.watch("--report=web2", ...healthFlags);
+    await untilTrue("it goes back", () => contentOf(renderer)["greeting"] !== "bad");
+    assert.deepEqual(contentOf(renderer), lastGood);
+  });
+
+  test(`a renderer goes back to the canary that it saved in ${release.version}, once its value is stored`, async () => {
+    await using server = await startOn(archive);
+    await using etcd = connectTo(server);
+    await etcd.put("shop/prod/colour", "green");
+    const renderer = rendererOf(server);
+    writeFileSync(renderer.output, JSON.stringify(lastGood));
+    mkdirSync(dirname(renderer.recordPath("last-good")), { mode: 0o700 });
+    for (const kind of ["last-good", "canary"] as const)
+      copyFileSync(release.path(`rendered.${kind}`), renderer.recordPath(kind));
+    await using _watcher = renderer.watch("--report=web2", ...healthFlags);
+    await untilTrue("it fails", async () => (await stateOf(etcd, "web2")) === "went-back");
+    await untilTrue("it goes back", () => contentOf(renderer)["greeting"] !== "bad");
+    assert.deepEqual(contentOf(renderer), { ...lastGood, colour: "green" });
+  });
 }
