@@ -24,12 +24,15 @@ class Handler(http.server.BaseHTTPRequestHandler):
 http.server.ThreadingHTTPServer(("127.0.0.1", int(sys.argv[1])), Handler).serve_forever()
 `;
 
-/** Stands for a service manager. It starts the program at each request, and not again after a crash. */
-const manager = `while read -r _ < "$1.requests"; do
+/**
+ * Stands for a service manager. It starts the program at each request, and not again after a crash.
+ * It keeps its pipe open for writing too, or a client that closes late would end its input.
+ */
+const manager = `while read -r _; do
   if [ -n "$pid" ]; then kill "$pid" 2>/dev/null || true; wait "$pid" || true; fi
   python3 -S web.py "$1" "$1.json" & pid=$!
   touch "$1.started"
-done`;
+done <> "$1.requests"`;
 
 const restart = `rm -f "$1.started"; echo > "$1.requests"; until [ -e "$1.started" ]; do sleep 0.02; done`;
 
