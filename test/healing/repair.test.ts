@@ -12,7 +12,7 @@ import { type ClusterOptions, TestCluster } from "../e2e/test-cluster.ts";
 import { makeTestCertificates } from "../integration/tls/test-certificates.ts";
 import { CertificateFolder } from "../integration/tls/certificates.ts";
 import { tool } from "../go/peers.ts";
-import { until } from "../support/until.ts";
+import { until, untilTrue } from "../support/until.ts";
 import { damages, linesWith, marker, nextLine, repairedLine } from "./damage.ts";
 import { scaled } from "../support/scale.ts";
 
@@ -80,11 +80,17 @@ async function underGoLeader(): Promise<void> {
 async function whileServing(): Promise<void> {
   await using cluster = await filled(["quorate", "quorate", "quorate"], { flags: bySnapshot });
   const member = cluster.members[0]!;
+  const auditLog = `${member.dataDirectory}.audit`;
+  await member.end("SIGTERM");
+  await member.restart(`--quorate-audit-log=${auditLog}`);
   const save = ["snapshot", "save", `${member.dataDirectory}.db`];
   // The second round damages the database that the first one received.
   for (let round = 0; round < 2; round++) {
     await cluster.moveLeader(member);
     await ask(member, ...save);
+    // The audit log then has no line left to write when the repair begins.
+    await ask(member, "put", `round-${round}`, "1");
+    await untilTrue("its line", () => readFileSync(auditLog, "utf8").includes(`round-${round}`));
     const repaired = nextLine(member, repairedLine);
     flipBit(member.dataDirectory);
     // A snapshot reads every page. etcdctl fails, or asks again after the repair and gets a sound one.

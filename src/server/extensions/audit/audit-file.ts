@@ -63,14 +63,16 @@ export class AuditFile {
     this.#flushSoon();
   }
 
-  /** Writes the queued lines. A hung disk does not keep the member from stopping. */
-  close(): Promise<void> {
+  /**
+   * Writes the queued lines. A hung disk does not keep the member from stopping.
+   * It rejects if the run is aborted meanwhile, because that closes the file.
+   */
+  async close(): Promise<void> {
     this.#isClosed = true;
     this.#cancelFlush?.();
-    return new Promise((resolve) => {
-      const cancel = this.#ports.clock.after(closeMsMax, resolve);
-      void this.#finish().then(cancel).then(resolve);
-    });
+    const { promise: timeout, resolve } = Promise.withResolvers<void>();
+    const cancel = this.#ports.clock.after(closeMsMax, resolve);
+    await Promise.race([this.#finish(), timeout]).finally(cancel);
   }
 
   async #finish(): Promise<void> {
