@@ -87,10 +87,11 @@ async function whileServing(): Promise<void> {
   // The second round damages the database that the first one received.
   for (let round = 0; round < 2; round++) {
     await cluster.moveLeader(member);
-    await ask(member, ...save);
     // The audit log then has no line left to write when the repair begins.
     await ask(member, "put", `round-${round}`, "1");
     await untilTrue("its line", () => readFileSync(auditLog, "utf8").includes(`round-${round}`));
+    // A snapshot commits the put. A later commit could move the values from the cache to a sound page.
+    await ask(member, ...save);
     const repaired = nextLine(member, repairedLine);
     flipBit(member.dataDirectory);
     // A snapshot reads every page. etcdctl fails, or asks again after the repair and gets a sound one.
