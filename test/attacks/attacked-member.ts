@@ -78,6 +78,8 @@ export class AttackedMember implements Arena {
       `--cert-file=${certFile}`,
       `--key-file=${keyFile}`,
       `--quorate-request-memory-bytes=${growthMax}`,
+      // The request timeout grows with this. It also counts the time that the member waits for a core.
+      ...(measures ? [] : ["--election-timeout=50000"]),
     ];
     const server = await ServerProcess.start({ kind: "quorate", address, flags });
     const member = new AttackedMember(server, [client, peer, tls], folder, { measures });
