@@ -45,11 +45,15 @@ function holderOf(
   return { user: user.name, roles, isPartial: !covers(ranges, range) };
 }
 
+export const prefixHoldersOf = (
+  accounts: Accounts,
+  asked: { prefix: string; right: Right },
+): Holder[] => accounts.users.flatMap((user) => holderOf(accounts, user, asked) ?? []);
+
 /** Has an entry for each prefix of the environment, in the order in which a machine applies them. */
 export function accessOf(accounts: Accounts, environment: Environment): PrefixAccess[] {
   return layerPrefixesOf(environment).map((prefix) => {
-    const holders = (right: Right): Holder[] =>
-      accounts.users.flatMap((user) => holderOf(accounts, user, { prefix, right }) ?? []);
+    const holders = (right: Right): Holder[] => prefixHoldersOf(accounts, { prefix, right });
     const holdsSecrets = prefix === environment.secrets;
     return { prefix, holdsSecrets, read: holders("read"), write: holders("write") };
   });

@@ -4,6 +4,18 @@ import { applicationsPrefix, type Environment, sourcesOf } from "../../settings/
 /** The prefix to which an environment's settings are written. It is also the target of its requests. */
 export const ownPrefixOf = ({ prefixes }: Environment): string => prefixes.at(-1)!;
 
+/** It is outside the applications' folders, so that a grant on such a folder shows no secret. */
+export const secretsFolder = "secrets/";
+
+/** The usual prefix for an environment's secrets. A definition may name another. */
+export const secretsPrefixOf = (application: string, environment: string): string =>
+  `${secretsFolder}${application}/${environment}/`;
+
+const usualSecretsPrefix = new RegExp(`^${secretsPrefixOf("[^/]+", "[^/]+")}`);
+
+export const usualSecretsPrefixOfKey = (key: string): string | undefined =>
+  usualSecretsPrefix.exec(key)?.[0];
+
 export const isOfSecrets = ({
   environment,
   prefix,

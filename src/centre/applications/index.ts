@@ -38,6 +38,9 @@ export {
   layerPrefixesOf,
   ownPrefixOf,
   schemaPrefixOf,
+  secretsFolder,
+  secretsPrefixOf,
+  usualSecretsPrefixOfKey,
 } from "./environment-keys.ts";
 export {
   type Application,

@@ -2,10 +2,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { escapeForTerminal, OperationError } from "../../base/index.ts";
 import type { Environment } from "../../settings/index.ts";
-
-/** It is outside the application's folder, so that a grant on that folder shows no secret. */
-export const secretsPrefixOf = (application: string, environment: string): string =>
-  `secrets/${application}/${environment}/`;
+import { secretsPrefixOf } from "../applications/index.ts";
 
 const conventionalPrefixesOf = (application: string, environment: string): string[] => [
   `${application}/shared/`,

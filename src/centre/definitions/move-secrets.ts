@@ -14,13 +14,13 @@ import {
   type Application,
   type ReadAtOptions,
   readTable,
+  secretsPrefixOf,
   settingNameOf,
   type SettingsTable,
 } from "../applications/index.ts";
 import { type Change, deletionOf } from "../changes/index.ts";
 import { withMarkChanges } from "../type-marks/index.ts";
 import { secretsAmongSettings } from "../secrets/index.ts";
-import { secretsPrefixOf } from "./convention.ts";
 
 /** Keys without their prefix, in any spelling. "*" stands for the other names that look like secrets. */
 export interface SecretChoice {

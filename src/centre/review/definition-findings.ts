@@ -8,9 +8,9 @@ import {
   prefixesOverlap,
 } from "../../settings/index.ts";
 import {
-  accessOf,
   type Accounts,
   machineUsersOf,
+  prefixHoldersOf,
   refusalsOf,
   type RoleDifference,
 } from "../access/index.ts";
@@ -31,6 +31,7 @@ import { Fleet } from "../delivery/index.ts";
 import { keyList, namedKeysMax } from "../values/index.ts";
 import { deliveryFindings } from "./checks.ts";
 import { definitionSchemaFindings } from "./definition-schemas.ts";
+import { currentSecretsOf, readLeftSecrets, type StoredSecrets } from "./definition-secrets.ts";
 import type { Finding } from "./finding.ts";
 
 interface Facts {
@@ -140,17 +141,10 @@ function* lossFindings(
  */
 function* exposureFindings(
   { versions, access }: Facts,
-  { before }: DefinitionEffect,
+  { prefix: secrets, keys }: StoredSecrets,
 ): Generator<Finding> {
-  const secrets = before?.environment.secrets;
-  if (before === undefined || secrets === undefined) return;
-  const keys = [...before.settings.values()]
-    .filter(({ isStoredAsSecret }) => isStoredAsSecret)
-    .map(({ keyName }) => secrets + keyName);
   const exposes = (prefix: string): boolean =>
-    before.hasUnreadSecrets
-      ? prefixesOverlap(prefix, secrets)
-      : keys.some((key) => key.startsWith(prefix));
+    keys?.some((key) => key.startsWith(prefix)) ?? prefixesOverlap(prefix, secrets);
   const environments = versions.after?.environments ?? [];
   const exposing = environments.filter(({ prefixes }) => prefixes.some(exposes));
   const taking = environments.filter(
@@ -161,9 +155,7 @@ function* exposureFindings(
   );
   if (exposing.length + taking.length === 0) return;
   const usersIn = (accounts: Accounts): string[] =>
-    accessOf(accounts, before.environment)
-      .filter(({ holdsSecrets }) => holdsSecrets)
-      .flatMap(({ read }) => read.map(({ user }) => user));
+    prefixHoldersOf(accounts, { prefix: secrets, right: "read" }).map(({ user }) => user);
   const earlier = access ? usersIn(access.before) : [];
   const gaining = access ? usersIn(access.after).filter((user) => !earlier.includes(user)) : [];
   const subject = `the secrets in ${listOf([secrets])} would become`;
@@ -298,12 +290,16 @@ export async function findingsOf(
   const { known, effects, versions } = facts;
   const before = known.applications.find(({ name }) => name === facts.name);
   const after = before && versions.after && { ...before, definition: versions.after };
+  const secrets = [
+    ...effects.flatMap(currentSecretsOf),
+    ...(await readLeftSecrets(etcd, facts, options)),
+  ];
   return [
     ...effects.flatMap((effect) => [
       ...environmentFindings(facts, effect),
       ...lossFindings(facts, effect),
-      ...exposureFindings(facts, effect),
     ]),
+    ...secrets.flatMap((each) => [...exposureFindings(facts, each)]),
     ...(after ? await definitionSchemaFindings(etcd, { known, after }, effects, options) : []),
     ...shapeFindings(facts),
     ...(await machineFindings(etcd, facts, options)),

@@ -112,6 +112,61 @@ for (const kind of kinds)
     assert.equal(renamed.status, 0, renamed.err);
   });
 
+for (const kind of kinds)
+  test(`the secrets of a removed environment are not given to another later (${kind})`, async (t) => {
+    const { root, run, admin } = await startShop(t, kind);
+    await admin("app", "edit", "shop", "--env=dev,prod", "--yes");
+    await admin("app", "grant", "shop", "--env=dev", "--as=releaser", "eve", "--yes");
+    await admin("app", "edit", "shop", "--env=dev", "--yes");
+    const secrets = "secrets/shop/prod/";
+    const dev = { name: "dev", prefixes: ["shop/dev/"], secrets: "secrets/shop/dev/" };
+    const edit = (...environments: object[]) => {
+      const file = fileOf("d.json", JSON.stringify({ version: 1, environments }));
+      return run("root", "app", "edit", "shop", `--definition=${file}`, "--yes");
+    };
+    const refusals: [object, RegExp][] = [
+      [{ ...dev, secrets }, /secrets of dev/],
+      [{ ...dev, secrets: "secrets/shop/" }, /secrets of dev/],
+      [{ ...dev, prefixes: [secrets, "shop/dev/"] }, /settings of dev/],
+      [{ ...dev, prefixes: [`${secrets}db/`, "shop/dev/"] }, /settings of dev/],
+    ];
+    for (const [environment, reason] of refusals) {
+      const { status, out, err } = await edit(environment);
+      assert.equal(status, 1, out + err);
+      assert.match(err, new RegExp(`refused: .* would become ${reason.source}.* access: eve\n`));
+      assert.doesNotMatch(out + err, /hush/);
+    }
+    await root.put("vault/db/password", "copied");
+    const honest: object[][] = [
+      [{ ...dev, secrets: "secrets/shop/empty/" }],
+      [dev, { name: "live", prefixes: ["shop/prod/"], secrets }],
+      [dev],
+      [dev, { name: "prod", prefixes: ["shop/prod/"], secrets }],
+      [{ ...dev, secrets: "vault/" }],
+    ];
+    for (const environments of honest) {
+      const { status, err } = await edit(...environments);
+      assert.equal(status, 0, err);
+    }
+  });
+
+test("an environment gets the secrets that are already in its usual prefix", async (t) => {
+  const { root, admin } = await startShop(t);
+  const prod = { name: "prod", prefixes: ["shop/prod/"], secrets: "secrets/shop/prod/" };
+  const dev = { name: "dev", prefixes: ["shop/dev/"] };
+  const edit = (...environments: object[]) => {
+    const file = fileOf("d.json", JSON.stringify({ version: 1, environments }));
+    return admin("app", "edit", "shop", `--definition=${file}`, "--yes");
+  };
+  await root.put("shop/dev/pool", "1");
+  await root.put("secrets/shop/dev/token", "own");
+  await edit(dev, prod);
+  await admin("app", "grant", "shop", "--env=dev", "--as=releaser", "eve", "--yes");
+  await edit({ ...dev, secrets: "secrets/shop/dev/" }, prod);
+  const rendered = await admin("render", "--app=shop", "--env=dev");
+  assert.deepEqual(JSON.parse(rendered), { pool: 1, token: "own" });
+});
+
 test("the advice for an undo names app grant if a held role is deleted", async (t) => {
   const { run, admin } = await startShop(t);
   const edit = async (environments: string): Promise<string> =>

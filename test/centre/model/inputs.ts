@@ -2,7 +2,7 @@
 import type { ValueType } from "../../../src/settings/index.ts";
 import type { Site } from "./site.ts";
 import { partsOf } from "./state.ts";
-import { definitionKey, type Operation, type Promote, type Value } from "./steps.ts";
+import { definitionKey, type Operation, type Promote, secretsPrefix, type Value } from "./steps.ts";
 import { modelKeyOf } from "./stored-keys.ts";
 
 interface Definition {
@@ -39,9 +39,9 @@ export async function misdefined(
     environment.prefixes.unshift(environment.secrets!);
     delete environment.secrets;
   } else if (mistake === "left secrets") {
-    // The environment is removed, and another one reads its secrets as settings.
-    definition.environments = definition.environments.filter((other) => other !== environment);
-    definition.environments[0]!.prefixes.unshift(environment.secrets!);
+    // The environment is removed, now or earlier, and another one reads its secrets as settings.
+    definition.environments = definition.environments.filter(({ name }) => name !== env);
+    definition.environments[0]!.prefixes.unshift(secretsPrefix(env));
   } else if (mistake === "no secrets") delete environment.secrets;
   else {
     const outer = env === "prod" ? "staging" : "prod";

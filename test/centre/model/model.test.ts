@@ -40,6 +40,10 @@ const rareScenarios: Record<string, readonly Step[]> = {
   "a removed environment's secrets become another one's settings": [
     { do: { kind: "misdefine", env: "prod", mistake: "left secrets" } },
   ],
+  "an environment is removed, and then its secrets become another one's settings": [
+    { do: { kind: "define", environments: ["staging"] } },
+    { do: { kind: "misdefine", env: "prod", mistake: "left secrets" } },
+  ],
   "a secret that must be a string is given a null": [
     { do: { kind: "apply", env: "prod", file: { licence: "null" }, schema: "licence" } },
     { do: { ...licence, values: { licence: "null" } } },

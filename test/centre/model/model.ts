@@ -427,9 +427,10 @@ function intend(at: Case, operation: Operation): boolean {
     case "misdefine":
       expected.refusals.push(`an environment gets the mistake "${operation.mistake}"`);
       if (operation.mistake === "nested") return exist(operation.env, "prod");
-      if (operation.mistake === "left secrets" && environmentsOf(state.keys).length < 2)
-        return false;
-      return exist(operation.env) && namesIn(state.keys, secretsPrefix(operation.env)).length > 0;
+      if (namesIn(state.keys, secretsPrefix(operation.env)).length === 0) return false;
+      return operation.mistake === "left secrets"
+        ? exist() && environmentsOf(state.keys).some((env) => env !== operation.env)
+        : exist(operation.env);
     case "grant":
     case "revoke":
       changeRole(at, operation);
