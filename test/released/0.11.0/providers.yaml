@@ -1,5 +1,0 @@
-providers:
-  - issuer: http://127.0.0.1:38029
-    audiences: [quorate-prod]
-    name: { claim: email, prefix: "sso/" }
-    login: { clientId: quorate-prod, scopes: [email, offline_access] }
