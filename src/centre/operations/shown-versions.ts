@@ -1,5 +1,5 @@
 // The one place where stored values become data for a page or a terminal, and so where secrets are hidden.
-import { type Application, readersOf } from "../applications/index.ts";
+import type { Application } from "../applications/index.ts";
 import {
   combinedRule,
   mask,
@@ -7,11 +7,11 @@ import {
   maskedDocument,
   readMovedRule,
   secrecyAmong,
-  type ShownPast,
   type WriteOnlyRule,
 } from "../secrets/index.ts";
 import { difference, type DiffLine, type DiffSize } from "../values/index.ts";
 import type { Centre } from "./centre.ts";
+import { applicationsOf, type Earlier, pastOf } from "./earlier-values.ts";
 
 /** Two versions of a value. An undefined one is absent. */
 interface Versions {
@@ -102,31 +102,27 @@ export type Show = (versions: Versions) => ShownVersions;
 
 interface ShowOptions {
   /**
-   * The keys of which earlier values are shown. Such a setting may have moved to the secrets since, which takes
-   * a read for each environment to find out.
+   * Set if earlier values are shown. Such a setting may have moved to the secrets since, and that secret may
+   * have been deleted again. Finding that out takes a read for each environment.
    */
-  readonly earlier?: "all" | readonly Uint8Array[];
-  /** Also finds the secrets that have been deleted again. That reads their history, so it is for the history's views. */
-  readonly past?: ShownPast | undefined;
+  readonly earlier?: Earlier;
   /** Hides more, as a change does that publishes a schema. */
   readonly alsoHides?: WriteOnlyRule | undefined;
 }
 
 export async function readShow(
   centre: Centre,
-  { earlier = [], past, alsoHides }: ShowOptions = {},
+  { earlier = [], alsoHides }: ShowOptions = {},
 ): Promise<Show> {
-  const { etcd, known, rules, permissions } = await centre.knowledge();
+  const { etcd, known, rules, permissions, signal } = await centre.knowledge();
   const { applications } = known;
   // Without the definitions and schemas, any value may be a secret.
   if (known.whyUnknown !== undefined)
     return (versions) => new ShownVersions(versions, () => true, centre);
-  const readers =
-    earlier === "all"
-      ? applications
-      : earlier.flatMap((key) => readersOf(applications, key).map((each) => each.application));
+  const readers = applicationsOf(applications, earlier);
+  const past = await pastOf(centre, readers, earlier);
   const isDeclared = combinedRule(rules);
-  const isMoved = await readMovedRule(etcd, [...new Set(readers)], permissions, past);
+  const isMoved = await readMovedRule(etcd, readers, permissions, past && { ...past, signal });
   const isWriteOnly: WriteOnlyRule = (key, value) =>
     isDeclared(key, value) || isMoved(key, value) || alsoHides?.(key, value) === true;
   return (versions) => new ShownVersions(versions, isWriteOnly, centre, applications);

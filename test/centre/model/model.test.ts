@@ -30,12 +30,22 @@ test("the commands show the same plans, and do what the model says", () =>
 
 const licence = { kind: "set", env: "prod", values: { licence: '"hush-1-x"' } } as const;
 
+const movedAndDeleted: readonly Step[] = [
+  { do: licence },
+  { do: { ...licence, secret: ["licence"] } },
+  { do: { kind: "set", env: "prod", values: {}, deleted: ["licence"] } },
+];
+
 /** Few seeds reach these. */
 const rareScenarios: Record<string, readonly Step[]> = {
-  "a setting moves to the secrets, and is deleted there": [
-    { do: licence },
-    { do: { ...licence, secret: ["licence"] } },
-    { do: { kind: "set", env: "prod", values: {}, deleted: ["licence"] } },
+  "a setting moves to the secrets, and is deleted there": movedAndDeleted,
+  "a moved setting is reverted after the secret's deletion": [
+    ...movedAndDeleted,
+    { do: { kind: "revert", key: "shop/prod/licence" } },
+  ],
+  "a moved setting is undeleted after the secret's deletion": [
+    ...movedAndDeleted,
+    { do: { kind: "undelete", key: "shop/prod/licence" } },
   ],
   "a removed environment's secrets become another one's settings": [
     { do: { kind: "misdefine", env: "prod", mistake: "left secrets" } },

@@ -401,6 +401,18 @@ function movedValuesOf({ commits, keys: now, compactedAt }: State, env: string):
   );
 }
 
+/** A plan that brings back earlier values hides the moved ones from whoever may read the secrets. */
+function* movedValuesStayHidden({ action, caller, plan, state }: Trial): Iterable<Breach> {
+  // After an interference, the state is no longer the one that the plan has read.
+  if (!["undo", "revert", "undelete"].includes(action.do.kind) || action.meanwhile !== undefined)
+    return;
+  const moved = environmentsOf(state.keys)
+    .filter((env) => mayRead(state, caller.user, secretsPrefix(env)))
+    .flatMap((env) => movedValuesOf(state, env));
+  if (moved.some((value) => plan.output.includes(value)))
+    yield ["the plan has a moved secret", plan.output];
+}
+
 /**
  * An environment's history lists each revision since the last compaction that changed one of its keys which
  * the user may read. It lists no other key of the application, and shows no secret. Whoever may read the secrets
@@ -471,6 +483,7 @@ export const properties = {
   samePlan,
   sameVerdict,
   secretsStayHidden,
+  movedValuesStayHidden,
   delivery,
   rolesHold,
   historyIsComplete,

@@ -59,8 +59,12 @@ function keyLine(call: Call, stored: KeyDifference): string {
 
 export const show = (call: Call): Promise<number | void> =>
   withCentre(call, async (centre) => {
-    const hide = await readShow(centre, { earlier: "all" });
+    const [prefix = ""] = call.arguments;
+    const at = await revisionOf(call, centre.etcd, "at");
+    const hide = await readShow(centre, {
+      earlier: { ranges: [rangeOf({ prefix })], revisions: [at] },
+    });
     await explainHiding(call, centre);
-    for await (const pairs of pagesAt(call, centre.etcd))
+    for await (const pairs of pagesAt(call, centre.etcd, at))
       call.out(pairs.map((pair) => keyLine(call, showDifference(hide, undefined, pair))).join(""));
   });

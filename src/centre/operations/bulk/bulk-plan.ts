@@ -24,7 +24,7 @@ import type { ChangeReview } from "../../review/index.ts";
 import { escapeBytes } from "../../values/index.ts";
 import { type ApplyOptions, applyPlan, checkLimits } from "../../writes/index.ts";
 import type { Centre } from "../centre.ts";
-import { type Confirmation, type Plan, planOf, type Refusal } from "../plan.ts";
+import { type Confirmation, type Decided, type Plan, planOf, type Refusal } from "../plan.ts";
 import type { ShownChange, SourceOf } from "../shown-change.ts";
 import { outdatedBy, unwritableOf } from "../transaction.ts";
 import { checkExclusions, type Exclusion } from "./exclusions.ts";
@@ -84,6 +84,7 @@ interface Parts extends Pick<ApplyOptions, "onConflict" | "acceptsWanted"> {
   /** Its changes are written, because it may have completed the planned ones. */
   readonly review: ChangeReview;
   readonly sourceOf?: SourceOf;
+  readonly takenAt?: Decided<void>["takenAt"];
   readonly obstacle?: Obstacle | undefined;
   /** Says more than that the user may not write some of the changes. */
   readonly forbidden?: Refusal | undefined;
@@ -172,6 +173,7 @@ export async function planBulk(
     revision: planned.revision,
     review,
     sourceOf,
+    takenAt: parts.takenAt,
     refusal,
     steps: [...roles.additions, ...roles.removals].map(accessStepText),
     async write() {

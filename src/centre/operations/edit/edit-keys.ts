@@ -147,8 +147,11 @@ export async function editKeys(centre: Centre, asked: Editing): Promise<EditPlan
     ? planTransaction(centre, { revision, review, refusal, guards }, asked)
     : planExpiring(centre, { revision, review, refusal, ttlSeconds }, asked));
   const [first] = stale;
-  const show =
-    first && (await readShow(centre, { earlier: [first.key], alsoHides: review.isWriteOnly }));
+  // A conflict shows the version that the user has opened. A new key has none.
+  const earlier = stale
+    .slice(0, 1)
+    .map(({ key, edit, isNew }) => ({ key, revision: isNew ? undefined : edit.modRevision }));
+  const show = first && (await readShow(centre, { earlier, alsoHides: review.isWriteOnly }));
   return {
     ...plan,
     conflict: first && conflictOf(show!, first),

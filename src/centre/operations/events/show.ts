@@ -108,7 +108,10 @@ export async function showEvents(
   { position, authors }: { readonly position: Position; readonly authors: Authors },
 ): Promise<FeedEvent[]> {
   if (found.length === 0) return [];
-  const earlier = found.flatMap(({ written = [] }) => written.map(({ keyBytes }) => keyBytes));
+  // `doubtfulKeys` searches the past itself, because it also knows the definitions of that time.
+  const earlier = found.flatMap(({ written = [] }) =>
+    written.map(({ keyBytes: key }) => ({ key, revision: undefined })),
+  );
   const readHiding = async (): Promise<Show> => {
     const doubtful = await doubtfulKeys(centre, found);
     return readShow(centre, { earlier, alsoHides: (key) => doubtful.has(latin1FromBytes(key)) });

@@ -78,7 +78,7 @@ export async function readHistory(centre: Centre, asked: HistoryQuestion): Promi
   const { key, since, hasReasons, onCompacted } = asked;
   const target: Target = asked.isPrefix ? { prefix: key } : key;
   const [show, timeOf, authors] = await Promise.all([
-    readShow(centre, { earlier: "all", past: { ranges: [rangeOf(target)], since, signal } }),
+    readShow(centre, { earlier: { ranges: [rangeOf(target)], since } }),
     timesFrom(etcd, since),
     asked.hasAuthors ? openAuthors(centre) : undefined,
   ]);

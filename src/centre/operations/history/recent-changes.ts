@@ -1,11 +1,9 @@
 // Changes by revision, newest first, from the history and as they happen.
 import type { WatchEvent } from "../../../client/index.ts";
 import type { ValueType } from "../../../settings/index.ts";
-import { readersOf } from "../../applications/index.ts";
 import { isClaimKey } from "../../history/index.ts";
-import { currentRevision, rangeOf, unionOf, withPairs } from "../../ranges/index.ts";
+import { currentRevision } from "../../ranges/index.ts";
 import type { ReasonLine } from "../../requests/index.ts";
-import type { ShownPast } from "../../secrets/index.ts";
 import type { Centre } from "../centre.ts";
 import { readShow } from "../shown-versions.ts";
 import type { ChangeSelection } from "./change-filter.ts";
@@ -43,24 +41,12 @@ function isOfLock(event: StoredEvent): boolean {
 
 type Found = Omit<RevisionEvents, "events"> & { readonly events: readonly StoredEvent[] };
 
-/** A setting can have moved to the secrets only if its key has been deleted, so most pages need no watch. */
-async function pastOf(centre: Centre, found: readonly Found[]): Promise<ShownPast | undefined> {
-  const { etcd, known, signal } = await centre.knowledge();
-  const settings = found
-    .flatMap(({ revision, events }) => events.map(({ keyBytes: key }) => ({ key, revision })))
-    .filter(({ key }) => readersOf(known.applications, key).length > 0);
-  const deleted: typeof settings = [];
-  for await (const [setting, pair] of withPairs(etcd, settings, { keysOnly: true, signal }))
-    if (pair === undefined || pair.createRevision > setting.revision) deleted.push(setting);
-  if (deleted.length === 0) return undefined;
-  const since = Math.min(...deleted.map(({ revision }) => revision));
-  return { ranges: unionOf(deleted.map(({ key }) => rangeOf(key))), since, signal };
-}
-
 async function showRevisions(centre: Centre, found: readonly Found[]): Promise<RevisionChanges[]> {
   if (found.length === 0) return [];
-  const earlier = found.flatMap(({ events }) => events.map(({ keyBytes }) => keyBytes));
-  const show = await readShow(centre, { earlier, past: await pastOf(centre, found) });
+  const earlier = found.flatMap(({ revision, events }) =>
+    events.map(({ keyBytes: key }) => ({ key, revision })),
+  );
+  const show = await readShow(centre, { earlier });
   const reasons = await readReasons(
     centre,
     found.map(({ revision, events }) => ({ key: events[0]!.keyBytes, revision })),

@@ -8,6 +8,7 @@ import {
   prefixesOfRoute,
   type Side,
 } from "../../environments/index.ts";
+import { rangeOf, unionOf } from "../../ranges/index.ts";
 import { missingGrants } from "../../requests/index.ts";
 import { isListItem, type Obstacle, obstacleOf, unpromotable } from "../../review/index.ts";
 import { combinedRule } from "../../secrets/index.ts";
@@ -59,15 +60,19 @@ function showComparison(show: Show, { name, source, target }: Comparison): Setti
   return { name, source: sideOf(source), target: sideOf(target), values };
 }
 
-const readShowOf = (centre: Centre, { route }: FoundRoute): Promise<Show> =>
-  readShow(centre, {
-    earlier: route.kind === "prefixes" ? "all" : [prefixesOfRoute(route).target],
-  });
+function readShowOf(centre: Centre, { route }: FoundRoute, at: number | undefined): Promise<Show> {
+  const prefixes: readonly (string | Uint8Array)[] =
+    route.kind === "prefixes"
+      ? [route.source, route.target]
+      : [...route.source.prefixes, ...route.target.prefixes];
+  const ranges = unionOf(prefixes.map((prefix) => rangeOf({ prefix })));
+  return readShow(centre, { earlier: { ranges, revisions: [at] } });
+}
 
 /** `counts` is complete once all differences have been read. Prefixes are never held in memory. */
 export async function compareEnvironments(centre: Centre, { route, ...given }: Asked) {
   const found = await readRoute(centre, route, given);
-  const show = await readShowOf(centre, found);
+  const show = await readShowOf(centre, found, given.at);
   const counts = { same: 0, different: 0, leased: 0, unknown: 0 };
   async function* differences(): AsyncGenerator<SettingDifference> {
     for await (const compared of compare(centre.etcd, found.route, found.options)) {
@@ -111,7 +116,7 @@ export async function listPromotable(
   const fixed = unpromotable([...new Set([...page, ...listItems])]);
   const { known, rules, permissions } = await centre.knowledge();
   const isWriteOnly = combinedRule(rules);
-  const show = await readShowOf(centre, found);
+  const show = await readShowOf(centre, found, given.at);
   const prefix = prefixesOfRoute(route).target;
   return {
     at: options.at,

@@ -34,13 +34,18 @@ export async function restoreOptionsOf(centre: Centre, asked: Restoring): Promis
   return { ...planOptionsOf(centre, asked), permissions: isUsable ? permissions : undefined };
 }
 
+interface Parts {
+  readonly planned: KeyPlan;
+  /** The oldest revision from which a value may come back. */
+  readonly takenAt: number;
+  readonly obstacle?: Obstacle | undefined;
+  readonly forbidden?: Refusal | undefined;
+}
+
 /** A wrong schema must not stand in the way of going back, so no finding of the review blocks. */
 export async function planRestore(
   centre: Centre,
-  {
-    planned,
-    ...parts
-  }: { planned: KeyPlan; obstacle?: Obstacle | undefined; forbidden?: Refusal | undefined },
+  { planned, ...parts }: Parts,
   asked: Restoring,
 ): Promise<RestorePlan> {
   const { changes } = planned;

@@ -45,10 +45,13 @@ export function timeWords(time: RevisionTime | undefined): string {
 export const compactedListing =
   "the revision was compacted during the listing, so the remaining keys are from a later revision\n";
 
-/** Lists the keys below the command's prefix, at `--at` or now. Without `--at` it survives a compaction. */
-export async function* pagesAt(call: Call, etcd: Etcd): AsyncGenerator<readonly Pair[]> {
+/** Lists the keys below the command's prefix, at `revision` or now. Without `revision` it survives a compaction. */
+export async function* pagesAt(
+  call: Call,
+  etcd: Etcd,
+  revision: number | undefined,
+): AsyncGenerator<readonly Pair[]> {
   const target = { prefix: call.arguments[0] ?? "" };
-  const revision = await revisionOf(call, etcd, "at");
   const onCompacted = (): void => call.err(compactedListing);
   if (revision === undefined) return yield* scan(etcd, target, { onCompacted });
   for await (const { pairs } of etcd.list(target, { revision }).pages()) yield pairs;
