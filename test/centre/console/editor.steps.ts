@@ -8,10 +8,11 @@ async function openEditor(
   { page, etcd, go }: StepContext,
   key: string,
   value: string | Uint8Array,
+  label = "Edit",
 ): Promise<void> {
   await etcd.put(key, value);
   await go("keys", { key });
-  await press(button(page, "Edit"));
+  await press(button(page, label));
   await field(page, "Value").waitFor();
 }
 
@@ -80,7 +81,7 @@ async function merge(context: StepContext): Promise<void> {
   const { page, etcd, inspect } = context;
   const yaml = (pool: number, password: string): string =>
     `pool: ${pool}\nhost: db\npassword: ${password}`;
-  await openEditor(context, "/billing/db.yaml", yaml(1, "old"));
+  await openEditor(context, "/billing/db.yaml", yaml(1, "old"), "Show and edit");
   await retype(page, yaml(2, "old"));
   await sees(dialog(page).locator(".added"), "pool: 2");
   const question = page.waitForEvent("dialog");
@@ -150,11 +151,35 @@ async function types(context: StepContext): Promise<void> {
   assert.equal((await etcd.get(key))!.text, "[1, 2]");
 }
 
+async function hiddenValue({ page, etcd, go, inspect }: StepContext): Promise<void> {
+  const key = "/billing/password";
+  await etcd.put(key, "hush-hush");
+  await go("keys", { key });
+  await button(page, "Show the value").waitFor();
+  assert.equal(await button(page, "Edit").count(), 0);
+  assert.equal(await page.locator("[aria-keyshortcuts=e]").count(), 0);
+  assert.doesNotMatch(await page.content(), /hush/);
+  await inspect("hidden value");
+  await press(button(page, "Show and edit"));
+  await sees(field(page, "Value"), "hush-hush");
+  await press(button(page, "Cancel"));
+  await dialog(page).waitFor({ state: "detached" });
+  assert.doesNotMatch(await page.content(), /hush/);
+
+  await press(button(page, "Show the value"));
+  await button(page, "Edit").waitFor();
+  await page.keyboard.press("e");
+  await sees(field(page, "Value"), "hush-hush");
+  await press(button(page, "Cancel"));
+  await etcd.delete(key);
+}
+
 export const editorSteps = {
   "a space in a list is not saved before its warning is seen, and only the user removes it": types,
   "a reload asks before it drops a draft, and a conflict is merged": merge,
   "a preview opens to its last key and its last line": wholePreview,
   "JSON is formatted, checked and made compact again, and only the edit changes": json,
   "line endings, control characters and bytes stay as they were": untouchedBytes,
+  "a hidden value is edited only with a button that says that it shows it": hiddenValue,
   "a new key gets a time to live, and its lease is found by the key": timeToLive,
 };

@@ -84,7 +84,7 @@ async function showsOnRequest(page: Page, { url, etcd }: TestConsole): Promise<v
   await page.goto(`${url}#keys?key=${key}`);
   await button(page, "Show the value").waitFor();
   await assertHidden(page);
-  await press(button(page, "Edit"));
+  await press(button(page, "Show and edit"));
   await sees(field(page, "Value"), "hush-staging");
   await press(button(page, "Cancel"));
   await press(button(page, "Show the value"));

@@ -142,7 +142,7 @@ function editArguments(key: string, value: Answer<"value">) {
   return { key, ...draft, lease, modRevision, opened: { ...draft, lease } };
 }
 
-/** The page does not have a hidden value until the user edits it. */
+/** The page does not have a hidden value until the user asks for it, so a button that calls this must say "Show". */
 export const loadEditArguments = async (key: string) =>
   editArguments(key, await call("value", { key, showsSecrets: true }));
 
@@ -157,9 +157,10 @@ const ValueButtons = ({ name: key, value }: ValueProps) => (
       verb="Save"
       fields={[valueField, leaseField]}
       respell={respellInEditor}
-      aria-keyshortcuts="e"
+      // A stray key must not show a secret.
+      aria-keyshortcuts={value.draft ? "e" : undefined}
     >
-      Edit
+      {value.draft ? "Edit" : "Show and edit"}
     </Action>
     <MoveButtons selection={{ key }} />
     <Action
