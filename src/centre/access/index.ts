@@ -21,6 +21,6 @@ export {
   withoutRevived,
 } from "./plan.ts";
 export { type AccessStep, accessStepText, runAccessStep } from "./steps.ts";
-export { accessOf, type Holder, machineUsersOf, prefixHoldersOf } from "./who-may.ts";
+export { type Holder, machineUsersOf, prefixHoldersOf } from "./who-may.ts";
 export { readAccessOverview, readDifferingRoles } from "./overview.ts";
 export { roleNameOf } from "./role-names.ts";
