@@ -12,7 +12,7 @@ import { type ClusterOptions, TestCluster } from "../e2e/test-cluster.ts";
 import { makeTestCertificates } from "../integration/tls/test-certificates.ts";
 import { CertificateFolder } from "../integration/tls/certificates.ts";
 import { tool } from "../go/peers.ts";
-import { until, untilTrue } from "../support/until.ts";
+import { until } from "../support/until.ts";
 import { damages, linesWith, marker, nextLine, repairedLine } from "./damage.ts";
 import { scaled } from "../support/scale.ts";
 
@@ -84,24 +84,33 @@ async function whileServing(): Promise<void> {
   await member.end("SIGTERM");
   await member.restart(`--quorate-audit-log=${auditLog}`);
   const save = ["snapshot", "save", `${member.dataDirectory}.db`];
+  const post = async (path: string, request: object): Promise<string> => {
+    const options = { method: "POST", body: JSON.stringify(request) };
+    return (await fetch(`http://${member.endpoint}/v3/${path}`, options)).text();
+  };
   // The second round damages the database that the first one received.
   for (let round = 0; round < 2; round++) {
     await cluster.moveLeader(member);
-    // The audit log then has no line left to write when the repair begins.
-    await ask(member, "put", `round-${round}`, "1");
-    await untilTrue("its line", () => readFileSync(auditLog, "utf8").includes(`round-${round}`));
-    // A snapshot commits the put. A later commit could move the values from the cache to a sound page.
+    // A snapshot commits all writes. A later commit could move the values from the cache to a sound page.
     await ask(member, ...save);
     const repaired = nextLine(member, repairedLine);
     flipBit(member.dataDirectory);
-    // A snapshot reads every page. etcdctl fails, or asks again after the repair and gets a sound one.
-    await etcdctl(member.endpoint, save);
-    assert.ok(readFileSync(save[2]!).includes(marker));
+    if (round === 0) {
+      // A snapshot reads every page. etcdctl fails, or asks again after the repair and gets a sound one.
+      await etcdctl(member.endpoint, save);
+      assert.ok(readFileSync(save[2]!).includes(marker));
+    } else {
+      // This grant's line is still queued for the audit log when the repair begins.
+      assert.match(await post("lease/grant", { TTL: 4321 }), /"TTL":"4321"/);
+      await post("maintenance/snapshot", {}).catch(() => {});
+    }
     assert.match(await repaired, /checksum mismatch/);
     assert.equal(await valueAt(member, "key3"), marker);
   }
   await cluster.sameHash();
   assert.equal((await member.end("SIGTERM")).signal, "SIGTERM");
+  assert.match(readFileSync(auditLog, "utf8"), /"ttl":4321/);
+  assert.deepEqual(linesWith(member, "the audit log is dropping lines"), []);
 }
 
 async function withAuthAndTls(): Promise<void> {

@@ -62,13 +62,14 @@ interface Audit extends Pick<ServiceOptions, "wrap"> {
 
 /** Without --quorate-audit-log nothing is loaded and no method is wrapped. */
 async function openAudit(
-  { config, host, log, metrics }: TrafficHost,
+  { config, run, log, metrics }: TrafficHost,
   member: EtcdMember,
 ): Promise<Audit> {
   if (config.audit === undefined) return { close: () => Promise.resolve() };
   const { AuditFile, AuditLog } = await import("../../extensions/audit/index.ts");
   try {
-    const file = new AuditFile(config.audit, { ...host, log });
+    // The queued lines are of acknowledged calls, so a repair or a rejoin must not lose them.
+    const file = new AuditFile(config.audit, { ...run.processHost, log });
     const audit = new AuditLog(member, file);
     member.leases.observeExpiries((id) => audit.expiring(id));
     const dropped = counter(

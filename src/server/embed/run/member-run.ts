@@ -23,6 +23,8 @@ export class MemberRun {
   readonly fence = new Fence();
   /** Its timers, files and locks end with the run. */
   readonly host: Host;
+  /** For work that must finish after an abort. It must not touch the member's data. */
+  readonly processHost: Host;
   readonly healer: Healer;
   readonly #closers: (() => unknown)[] = [];
   readonly #end = Promise.withResolvers<RunEnd>();
@@ -31,6 +33,7 @@ export class MemberRun {
 
   constructor({ config, log, host, fail }: RunDeps, mayRepair: () => boolean, found?: Repair) {
     this.host = { ...host, clock: this.fence.clock(host.clock), disk: this.fence.disk(host.disk) };
+    this.processHost = host;
     this.#fail = fail;
     const deps = {
       ...config,

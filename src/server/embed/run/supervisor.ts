@@ -56,7 +56,7 @@ export class Supervisor implements RunningServer {
   }
 
   /**
-   * Stops the member as SIGKILL would: it writes nothing more, and notifies nobody. A pending
+   * Stops the member as SIGKILL would: it writes no more data, and notifies nobody. A pending
    * `start` resolves without a member.
    */
   kill(): void {

@@ -12,7 +12,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { setImmediate as turn } from "node:timers/promises";
-import { type Clock, Fence, silentLog } from "../../../io/host/index.ts";
+import { type Clock, silentLog } from "../../../io/host/index.ts";
 import { nodeHost } from "../../../io/host/node/index.ts";
 import { AuditFile } from "./audit-file.ts";
 
@@ -92,15 +92,4 @@ test("a line that a crash truncated does not corrupt the next", async () => {
   file.append({ at: 1 });
   await file.close();
   assert.match(readFileSync(join(folder, "torn"), "utf8"), /^\{"ti\n\{"time".*"at":1\}\n$/);
-});
-
-test("closing the log of an aborted run fails only for its caller", async () => {
-  const fence = new Fence();
-  const file = new AuditFile(
-    { path: join(folder, "aborted"), fileBytesMax: 1000, backupsMax: 1 },
-    { clock, disk: fence.disk(nodeHost.disk), log: silentLog },
-  );
-  const closed = file.close();
-  fence.close();
-  await assert.rejects(closed, /a closed file is not used/);
 });

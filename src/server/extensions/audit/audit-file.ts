@@ -63,10 +63,7 @@ export class AuditFile {
     this.#flushSoon();
   }
 
-  /**
-   * Writes the queued lines. A hung disk does not keep the member from stopping.
-   * It rejects if the run is aborted meanwhile, because that closes the file.
-   */
+  /** Writes the queued lines. A hung disk does not keep the member from stopping. */
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#cancelFlush?.();
