@@ -34,6 +34,13 @@ import { definitionSchemaFindings } from "./definition-schemas.ts";
 import { currentSecretsOf, readLeftSecrets, type StoredSecrets } from "./definition-secrets.ts";
 import type { Finding } from "./finding.ts";
 
+interface Access {
+  readonly before: Accounts;
+  readonly after: Accounts;
+  /** Once the roles fit the new version. If only the key is written, `app update-roles` does that later. */
+  readonly updated: Accounts;
+}
+
 interface Facts {
   readonly name: string;
   /** Its changes are only the moves of secrets. */
@@ -42,7 +49,7 @@ interface Facts {
   readonly known: KnownApplications;
   readonly roles: readonly RoleDifference[];
   /** Undefined if the user may not read the roles. */
-  readonly access: { readonly before: Accounts; readonly after: Accounts } | undefined;
+  readonly access: Access | undefined;
 }
 
 const blocking = (text: string): Finding => ({ kind: "definition", blocks: true, text });
@@ -135,6 +142,14 @@ function* lossFindings(
       );
 }
 
+function gainingUsersOf(access: Access | undefined, prefix: string): string[] {
+  if (access === undefined) return [];
+  const usersIn = (accounts: Accounts): string[] =>
+    prefixHoldersOf(accounts, { prefix, right: "read" }).map(({ user }) => user);
+  const earlier = usersIn(access.before);
+  return usersIn(access.updated).filter((user) => !earlier.includes(user));
+}
+
 /**
  * Whoever may read an environment's settings may read all of its `prefixes`. Another environment may take the
  * secrets as its own, as after a new name, unless that gives them to more users.
@@ -154,10 +169,7 @@ function* exposureFindings(
       !versions.before?.environments.some((each) => each.name === name && each.secrets === own),
   );
   if (exposing.length + taking.length === 0) return;
-  const usersIn = (accounts: Accounts): string[] =>
-    prefixHoldersOf(accounts, { prefix: secrets, right: "read" }).map(({ user }) => user);
-  const earlier = access ? usersIn(access.before) : [];
-  const gaining = access ? usersIn(access.after).filter((user) => !earlier.includes(user)) : [];
+  const gaining = gainingUsersOf(access, secrets);
   const subject = `the secrets in ${listOf([secrets])} would become`;
   const users = gaining.length > 0 ? `. These users would gain access: ${listOf(gaining)}` : "";
   const namesOf = (all: readonly Environment[]): string => listOf(all.map(({ name }) => name));
@@ -290,10 +302,11 @@ export async function findingsOf(
   const { known, effects, versions } = facts;
   const before = known.applications.find(({ name }) => name === facts.name);
   const after = before && versions.after && { ...before, definition: versions.after };
-  const secrets = [
-    ...effects.flatMap(currentSecretsOf),
-    ...(await readLeftSecrets(etcd, facts, options)),
-  ];
+  // Such a prefix may also hold the settings of a new environment, whose roles nobody has yet.
+  const left = (await readLeftSecrets(etcd, facts, options)).filter(
+    ({ prefix }) => gainingUsersOf(facts.access, prefix).length > 0,
+  );
+  const secrets = [...effects.flatMap(currentSecretsOf), ...left];
   return [
     ...effects.flatMap((effect) => [
       ...environmentFindings(facts, effect),

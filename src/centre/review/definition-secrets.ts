@@ -1,10 +1,8 @@
 // Finds the secrets that a new version of a definition could give to other users.
 import { groupBy } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
-import { prefixesOf } from "../../settings/index.ts";
 import {
   type DefinitionEffect,
-  type DefinitionVersions,
   type KnownApplications,
   layerPrefixesOf,
   PrefixReader,
@@ -33,31 +31,33 @@ export function currentSecretsOf({ before }: DefinitionEffect): StoredSecrets[] 
 
 interface Subject {
   readonly name: string;
-  readonly versions: DefinitionVersions;
+  readonly effects: readonly DefinitionEffect[];
   readonly known: KnownApplications;
+}
+
+/** The prefixes that an environment gets, apart from one that is known to hold its own secrets. */
+function addedPrefixesOf(application: string, effect: DefinitionEffect): string[] {
+  const { name, before, after, altered } = effect;
+  if (after === undefined) return [];
+  const { prefixes, secrets } = after.environment;
+  const isCopy = before !== undefined && altered.length === 0;
+  const isOwn = secrets === undefined || secrets === secretsPrefixOf(application, name) || isCopy;
+  const earlier = before === undefined ? [] : layerPrefixesOf(before.environment);
+  return (isOwn ? prefixes : [...prefixes, secrets]).filter((each) => !earlier.includes(each));
 }
 
 /**
  * Reads the secrets of removed environments that the new version would reach. No definition names them any
- * more, so they are known only by their usual prefix. An application that declares no secrets may use such
- * a prefix for its settings.
+ * more, so they are known only by their usual prefix.
  */
 export async function readLeftSecrets(
   etcd: Etcd,
-  { name, versions: { before, after }, known }: Subject,
+  { name, effects, known }: Subject,
   options: ReadAtOptions,
 ): Promise<StoredSecrets[]> {
-  if (before?.environments.some(({ secrets }) => secrets !== undefined) !== true) return [];
-  const earlier = prefixesOf(before);
-  const added = (after?.environments ?? []).flatMap((environment) => {
-    const usual = secretsPrefixOf(name, environment.name);
-    return layerPrefixesOf(environment).filter(
-      (prefix) =>
-        prefix.startsWith(secretsFolder) &&
-        !earlier.includes(prefix) &&
-        !(prefix === usual && environment.secrets === usual),
-    );
-  });
+  const added = [...new Set(effects.flatMap((effect) => addedPrefixesOf(name, effect)))].filter(
+    (prefix) => prefix.startsWith(secretsFolder),
+  );
   const contents = await new PrefixReader(etcd, options).read(added);
   const unread = added.filter((_, at) => typeof contents[at] === "string");
   const left = contents

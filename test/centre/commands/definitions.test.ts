@@ -150,6 +150,45 @@ for (const kind of kinds)
     }
   });
 
+test("left secrets are kept from an application without secrets, also in an import", async (t) => {
+  const { root, run, admin } = await startShop(t);
+  await root.put("blog/dev/pool", "1");
+  await admin("app", "create", "blog", "--env=dev", "--prefixes=blog/{env}/");
+  await admin("app", "grant", "blog", "--env=dev", "--as=releaser", "eve", "--yes");
+  await admin("app", "delete", "shop", "--yes");
+  const secrets = "secrets/shop/prod/";
+  for (const given of [
+    { prefixes: [secrets, "blog/dev/"] },
+    { prefixes: ["blog/dev/"], secrets },
+  ]) {
+    const definition = JSON.stringify({ version: 1, environments: [{ name: "dev", ...given }] });
+    const exported = JSON.stringify({ "_quorate/applications/blog/definition": definition });
+    for (const command of [
+      ["app", "edit", "blog", `--definition=${fileOf("d.json", definition)}`, "--yes"],
+      ["import", fileOf("keys.json", exported)],
+    ]) {
+      const { status, out, err } = await run("root", ...command);
+      assert.equal(status, 1, out + err);
+      assert.match(err, /the secrets in secrets\/shop\/prod\/ would become .* access: eve\n/);
+    }
+  }
+});
+
+test("secrets can be copied to another prefix, and settings can be kept in secrets/", async (t) => {
+  const { root, admin } = await startShop(t);
+  await admin("app", "grant", "shop", "--env=prod", "--as=machine", "web", "--yes");
+  await root.put("secrets/shop/prod-2/db/password", "hush");
+  await root.put("secrets/qa/shop/pool", "1");
+  const moved = { name: "prod", prefixes: ["shop/prod/"], secrets: "secrets/shop/prod-2/" };
+  const environments = [{ name: "qa", prefixes: ["secrets/qa/shop/"] }, moved];
+  const file = fileOf("d.json", JSON.stringify({ version: 1, environments }));
+  await admin("app", "edit", "shop", `--definition=${file}`, "--yes");
+  assert.deepEqual(JSON.parse(await admin("render", ...prod)), {
+    pool: 10,
+    db: { password: "hush" },
+  });
+});
+
 test("an environment gets the secrets that are already in its usual prefix", async (t) => {
   const { root, admin } = await startShop(t);
   const prod = { name: "prod", prefixes: ["shop/prod/"], secrets: "secrets/shop/prod/" };
