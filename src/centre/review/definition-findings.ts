@@ -9,6 +9,7 @@ import {
 } from "../../settings/index.ts";
 import {
   type Accounts,
+  type Holder,
   machineUsersOf,
   prefixHoldersOf,
   refusalsOf,
@@ -34,13 +35,6 @@ import { definitionSchemaFindings } from "./definition-schemas.ts";
 import { currentSecretsOf, readLeftSecrets, type StoredSecrets } from "./definition-secrets.ts";
 import type { Finding } from "./finding.ts";
 
-interface Access {
-  readonly before: Accounts;
-  readonly after: Accounts;
-  /** Once the roles fit the new version. If only the key is written, `app update-roles` does that later. */
-  readonly updated: Accounts;
-}
-
 interface Facts {
   readonly name: string;
   /** Its changes are only the moves of secrets. */
@@ -49,7 +43,7 @@ interface Facts {
   readonly known: KnownApplications;
   readonly roles: readonly RoleDifference[];
   /** Undefined if the user may not read the roles. */
-  readonly access: Access | undefined;
+  readonly access: { readonly before: Accounts; readonly after: Accounts } | undefined;
 }
 
 const blocking = (text: string): Finding => ({ kind: "definition", blocks: true, text });
@@ -142,43 +136,56 @@ function* lossFindings(
       );
 }
 
-function gainingUsersOf(access: Access | undefined, prefix: string): string[] {
+function gainingUsersOf({ access }: Facts, prefix: string): string[] {
   if (access === undefined) return [];
-  const usersIn = (accounts: Accounts): string[] =>
-    prefixHoldersOf(accounts, { prefix, right: "read" }).map(({ user }) => user);
-  const earlier = usersIn(access.before);
-  return usersIn(access.updated).filter((user) => !earlier.includes(user));
+  const readersIn = (accounts: Accounts): Holder[] =>
+    prefixHoldersOf(accounts, { prefix, right: "read" });
+  const earlier = readersIn(access.before);
+  return readersIn(access.after)
+    .filter(({ user, isPartial }) =>
+      earlier.every((each) => each.user !== user || (each.isPartial && !isPartial)),
+    )
+    .map(({ user }) => user);
+}
+
+/** The environment has these secrets already, or is their removed owner under a new name. */
+function ownsSecrets({ before, after }: DefinitionVersions, environment: Environment): boolean {
+  const owners =
+    before?.environments.filter(({ secrets }) => secrets === environment.secrets) ?? [];
+  const isIn = (definition: Definition | undefined, { name }: Environment): boolean =>
+    definition?.environments.some((each) => each.name === name) === true;
+  return isIn(before, environment)
+    ? owners.some(({ name }) => name === environment.name)
+    : owners.some(
+        (owner) => !isIn(after, owner) && ownPrefixOf(owner) === ownPrefixOf(environment),
+      );
 }
 
 /**
- * Whoever may read an environment's settings may read all of its `prefixes`. Another environment may take the
- * secrets as its own, as after a new name, unless that gives them to more users.
+ * Secrets belong to one environment. The verdict does not depend on who holds which role, because a role can be
+ * granted afterwards.
  */
 function* exposureFindings(
-  { versions, access }: Facts,
+  facts: Facts,
   { prefix: secrets, keys }: StoredSecrets,
 ): Generator<Finding> {
   const exposes = (prefix: string): boolean =>
     keys?.some((key) => key.startsWith(prefix)) ?? prefixesOverlap(prefix, secrets);
-  const environments = versions.after?.environments ?? [];
+  const environments = facts.versions.after?.environments ?? [];
   const exposing = environments.filter(({ prefixes }) => prefixes.some(exposes));
   const taking = environments.filter(
-    ({ name, secrets: own }) =>
-      own !== undefined &&
-      exposes(own) &&
-      !versions.before?.environments.some((each) => each.name === name && each.secrets === own),
+    (each) =>
+      each.secrets !== undefined && exposes(each.secrets) && !ownsSecrets(facts.versions, each),
   );
   if (exposing.length + taking.length === 0) return;
-  const gaining = gainingUsersOf(access, secrets);
-  const subject = `the secrets in ${listOf([secrets])} would become`;
+  const gaining = gainingUsersOf(facts, secrets);
   const users = gaining.length > 0 ? `. These users would gain access: ${listOf(gaining)}` : "";
   const namesOf = (all: readonly Environment[]): string => listOf(all.map(({ name }) => name));
-  if (exposing.length > 0)
-    yield blocking(
-      `${subject} settings of ${namesOf(exposing)}, which developers and viewers can read${users}`,
-    );
-  else if (taking.length > 0 && gaining.length > 0)
-    yield blocking(`${subject} secrets of ${namesOf(taking)}${users}`);
+  const fate =
+    exposing.length > 0
+      ? `settings of ${namesOf(exposing)}, which developers and viewers can read`
+      : `secrets of ${namesOf(taking)}`;
+  yield blocking(`the secrets in ${listOf([secrets])} would become ${fate}${users}`);
 }
 
 /** A reader of the outer prefix would get the other environment's keys, and so would its roles. */
@@ -302,10 +309,7 @@ export async function findingsOf(
   const { known, effects, versions } = facts;
   const before = known.applications.find(({ name }) => name === facts.name);
   const after = before && versions.after && { ...before, definition: versions.after };
-  // Such a prefix may also hold the settings of a new environment, whose roles nobody has yet.
-  const left = (await readLeftSecrets(etcd, facts, options)).filter(
-    ({ prefix }) => gainingUsersOf(facts.access, prefix).length > 0,
-  );
+  const left = await readLeftSecrets(etcd, facts, options);
   const secrets = [...effects.flatMap(currentSecretsOf), ...left];
   return [
     ...effects.flatMap((effect) => [

@@ -3,6 +3,7 @@ import { groupBy } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
 import {
   type DefinitionEffect,
+  type DefinitionVersions,
   type KnownApplications,
   layerPrefixesOf,
   PrefixReader,
@@ -31,17 +32,27 @@ export function currentSecretsOf({ before }: DefinitionEffect): StoredSecrets[] 
 
 interface Subject {
   readonly name: string;
+  readonly versions: DefinitionVersions;
   readonly effects: readonly DefinitionEffect[];
   readonly known: KnownApplications;
 }
 
-/** The prefixes that an environment gets, apart from one that is known to hold its own secrets. */
-function addedPrefixesOf(application: string, effect: DefinitionEffect): string[] {
+const isInSecretsFolder = (prefix: string): boolean => prefix.startsWith(secretsFolder);
+
+/** The prefixes that an environment gets, apart from those whose keys are known to be its own. */
+function addedPrefixesOf(subject: Subject, effect: DefinitionEffect): string[] {
   const { name, before, after, altered } = effect;
   if (after === undefined) return [];
+  // An application that is declared over existing prefixes may have them anywhere, and so may its new environments.
+  const hasOwnLayout =
+    subject.versions.before?.environments.some((each) => each.prefixes.some(isInSecretsFolder)) ??
+    true;
+  if (before === undefined && hasOwnLayout) return [];
   const { prefixes, secrets } = after.environment;
-  const isCopy = before !== undefined && altered.length === 0;
-  const isOwn = secrets === undefined || secrets === secretsPrefixOf(application, name) || isCopy;
+  const isCopy =
+    before !== undefined &&
+    !altered.some((each) => after.settings.get(each.name)?.isStoredAsSecret);
+  const isOwn = secrets === undefined || secrets === secretsPrefixOf(subject.name, name) || isCopy;
   const earlier = before === undefined ? [] : layerPrefixesOf(before.environment);
   return (isOwn ? prefixes : [...prefixes, secrets]).filter((each) => !earlier.includes(each));
 }
@@ -52,11 +63,12 @@ function addedPrefixesOf(application: string, effect: DefinitionEffect): string[
  */
 export async function readLeftSecrets(
   etcd: Etcd,
-  { name, effects, known }: Subject,
+  subject: Subject,
   options: ReadAtOptions,
 ): Promise<StoredSecrets[]> {
-  const added = [...new Set(effects.flatMap((effect) => addedPrefixesOf(name, effect)))].filter(
-    (prefix) => prefix.startsWith(secretsFolder),
+  const { effects, known } = subject;
+  const added = [...new Set(effects.flatMap((effect) => addedPrefixesOf(subject, effect)))].filter(
+    isInSecretsFolder,
   );
   const contents = await new PrefixReader(etcd, options).read(added);
   const unread = added.filter((_, at) => typeof contents[at] === "string");

@@ -74,8 +74,7 @@ export async function reviewDefinition(
   const accounts = await readAccountsIfRoot(etcd);
   const { own, foreign } = rolesOf(accounts, known, name, versions);
   const roles = [...own, ...foreign];
-  const updated = accounts && accountsAfter(accounts, stepsOf(roles));
-  const access = accounts && updated && { before: accounts, after: updated, updated };
+  const access = accounts && { before: accounts, after: accountsAfter(accounts, stepsOf(roles)) };
   const facts = { name, versions, effects, known, roles, access };
   return { effects, roles, findings: await findingsOf(etcd, facts, options) };
 }
@@ -121,6 +120,7 @@ export async function writtenDefinitionFindings(
     return [{ kind: "definition", blocks: false, text }];
   }
   const accounts = await readAccountsIfRoot(etcd);
+  const access = accounts && { before: accounts, after: accounts };
   const findings: Finding[] = [];
   for (const { name, key, wanted: after } of written) {
     if (after !== undefined && "problem" in after) {
@@ -132,11 +132,6 @@ export async function writtenDefinitionFindings(
     const versions = { before, after, changes: [] };
     const effects = await readDefinitionEffects(etcd, { ...versions, changes }, options);
     const { own, foreign } = rolesOf(accounts, known, name, versions);
-    const access = accounts && {
-      before: accounts,
-      after: accounts,
-      updated: accountsAfter(accounts, stepsOf([...own, ...foreign])),
-    };
     findings.push(
       ...(await findingsOf(etcd, { name, versions, effects, known, roles: own, access }, options)),
       ...staleRoleFindings(name, { own, foreign: options.isRestore ? [] : foreign }),

@@ -136,10 +136,14 @@ for (const kind of kinds)
       assert.match(err, new RegExp(`refused: .* would become ${reason.source}.* access: eve\n`));
       assert.doesNotMatch(out + err, /hush/);
     }
+    for (const qa of [{ prefixes: [secrets, "shop/qa/"] }, { prefixes: ["shop/qa/"], secrets }]) {
+      const { status, err } = await edit(dev, { name: "qa", ...qa });
+      assert.equal(status, 1, err);
+      assert.match(err, /refused: .* would become (settings|secrets) of qa/);
+    }
     await root.put("vault/db/password", "copied");
     const honest: object[][] = [
       [{ ...dev, secrets: "secrets/shop/empty/" }],
-      [dev, { name: "live", prefixes: ["shop/prod/"], secrets }],
       [dev],
       [dev, { name: "prod", prefixes: ["shop/prod/"], secrets }],
       [{ ...dev, secrets: "vault/" }],
@@ -169,24 +173,59 @@ test("left secrets are kept from an application without secrets, also in an impo
     ]) {
       const { status, out, err } = await run("root", ...command);
       assert.equal(status, 1, out + err);
-      assert.match(err, /the secrets in secrets\/shop\/prod\/ would become .* access: eve\n/);
+      assert.match(err, /the secrets in secrets\/shop\/prod\/ would become \w+ of dev/);
     }
   }
 });
 
-test("secrets can be copied to another prefix, and settings can be kept in secrets/", async (t) => {
+test("the verdict on secrets does not depend on the roles of the moment", async (t) => {
+  const { root, run, admin } = await startShop(t);
+  await admin("app", "edit", "shop", "--env=dev,prod", "--yes");
+  await admin("app", "grant", "shop", "--env=dev", "--as=releaser", "eve", "--yes");
+  const secrets = "secrets/shop/prod/";
+  await root.auth.addRole("one-key");
+  await root.auth.allow("one-key", "read", `${secrets}sentry`);
+  await root.auth.grantRole("eve", "one-key");
+  const environments = ["dev", "prod"].map((name) => ({
+    name,
+    prefixes: [`shop/${name}/`],
+    secrets,
+  }));
+  const definition = JSON.stringify({ version: 1, environments });
+  const file = fileOf("d.json", definition);
+  const edited = await run("root", "app", "edit", "shop", `--definition=${file}`, "--yes");
+  assert.match(edited.err, /refused: .* would become secrets of dev. .* gain access: eve\n/);
+  // The emptied role keeps its holder, and `app update-roles` would fill it again.
+  await admin("app", "edit", "shop", "--env=prod", "--yes");
+  const exported = fileOf("keys.json", JSON.stringify({ [definitionKey]: definition }));
+  const imported = await run("root", "import", exported);
+  assert.equal(imported.status, 1, imported.err);
+  assert.match(imported.err, /would become secrets of dev/);
+});
+
+test("an environment can move to a copy of its secrets, also with other settings", async (t) => {
   const { root, admin } = await startShop(t);
   await admin("app", "grant", "shop", "--env=prod", "--as=machine", "web", "--yes");
-  await root.put("secrets/shop/prod-2/db/password", "hush");
-  await root.put("secrets/qa/shop/pool", "1");
-  const moved = { name: "prod", prefixes: ["shop/prod/"], secrets: "secrets/shop/prod-2/" };
-  const environments = [{ name: "qa", prefixes: ["secrets/qa/shop/"] }, moved];
-  const file = fileOf("d.json", JSON.stringify({ version: 1, environments }));
+  await root.put("store/prod/pool", "20");
+  await root.put("secrets/store/prod/db/password", "hush");
+  const moved = { name: "prod", prefixes: ["store/prod/"], secrets: "secrets/store/prod/" };
+  const file = fileOf("d.json", JSON.stringify({ version: 1, environments: [moved] }));
   await admin("app", "edit", "shop", `--definition=${file}`, "--yes");
-  assert.deepEqual(JSON.parse(await admin("render", ...prod)), {
-    pool: 10,
-    db: { password: "hush" },
-  });
+  const rendered = await admin("render", ...prod);
+  assert.deepEqual(JSON.parse(rendered), { pool: 20, db: { password: "hush" } });
+});
+
+test("an application over plain prefixes may keep its settings in secrets/", async (t) => {
+  const { root, admin } = await startShop(t);
+  for (const env of ["dev", "qa"]) {
+    await root.put(`secrets/${env}/blog/token`, env);
+    await root.put(`${env}/blog/pool`, "1");
+  }
+  const prefixes = "--prefixes=secrets/{env}/blog/,{env}/blog/";
+  await admin("app", "create", "blog", "--env=dev", prefixes);
+  await admin("app", "edit", "blog", "--env=dev,qa", prefixes, "--yes");
+  const rendered = await admin("render", "--app=blog", "--env=qa");
+  assert.deepEqual(JSON.parse(rendered), { pool: 1, token: "qa" });
 });
 
 test("an environment gets the secrets that are already in its usual prefix", async (t) => {

@@ -356,15 +356,6 @@ function define(at: Case, environments: readonly string[]): void {
   }
 }
 
-/** Whether it is a mistake that the first other environment reads these secrets as settings. */
-function exposesSecrets(state: State, env: string): boolean {
-  const { keys } = state;
-  const reader = environmentsOf(keys).find((other) => other !== env);
-  if (reader === undefined) return false;
-  // Once their environment is gone, they are protected only from users who would gain access.
-  return environmentsOf(keys).includes(env) || mayRead(state, "releaser", ownPrefix(reader));
-}
-
 function changeRole({ state, user, expected }: Case, { kind, to, env, role }: RoleChange): void {
   if (user !== "root") expected.denials.push("only root grants");
   const roles = new Set(state.roles);
@@ -438,7 +429,7 @@ function intend(at: Case, operation: Operation): boolean {
       if (operation.mistake === "nested") return exist(operation.env, "prod");
       if (namesIn(state.keys, secretsPrefix(operation.env)).length === 0) return false;
       return operation.mistake === "left secrets"
-        ? exist() && exposesSecrets(state, operation.env)
+        ? exist() && environmentsOf(state.keys).some((env) => env !== operation.env)
         : exist(operation.env);
     case "grant":
     case "revoke":
