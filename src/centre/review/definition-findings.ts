@@ -188,6 +188,30 @@ function* exposureFindings(
   yield blocking(`the secrets in ${listOf([secrets])} would become ${fate}${users}`);
 }
 
+/** Two environments that would read the same secrets, even if none is stored yet. */
+function sharingsOf(definition: Definition | undefined): string[] {
+  const environments = definition?.environments ?? [];
+  return environments.flatMap(({ name, secrets }) =>
+    environments
+      .filter(
+        (other) =>
+          name < other.name && secrets && other.secrets && prefixesOverlap(secrets, other.secrets),
+      )
+      .map((other) => `${name} and ${other.name} would share a prefix for secrets`),
+  );
+}
+
+function secretFindings(facts: Facts, left: readonly StoredSecrets[]): Finding[] {
+  const stored = [...facts.effects.flatMap(currentSecretsOf), ...left];
+  const exposures = stored.flatMap((each) => [...exposureFindings(facts, each)]);
+  if (exposures.length > 0) return exposures;
+  const earlier = sharingsOf(facts.versions.before);
+  return sharingsOf(facts.versions.after)
+    .filter((text) => !earlier.includes(text))
+    .slice(0, namedKeysMax)
+    .map((text) => blocking(escapeForTerminal(text)));
+}
+
 /** A reader of the outer prefix would get the other environment's keys, and so would its roles. */
 function nestingsOf(definition: Definition | undefined): string[] {
   const environments = definition?.environments ?? [];
@@ -309,14 +333,12 @@ export async function findingsOf(
   const { known, effects, versions } = facts;
   const before = known.applications.find(({ name }) => name === facts.name);
   const after = before && versions.after && { ...before, definition: versions.after };
-  const left = await readLeftSecrets(etcd, facts, options);
-  const secrets = [...effects.flatMap(currentSecretsOf), ...left];
   return [
     ...effects.flatMap((effect) => [
       ...environmentFindings(facts, effect),
       ...lossFindings(facts, effect),
     ]),
-    ...secrets.flatMap((each) => [...exposureFindings(facts, each)]),
+    ...secretFindings(facts, await readLeftSecrets(etcd, facts, options)),
     ...(after ? await definitionSchemaFindings(etcd, { known, after }, effects, options) : []),
     ...shapeFindings(facts),
     ...(await machineFindings(etcd, facts, options)),

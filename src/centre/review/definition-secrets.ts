@@ -51,6 +51,7 @@ function addedPrefixesOf(subject: Subject, effect: DefinitionEffect): string[] {
   const { prefixes, secrets } = after.environment;
   const isCopy =
     before !== undefined &&
+    !after.hasUnreadSecrets &&
     !altered.some((each) => after.settings.get(each.name)?.isStoredAsSecret);
   const isOwn = secrets === undefined || secrets === secretsPrefixOf(subject.name, name) || isCopy;
   const earlier = before === undefined ? [] : layerPrefixesOf(before.environment);
@@ -71,10 +72,13 @@ export async function readLeftSecrets(
     isInSecretsFolder,
   );
   const contents = await new PrefixReader(etcd, options).read(added);
-  const unread = added.filter((_, at) => typeof contents[at] === "string");
+  const isLeft = (key: Uint8Array): boolean => readersOf(known.applications, key).length === 0;
+  const unread = added.filter(
+    (prefix, at) => typeof contents[at] === "string" && isLeft(Buffer.from(prefix)),
+  );
   const left = contents
     .flatMap((content) => (typeof content === "string" ? [] : content))
-    .filter(({ key }) => readersOf(known.applications, key).length === 0)
+    .filter(({ key }) => isLeft(key))
     .map(({ key }) => Buffer.from(key).toString());
   return [
     ...unread.map((prefix) => ({ prefix, keys: undefined })),

@@ -116,8 +116,12 @@ export async function writtenDefinitionFindings(
   const written = writtenDefinitions(changes);
   if (written.length === 0) return [];
   if (written.length > writtenDefinitionsMax) {
-    const text = `the definitions were not reviewed, because more than ${writtenDefinitionsMax} change. Run \`quorate doctor\` afterwards`;
-    return [{ kind: "definition", blocks: false, text }];
+    const text = `the definitions were not reviewed, because more than ${writtenDefinitionsMax} change. Write fewer at a time, or check who gets which secrets yourself`;
+    // Nobody holds the roles of a new application yet, so a whole cluster's can be imported.
+    const blocks = written.some(({ name }) =>
+      known.applications.some((each) => each.name === name),
+    );
+    return [{ kind: "definition", blocks, text }];
   }
   const accounts = await readAccountsIfRoot(etcd);
   const access = accounts && { before: accounts, after: accounts };

@@ -203,6 +203,43 @@ test("the verdict on secrets does not depend on the roles of the moment", async 
   assert.match(imported.err, /would become secrets of dev/);
 });
 
+test("two environments share a prefix for secrets only on purpose, even an empty one", async (t) => {
+  const { run, admin } = await startShop(t);
+  const secrets = "secrets/blog/prod/";
+  const environments = ["dev", "prod"].map((name) => ({
+    name,
+    prefixes: [`blog/${name}/`],
+    secrets,
+  }));
+  const flagOf = (fields: object): string =>
+    `--definition=${fileOf("d.json", JSON.stringify({ version: 1, ...fields }))}`;
+  const refusal = /refused: dev and prod would share a prefix for secrets/;
+  assert.match((await run("root", "app", "create", "blog", flagOf({ environments }))).err, refusal);
+  await admin("app", "create", "blog", "--env=dev,prod");
+  const edit = ["app", "edit", "blog", "--yes"];
+  assert.match((await run("root", ...edit, flagOf({ environments }))).err, refusal);
+  await admin(...edit, flagOf({ environments }), "--override-check");
+  await admin(...edit, flagOf({ environments: environments.toReversed(), format: "yaml" }));
+});
+
+test("an import of too many definitions to review passes only if all are new", async (t) => {
+  const { run } = await startShop(t);
+  const importOf = (names: readonly string[]) => {
+    const keys = names.map((name) => [
+      `_quorate/applications/${name}/definition`,
+      JSON.stringify({ version: 1, environments: [{ name: "dev", prefixes: [`${name}/dev/`] }] }),
+    ]);
+    return run("root", "import", fileOf("keys.json", JSON.stringify(Object.fromEntries(keys))));
+  };
+  const others = Array.from({ length: 21 }, (_, at) => `app${at}`);
+  const refused = await importOf(["shop", ...others.slice(1)]);
+  assert.equal(refused.status, 1, refused.err);
+  assert.match(refused.err, /were not reviewed, because more than 20 change/);
+  const honest = await importOf(others);
+  assert.equal(honest.status, 0, honest.err);
+  assert.match(honest.err, /were not reviewed/);
+});
+
 test("an environment can move to a copy of its secrets, also with other settings", async (t) => {
   const { root, admin } = await startShop(t);
   await admin("app", "grant", "shop", "--env=prod", "--as=machine", "web", "--yes");

@@ -42,6 +42,8 @@ export async function misdefined(
     // The environment is removed, now or earlier, and another one reads its secrets as settings.
     definition.environments = definition.environments.filter(({ name }) => name !== env);
     definition.environments[0]!.prefixes.unshift(secretsPrefix(env));
+  } else if (mistake === "shared secrets") {
+    definition.environments.find((other) => other !== environment)!.secrets = environment.secrets!;
   } else if (mistake === "no secrets") delete environment.secrets;
   else {
     const outer = env === "prod" ? "staging" : "prod";

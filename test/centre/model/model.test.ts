@@ -54,6 +54,10 @@ const rareScenarios: Record<string, readonly Step[]> = {
     { do: { kind: "define", environments: ["staging"] } },
     { do: { kind: "misdefine", env: "prod", mistake: "left secrets" } },
   ],
+  "an environment without secrets is given the empty prefix of another": [
+    { event: "delete", key: "secrets/shop/staging/db/password" },
+    { do: { kind: "misdefine", env: "prod-eu", mistake: "shared secrets" } },
+  ],
   "a secret that must be a string is given a null": [
     { do: { kind: "apply", env: "prod", file: { licence: "null" }, schema: "licence" } },
     { do: { ...licence, values: { licence: "null" } } },

@@ -427,6 +427,8 @@ function intend(at: Case, operation: Operation): boolean {
     case "misdefine":
       expected.refusals.push(`an environment gets the mistake "${operation.mistake}"`);
       if (operation.mistake === "nested") return exist(operation.env, "prod");
+      if (operation.mistake === "shared secrets")
+        return exist(operation.env) && environmentsOf(state.keys).length > 1;
       if (namesIn(state.keys, secretsPrefix(operation.env)).length === 0) return false;
       return operation.mistake === "left secrets"
         ? exist() && environmentsOf(state.keys).some((env) => env !== operation.env)

@@ -87,7 +87,12 @@ export type Operation =
   | {
       readonly kind: "misdefine";
       readonly env: string;
-      readonly mistake: "no secrets" | "open secrets" | "left secrets" | "nested";
+      readonly mistake:
+        | "no secrets"
+        | "open secrets"
+        | "left secrets"
+        | "shared secrets"
+        | "nested";
     }
   | RoleChange;
 
