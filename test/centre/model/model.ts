@@ -356,6 +356,16 @@ function define(at: Case, environments: readonly string[]): void {
   }
 }
 
+function isMistake(keys: Keys, { env, mistake }: Operation & { kind: "misdefine" }): boolean {
+  const environments = environmentsOf(keys);
+  const exists = environments.includes(env);
+  const hasOther = environments.some((other) => other !== env);
+  const hasSecrets = namesIn(keys, secretsPrefix(env)).length > 0;
+  if (mistake === "nested") return exists && environments.includes("prod");
+  if (mistake === "shared secrets") return exists && hasOther;
+  return hasSecrets && (mistake === "left secrets" ? hasOther : exists);
+}
+
 function changeRole({ state, user, expected }: Case, { kind, to, env, role }: RoleChange): void {
   if (user !== "root") expected.denials.push("only root grants");
   const roles = new Set(state.roles);
@@ -426,13 +436,7 @@ function intend(at: Case, operation: Operation): boolean {
       return exist() && expected.writes.size > 0;
     case "misdefine":
       expected.refusals.push(`an environment gets the mistake "${operation.mistake}"`);
-      if (operation.mistake === "nested") return exist(operation.env, "prod");
-      if (operation.mistake === "shared secrets")
-        return exist(operation.env) && environmentsOf(state.keys).length > 1;
-      if (namesIn(state.keys, secretsPrefix(operation.env)).length === 0) return false;
-      return operation.mistake === "left secrets"
-        ? exist() && environmentsOf(state.keys).some((env) => env !== operation.env)
-        : exist(operation.env);
+      return exist() && isMistake(state.keys, operation);
     case "grant":
     case "revoke":
       changeRole(at, operation);
