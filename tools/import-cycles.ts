@@ -43,7 +43,10 @@ export function cycleViolations(
   imports: readonly Import[],
   layers: Readonly<Record<string, readonly string[]>>,
 ): string[] {
-  const files = imports.filter((one) => !knownCycles.some((known) => isExcused(one, known)));
+  // An `import()` runs after its file has loaded, so a command may import its own declaration.
+  const files = imports.filter(
+    (one) => !one.isDynamic && !knownCycles.some((known) => isExcused(one, known)),
+  );
   const modules = Object.entries(layers).flatMap(([file, all]) =>
     all.map((target) => ({ file, target })),
   );

@@ -1,5 +1,6 @@
-// Finds the static imports of source files, and import cycles.
+// Finds the imports of source files, and import cycles.
 import { dirname, join } from "node:path/posix";
+import { parseSync } from "rolldown/utils";
 
 export interface Import {
   readonly file: string;
@@ -7,16 +8,34 @@ export interface Import {
   readonly target: string;
   readonly isLocal: boolean;
   readonly isTypeOnly: boolean;
+  /** An `import()`, which loads its target only when that line runs. */
+  readonly isDynamic: boolean;
 }
 
-const importLine = /^(?:import|export)\s+(type\s+)?(?:[\w$*{},\s]+?\s+from\s+)?"([^"]+)"/gm;
-
+/** An `import()` of a computed name is left out. Throws if the source has a syntax error. */
 export function importsOf(file: string, source: string): Import[] {
-  return [...source.matchAll(importLine)].map(([, type, name = ""]) => {
+  const { module, errors } = parseSync(file, source);
+  if (errors[0] !== undefined) throw new Error(`cannot parse ${file}: ${errors[0].message}`);
+  const importOf = (name: string, isTypeOnly: boolean, isDynamic: boolean): Import => {
     const isLocal = name.startsWith(".");
     const target = isLocal ? join(dirname(file), name) : name;
-    return { file, target, isLocal, isTypeOnly: type !== undefined };
+    return { file, target, isLocal, isTypeOnly, isDynamic };
+  };
+  const statements = [
+    ...module.staticImports,
+    ...module.staticExports.map(({ start, entries }) => ({ ...entries[0], start })),
+  ];
+  const statics = statements.flatMap(({ start, moduleRequest }) => {
+    if (!moduleRequest) return [];
+    // `import { type A }` still loads its module, so the statement's own keyword decides.
+    const isTypeOnly = /^\w+\s+type\s/.test(source.slice(start, moduleRequest.start));
+    return [importOf(moduleRequest.value, isTypeOnly, false)];
   });
+  const dynamics = module.dynamicImports.flatMap(({ moduleRequest: { start, end } }) => {
+    const name = /^["'`]([^"'`$]+)["'`]$/.exec(source.slice(start, end))?.[1];
+    return name === undefined ? [] : [importOf(name, false, true)];
+  });
+  return [...statics, ...dynamics];
 }
 
 /** Returns cycles as paths that end where they begin. The list is empty only if there is no cycle. */

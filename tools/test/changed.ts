@@ -1,6 +1,6 @@
 // npm run test:changed: the tests that import what is being edited, the nearest first.
 import { execFileSync } from "node:child_process";
-import { readFileSync, watch } from "node:fs";
+import { existsSync, readFileSync, watch } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
@@ -59,11 +59,14 @@ function chosenTests(changed: () => readonly string[]): string[] {
 
 async function run(changed: () => readonly string[]): Promise<void> {
   const files = chosenTests(changed);
-  if (files.length === 0) {
-    console.log(flags.name ? `no test is named "${flags.name}"` : "no test imports a changed file");
-    process.exitCode = flags.name ? 2 : 0;
+  if (flags.name !== undefined && files.length === 0) {
+    console.log(`no test is named "${flags.name}"`);
+    process.exitCode = 2;
     return;
   }
+  const untested = (flags.name === undefined ? changed() : [])
+    .filter((file) => /^(src|sim)\/.*\.tsx?$/.test(file) && existsSync(join(root, file)))
+    .filter((file) => testsFor([file]).length === 0);
   const filter = flags.name === undefined ? [] : [`--test-name-pattern=${patternOf(flags.name)}`];
   const stages = files.map((file) => testStage(file, [file], filter));
   const bails = flags.bail === true;
@@ -71,6 +74,8 @@ async function run(changed: () => readonly string[]): Promise<void> {
   const outcomes = await runStages(stages, { bails });
   if (outcomes.length < stages.length) console.log("stopped after the first failure");
   conclude(outcomes);
+  for (const file of untested) console.log(`not tested: no selected test uses ${file}`);
+  if (untested.length > 0) process.exitCode = 1;
 }
 
 function editedFiles(): string[] {
