@@ -4,7 +4,7 @@ import type { Etcd } from "../../client/index.ts";
 import { type ClusterAccess, currentUser } from "../../connection/index.ts";
 import type { Call } from "../../io/command-line/index.ts";
 import { nodeClock } from "../../io/host/node/index.ts";
-import { withEtcd } from "../../programs/quorate/common/index.ts";
+import { withEtcd } from "../command-support/index.ts";
 import { type Centre, openCentre, readPermissions } from "../operations/index.ts";
 
 export const centreOf = (

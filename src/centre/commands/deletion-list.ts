@@ -3,8 +3,8 @@ import type { Etcd } from "../../client/index.ts";
 import { type Call } from "../../io/command-line/index.ts";
 import { contains, type OpenDeletion, rangeOf, timesFrom } from "../operations/index.ts";
 import { keyCount, keyList } from "../values/index.ts";
-import { repeatedFlag, suggestedCommand } from "../../programs/shared/printing/index.ts";
-import { timeWords } from "../../programs/quorate/common/index.ts";
+import { repeatedFlag, suggestedCommand } from "../../terminal/printing/index.ts";
+import { timeWords } from "../command-support/index.ts";
 import { exclusionsOf } from "./run-bulk-plan.ts";
 
 /** The most deletions that are listed without `--full`. A job queue has a deletion for each job. */

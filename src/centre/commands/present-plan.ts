@@ -1,7 +1,7 @@
 // Prints the plan of an operation, and runs it.
 import { type Call, ExitError } from "../../io/command-line/index.ts";
-import { Refusal } from "../../programs/quorate/common/index.ts";
-import { suggestedCommand } from "../../programs/shared/printing/index.ts";
+import { Refusal } from "../command-support/index.ts";
+import { suggestedCommand } from "../../terminal/printing/index.ts";
 import { hasPrefix } from "../../base/index.ts";
 import type { Outcome, Plan, ShownChange, ShownVersions } from "../operations/index.ts";
 import {

@@ -1,10 +1,10 @@
 // The arguments and flags of the commands.
-import { storeFlagSpecs } from "../../programs/quorate/backup/index.ts";
 import { atLeast, between, type CommandSpec, exactly, flags } from "../../io/command-line/index.ts";
 import type { ImportFormat } from "../operations/index.ts";
 import { dryRun, json, overwrite, reasonFlags, reviewFlags, valueFlags } from "./flags.ts";
 import { app } from "./app/commands.ts";
 import { events } from "./events/command.ts";
+import type { BackupStorage } from "./keys/revert.ts";
 import { apply, request, set } from "./pipeline/commands.ts";
 import { render, run } from "./render/commands.ts";
 
@@ -111,7 +111,7 @@ const undelete: CommandSpec = {
   run: async (call) => (await import("./keys/revert.ts")).undeleteCommand(call),
 };
 
-const revert: CommandSpec = {
+const revert = (backups: BackupStorage): CommandSpec => ({
   use: "revert [options] <key or prefix>",
   short: "Revert keys to an earlier revision or time",
   flags: [
@@ -120,11 +120,11 @@ const revert: CommandSpec = {
     ...undoFlags,
     bool("from-backup", "take the keys from a backup; --dir and --s3-bucket imply it"),
     string("timeline", "the backup's timeline or cluster id"),
-    ...storeFlagSpecs,
+    ...backups.flags,
   ],
   arguments: exactly(1),
-  run: async (call) => (await import("./keys/revert.ts")).revertCommand(call),
-};
+  run: async (call) => (await import("./keys/revert.ts")).revertCommand(call, backups),
+});
 
 const readable = bool(
   "readable",
@@ -222,7 +222,7 @@ A directory is imported with one value for each file.`,
   run: async (call) => (await import("./keys/import.ts")).importCommand(call),
 };
 
-export const keyCommands = [
+export const keyCommands = (backups: BackupStorage): CommandSpec[] => [
   app,
   history,
   events,
@@ -233,7 +233,7 @@ export const keyCommands = [
   request,
   show,
   undelete,
-  revert,
+  revert(backups),
   undo,
   revertNamespace,
   exportKeys,

@@ -1,7 +1,7 @@
 // Shows a plan of any size, runs it, and reports what is done and what remains.
 import { isPermissionDenied } from "../../client/index.ts";
 import { type Call, ExitError } from "../../io/command-line/index.ts";
-import { isJson, jsonLine, withConnection } from "../../programs/shared/printing/index.ts";
+import { isJson, jsonLine, withConnection } from "../../terminal/printing/index.ts";
 import {
   type BulkChoices,
   type BulkPlan,

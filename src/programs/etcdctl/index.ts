@@ -2,8 +2,8 @@
 // match Go's etcdctl 3.7. It loads only what a command needs, and writes all output before it returns.
 // It never exits the process.
 import { runProgram, type ProcessIo } from "../../io/command-line/index.ts";
-import { exactArguments } from "./input/argument-bytes.ts";
-import { standardOutput } from "../shared/printing/index.ts";
+import { exactArguments } from "../../terminal/input/index.ts";
+import { standardOutput } from "../../terminal/printing/index.ts";
 import { program } from "./program.ts";
 
 /** Runs one command line, without the program's own name, and returns the exit status. */

@@ -11,7 +11,7 @@ import {
   snapshot,
 } from "./commands/cluster.ts";
 import { compaction, del, get, lease, put, txn, watch } from "./commands/key-value.ts";
-import { connectionFlags } from "./cluster/connection-flags.ts";
+import { connectionFlags } from "../../terminal/connection/index.ts";
 import { check, completion, makeMirror, options, version } from "./commands/utility.ts";
 
 const { bool } = flags;

@@ -8,7 +8,7 @@ import {
   type Sharing,
 } from "../../server/extensions/console-settings/index.ts";
 import { type Call, ExitError } from "../../io/command-line/index.ts";
-import { readSettings } from "../etcdctl/cluster/index.ts";
+import { readSettings } from "../../terminal/connection/index.ts";
 import { failureText, nodeClock } from "../../io/host/node/index.ts";
 import { keepRunning } from "../shared/exit/index.ts";
 

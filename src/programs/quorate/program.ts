@@ -1,6 +1,6 @@
 // The tree of `quorate`'s commands. Parsing, help and completion all come from it. A command's code is
 // loaded when it runs.
-import { commands as backupCommands } from "./backup/index.ts";
+import { commands as backupCommands, readNamedStore, storeFlagSpecs } from "./backup/index.ts";
 import {
   type Call,
   type CommandSpec,
@@ -10,13 +10,13 @@ import {
   helpText,
   type Program,
 } from "../../io/command-line/index.ts";
-import { connectionFlags } from "../etcdctl/cluster/index.ts";
+import { connectionFlags } from "../../terminal/connection/index.ts";
 import { keyCommands } from "../../centre/commands/index.ts";
 import { clusterCommands } from "./cluster/index.ts";
 import { loginCommands } from "./login/index.ts";
 import { setupCommands } from "./setup/index.ts";
 import { delegates } from "./delegates.ts";
-import { isJson } from "../shared/printing/index.ts";
+import { isJson } from "../../terminal/printing/index.ts";
 
 const serve: CommandSpec = {
   use: "serve [flags]",
@@ -137,7 +137,11 @@ const version: CommandSpec = {
 
 const groups = [
   { id: "run", title: "Run:", commands: [serve, testServer, consoleCommand, playground] },
-  { id: "keys", title: "Keys and their history:", commands: keyCommands },
+  {
+    id: "keys",
+    title: "Keys and their history:",
+    commands: keyCommands({ flags: storeFlagSpecs, read: readNamedStore }),
+  },
   { id: "login", title: "Single sign-on:", commands: loginCommands },
   { id: "setup", title: "Set up and recover machines:", commands: setupCommands },
   {

@@ -1,5 +1,5 @@
 import { runProgram, type ProcessIo } from "../../io/command-line/index.ts";
-import { standardOutput } from "../shared/printing/index.ts";
+import { standardOutput } from "../../terminal/printing/index.ts";
 import { program } from "./program.ts";
 
 /** Runs one command line, without the program's name, and returns the exit code. */

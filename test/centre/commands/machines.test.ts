@@ -12,7 +12,7 @@ import {
 import { Fleet } from "../../../src/centre/delivery/index.ts";
 import { commit } from "../../../src/centre/writes/index.ts";
 import { readRequest, reviewOf } from "../../../src/centre/requests/index.ts";
-import { pause } from "../../../src/programs/etcdctl/cluster/index.ts";
+import { pause } from "../../../src/terminal/connection/index.ts";
 import { nameOfHost } from "../../../src/settings/index.ts";
 import { kinds, warningsOf } from "../../client/servers.ts";
 import { becomes, putRequest } from "../console/canary-fleet.ts";

@@ -4,7 +4,7 @@ import { describe, test, type TestContext } from "node:test";
 import { connect, type Etcd, type LeaseOptions } from "../../../src/client/index.ts";
 import { Reporter } from "../../../src/client/settings/reporter.ts";
 import { waitForMachines } from "../../../src/centre/delivery/index.ts";
-import { pause } from "../../../src/programs/etcdctl/cluster/index.ts";
+import { pause } from "../../../src/terminal/connection/index.ts";
 import { startTestCluster } from "../../../src/testing/index.ts";
 import { bothKinds, type Kind } from "../../e2e/server-process.ts";
 import { untilTrue } from "../../support/until.ts";

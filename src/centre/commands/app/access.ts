@@ -1,7 +1,7 @@
 // app grant, revoke, access and update-roles.
 import { escapeForTerminal } from "../../../base/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { isJson, jsonLine, suggestedCommand } from "../../../programs/shared/printing/index.ts";
+import { isJson, jsonLine, suggestedCommand } from "../../../terminal/printing/index.ts";
 import {
   type Centre,
   changeMembership,

@@ -1,6 +1,6 @@
 // The step between showing a plan and carrying it out.
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { askToContinue, isJson } from "../../../programs/shared/printing/index.ts";
+import { askToContinue, isJson } from "../../../terminal/printing/index.ts";
 import type { Centre, Outcome, Plan } from "../../operations/index.ts";
 
 export type MakePlan<Made extends Plan = Plan> = (centre: Centre, at?: number) => Promise<Made>;

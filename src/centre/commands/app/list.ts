@@ -1,7 +1,7 @@
 // app list.
 import { escapeForTerminal } from "../../../base/index.ts";
 import type { Call } from "../../../io/command-line/index.ts";
-import { isJson, jsonLine } from "../../../programs/shared/printing/index.ts";
+import { isJson, jsonLine } from "../../../terminal/printing/index.ts";
 import { sourcesOf } from "../../../settings/index.ts";
 import { listApplications } from "../../operations/index.ts";
 import { withCentre } from "../centre.ts";

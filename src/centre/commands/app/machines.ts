@@ -1,6 +1,6 @@
 // app retry and app forget.
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { isJson, jsonLine } from "../../../programs/shared/printing/index.ts";
+import { isJson, jsonLine } from "../../../terminal/printing/index.ts";
 import type { EnvironmentName } from "../../../settings/index.ts";
 import { type Centre, forgetMachines, type Plan, retryChange } from "../../operations/index.ts";
 import { withCentre } from "../centre.ts";

@@ -1,6 +1,6 @@
 // Shows the review of a change of a definition, and carries the change out.
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { isJson, jsonLine, suggestedCommand } from "../../../programs/shared/printing/index.ts";
+import { isJson, jsonLine, suggestedCommand } from "../../../terminal/printing/index.ts";
 import type { DefinitionPlan } from "../../operations/index.ts";
 import { withCentre } from "../centre.ts";
 import { findingsJson } from "../keys/review.ts";

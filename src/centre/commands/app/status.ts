@@ -1,7 +1,7 @@
 // app status.
 import { escapeForTerminal } from "../../../base/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { isJson, jsonLine } from "../../../programs/shared/printing/index.ts";
+import { isJson, jsonLine } from "../../../terminal/printing/index.ts";
 import type { EnvironmentName } from "../../../settings/index.ts";
 import {
   type Centre,

@@ -2,9 +2,9 @@
 import { readFile } from "node:fs/promises";
 import { escapeForTerminal } from "../../../base/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { interruption, pause } from "../../../programs/etcdctl/cluster/index.ts";
-import { withEtcd } from "../../../programs/quorate/common/index.ts";
-import { jsonLine, standardOutput } from "../../../programs/shared/printing/index.ts";
+import { interruption, pause } from "../../../terminal/connection/index.ts";
+import { withEtcd } from "../../command-support/index.ts";
+import { jsonLine, standardOutput } from "../../../terminal/printing/index.ts";
 import { type Centre, type FeedEvent, readEvents } from "../../operations/index.ts";
 import { centreOf } from "../centre.ts";
 import { firstRevision } from "../keys/history.ts";

@@ -4,7 +4,7 @@ import { createSecureContext, type SecureContext } from "node:tls";
 import { formatDuration, OperationError } from "../../../base/index.ts";
 import { defaultRoots } from "../../../io/http/index.ts";
 import { type HttpAnswer, sendRequest } from "../../../io/http-request/index.ts";
-import { pause } from "../../../programs/etcdctl/cluster/index.ts";
+import { pause } from "../../../terminal/connection/index.ts";
 import type { EventJson } from "./event-json.ts";
 
 const timeoutMs = 30_000;

@@ -1,6 +1,6 @@
 // Chooses the form of diff.
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { withErrorsApart } from "../../../programs/quorate/common/index.ts";
+import { withErrorsApart } from "../../command-support/index.ts";
 import { diffEnvironments } from "./environments.ts";
 import { diffRevisions } from "./revisions.ts";
 

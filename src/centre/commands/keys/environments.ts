@@ -1,7 +1,7 @@
 // quorate diff, for two prefixes or for two environments of an application.
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { revisionOf } from "../../../programs/quorate/common/index.ts";
-import { isJson, jsonLine } from "../../../programs/shared/printing/index.ts";
+import { revisionOf } from "../../command-support/index.ts";
+import { isJson, jsonLine } from "../../../terminal/printing/index.ts";
 import { typeNames } from "../../../settings/index.ts";
 import {
   compareEnvironments,

@@ -2,7 +2,7 @@
 import { errorText } from "../../../base/index.ts";
 import { isPermissionDenied } from "../../../client/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { compactedListing, revisionOf } from "../../../programs/quorate/common/index.ts";
+import { compactedListing, revisionOf } from "../../command-support/index.ts";
 import { keyCount } from "../../values/index.ts";
 import { type Centre, exportFormats, exportKeys } from "../../operations/index.ts";
 import { choiceOf } from "../arguments.ts";

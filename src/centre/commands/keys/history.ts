@@ -1,8 +1,8 @@
 // quorate history.
 import type { Etcd } from "../../../client/index.ts";
 import type { Call } from "../../../io/command-line/index.ts";
-import { sinceOf, timeWords } from "../../../programs/quorate/common/index.ts";
-import { isJson, jsonLine } from "../../../programs/shared/printing/index.ts";
+import { sinceOf, timeWords } from "../../command-support/index.ts";
+import { isJson, jsonLine } from "../../../terminal/printing/index.ts";
 import {
   type Author,
   describeAuthor,

@@ -1,7 +1,7 @@
 // quorate promote.
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { revisionOf, withErrorsApart } from "../../../programs/quorate/common/index.ts";
-import { isJson, jsonLine } from "../../../programs/shared/printing/index.ts";
+import { revisionOf, withErrorsApart } from "../../command-support/index.ts";
+import { isJson, jsonLine } from "../../../terminal/printing/index.ts";
 import { promote } from "../../operations/index.ts";
 import { bytesJson } from "../json.ts";
 import { changeLine, outcomeJson, outcomeText, submitPlan } from "../present-plan.ts";

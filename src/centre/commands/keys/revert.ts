@@ -1,10 +1,9 @@
 // revert, revert-namespace, undelete and undo.
 import { errorText, escapeForTerminal } from "../../../base/index.ts";
 import { isPermissionDenied } from "../../../client/index.ts";
-import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { readNamedStore } from "../../../programs/quorate/backup/index.ts";
-import { neededRevisionOf, revisionOf, sinceOf } from "../../../programs/quorate/common/index.ts";
-import { withConnection } from "../../../programs/shared/printing/index.ts";
+import { type Call, ExitError, type FlagSpec } from "../../../io/command-line/index.ts";
+import { neededRevisionOf, revisionOf, sinceOf } from "../../command-support/index.ts";
+import { withConnection } from "../../../terminal/printing/index.ts";
 import {
   type Centre,
   parseMoment,
@@ -22,6 +21,14 @@ import { deletionList } from "../deletion-list.ts";
 import { bulkChoicesOf, refusePlan, runPlan } from "../run-bulk-plan.ts";
 import { printFindings } from "./review.ts";
 
+type ReadBackup = Parameters<typeof revertFromBackup>[1]["read"];
+
+/** The flags that name the backup storage, and how to read keys from it. */
+export interface BackupStorage {
+  readonly flags: readonly FlagSpec[];
+  readonly read: (call: Call, ...wanted: Parameters<ReadBackup>) => ReturnType<ReadBackup>;
+}
+
 async function runRestore(call: Call, centre: Centre, plan: RestorePlan): Promise<number> {
   if (plan.changes.length > 0) await explainHiding(call, centre);
   // Bringing back earlier values is never blocked, so only the failed checks are worth a line.
@@ -32,7 +39,7 @@ async function runRestore(call: Call, centre: Centre, plan: RestorePlan): Promis
   return runPlan(call, plan);
 }
 
-export const revertCommand = (call: Call): Promise<number | void> =>
+export const revertCommand = (call: Call, backups: BackupStorage): Promise<number | void> =>
   withCentre(call, async (centre) => {
     const { flags } = call;
     const isFromBackup =
@@ -42,7 +49,7 @@ export const revertCommand = (call: Call): Promise<number | void> =>
     const plan = isFromBackup
       ? await revertFromBackup(centre, {
           ...asked,
-          read: (isWanted) => readNamedStore(call, isWanted),
+          read: (isWanted) => backups.read(call, isWanted),
           isTimelineNamed: flags.string("timeline") !== "",
         })
       : await revert(centre, { ...asked, to: await neededRevisionOf(call, centre.etcd, "to") });

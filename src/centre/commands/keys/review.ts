@@ -11,8 +11,8 @@ import {
   type Plan,
 } from "../../operations/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { isJson, jsonLine } from "../../../programs/shared/printing/index.ts";
-import { Refusal } from "../../../programs/quorate/common/index.ts";
+import { isJson, jsonLine } from "../../../terminal/printing/index.ts";
+import { Refusal } from "../../command-support/index.ts";
 import { bytesJson } from "../json.ts";
 
 /** Of each kind. A schema that covers few settings would otherwise fill the log. */

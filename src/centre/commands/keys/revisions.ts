@@ -1,7 +1,7 @@
 // diff and show: keys as they were at earlier revisions.
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { neededRevisionOf, pagesAt, revisionOf } from "../../../programs/quorate/common/index.ts";
-import { isJson, jsonLine } from "../../../programs/shared/printing/index.ts";
+import { neededRevisionOf, pagesAt, revisionOf } from "../../command-support/index.ts";
+import { isJson, jsonLine } from "../../../terminal/printing/index.ts";
 import {
   compareRevisions,
   type KeyDifference,

@@ -12,7 +12,7 @@ import {
 } from "../../operations/index.ts";
 import type { AllowedTypes } from "../../../settings/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { suggestedCommand } from "../../../programs/shared/printing/index.ts";
+import { suggestedCommand } from "../../../terminal/printing/index.ts";
 import { choiceOf } from "../arguments.ts";
 import { readDirectory } from "../import-directory.ts";
 import { readInput } from "../import-input.ts";

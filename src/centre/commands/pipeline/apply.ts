@@ -1,8 +1,8 @@
 // quorate apply.
 import { errorText, escapeForTerminal } from "../../../base/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { withErrorsApart } from "../../../programs/quorate/common/index.ts";
-import { isJson, jsonLine, suggestedCommand } from "../../../programs/shared/printing/index.ts";
+import { withErrorsApart } from "../../command-support/index.ts";
+import { isJson, jsonLine, suggestedCommand } from "../../../terminal/printing/index.ts";
 import {
   apply,
   type ApplyOutcome,

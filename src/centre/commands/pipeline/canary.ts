@@ -1,8 +1,8 @@
 // quorate request canary.
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { pause } from "../../../programs/etcdctl/cluster/index.ts";
-import { Refusal } from "../../../programs/quorate/common/index.ts";
-import { isJson, jsonLine } from "../../../programs/shared/printing/index.ts";
+import { pause } from "../../../terminal/connection/index.ts";
+import { Refusal } from "../../command-support/index.ts";
+import { isJson, jsonLine } from "../../../terminal/printing/index.ts";
 import {
   checkNotSuperseded,
   type CanaryChoice,

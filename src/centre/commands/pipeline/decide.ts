@@ -1,6 +1,6 @@
 // quorate request approve, reject and withdraw. A job that runs again finds its own decision, and succeeds.
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { isJson, jsonLine, suggestedCommand } from "../../../programs/shared/printing/index.ts";
+import { isJson, jsonLine, suggestedCommand } from "../../../terminal/printing/index.ts";
 import {
   approveRequest,
   type Centre,

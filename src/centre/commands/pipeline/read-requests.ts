@@ -1,7 +1,7 @@
 // quorate request list and show.
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { momentOf } from "../../../programs/quorate/common/index.ts";
-import { isJson, jsonLine } from "../../../programs/shared/printing/index.ts";
+import { momentOf } from "../../command-support/index.ts";
+import { isJson, jsonLine } from "../../../terminal/printing/index.ts";
 import {
   absenceError,
   listRequests,

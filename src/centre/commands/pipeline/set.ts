@@ -1,9 +1,9 @@
 // quorate set.
 import { escapeForTerminal } from "../../../base/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { readSecret } from "../../../programs/etcdctl/cluster/index.ts";
-import { withErrorsApart } from "../../../programs/quorate/common/index.ts";
-import { isJson, jsonLine } from "../../../programs/shared/printing/index.ts";
+import { readSecret } from "../../../terminal/connection/index.ts";
+import { withErrorsApart } from "../../command-support/index.ts";
+import { isJson, jsonLine } from "../../../terminal/printing/index.ts";
 import { valueTypes } from "../../../settings/index.ts";
 import { readEnvironment, setSettings } from "../../operations/index.ts";
 import { escapeBytes } from "../../values/index.ts";

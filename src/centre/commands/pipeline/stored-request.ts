@@ -1,8 +1,8 @@
 // What the subcommands of quorate request share: naming a request, showing its review, and confirming it.
 import { assert } from "../../../base/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { Refusal, withErrorsApart } from "../../../programs/quorate/common/index.ts";
-import { askToContinue, isJson } from "../../../programs/shared/printing/index.ts";
+import { Refusal, withErrorsApart } from "../../command-support/index.ts";
+import { askToContinue, isJson } from "../../../terminal/printing/index.ts";
 import {
   type Centre,
   findEarlierDecision,

@@ -1,7 +1,7 @@
 // The flag --wait, which waits until the machines have what was written.
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { pause } from "../../../programs/etcdctl/cluster/index.ts";
-import { Refusal } from "../../../programs/quorate/common/index.ts";
+import { pause } from "../../../terminal/connection/index.ts";
+import { Refusal } from "../../command-support/index.ts";
 import {
   type Centre,
   type Verdict,

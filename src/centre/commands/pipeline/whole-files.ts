@@ -5,7 +5,7 @@ import { basename, posix, relative, sep } from "node:path";
 import { escapeForTerminal } from "../../../base/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import type { Definition } from "../../../settings/index.ts";
-import { Refusal } from "../../../programs/quorate/common/index.ts";
+import { Refusal } from "../../command-support/index.ts";
 
 export interface Source {
   readonly path: string;

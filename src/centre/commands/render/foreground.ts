@@ -8,7 +8,7 @@ import { constants } from "node:os";
 import { isatty } from "node:tty";
 import { escapeForTerminal } from "../../../base/index.ts";
 import { ExitError } from "../../../io/command-line/index.ts";
-import { pause } from "../../../programs/etcdctl/cluster/index.ts";
+import { pause } from "../../../terminal/connection/index.ts";
 import { descendantsOf, signalAll } from "./descendants.ts";
 
 const descendantsPollMs = 20;

@@ -12,8 +12,8 @@ import {
 } from "../../../client/settings/index.ts";
 import { renderLayers, type RenderOptions } from "../../render/index.ts";
 import { OperationError } from "../../../connection/index.ts";
-import { interruption } from "../../../programs/etcdctl/cluster/index.ts";
-import { withEtcd } from "../../../programs/quorate/common/index.ts";
+import { interruption } from "../../../terminal/connection/index.ts";
+import { withEtcd } from "../../command-support/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { type Layer, memoized, type Reading, reportedSourcesOf } from "../../../settings/index.ts";
 import { fileProgram, writeFailureOf } from "./file-program.ts";

@@ -26,7 +26,7 @@ import {
 } from "../../rollout/index.ts";
 import type { Call } from "../../../io/command-line/index.ts";
 import { hashOfKey, type Identity, placeOf, statusesPrefixOf } from "../../../settings/index.ts";
-import { pause } from "../../../programs/etcdctl/cluster/index.ts";
+import { pause } from "../../../terminal/connection/index.ts";
 
 export interface WatchJob {
   readonly call: Call;

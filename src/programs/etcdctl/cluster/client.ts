@@ -10,10 +10,14 @@ import {
   Wire,
 } from "../../../client/wire/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { logText } from "../client-log.ts";
-import { loadDescriptions, print, type Style, type View } from "../print/view.ts";
-import { hintFor } from "./hints.ts";
-import { loadTls, readSettings, type Settings } from "./settings.ts";
+import { logText, type Style } from "../../../terminal/go-output/index.ts";
+import { loadDescriptions, print, type View } from "../print/view.ts";
+import {
+  hintFor,
+  loadTls,
+  readSettings,
+  type Settings,
+} from "../../../terminal/connection/index.ts";
 
 export interface AskOptions {
   /** Default: `--command-timeout`. An explicit undefined means no limit. */

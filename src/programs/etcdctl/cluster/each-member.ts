@@ -4,7 +4,7 @@ import { methods } from "../../../client/wire/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import type { Client } from "./client.ts";
 import { clientFor } from "./client.ts";
-import type { Settings } from "./settings.ts";
+import type { Settings } from "../../../terminal/connection/index.ts";
 
 /** A client that is connected to a single member. */
 export interface EndpointClient {

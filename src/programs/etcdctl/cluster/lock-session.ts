@@ -4,7 +4,7 @@ import { id64Hex } from "../../../base/index.ts";
 import { WaitQueue, ClientWatchHub } from "../../../client/primitives/index.ts";
 import { CallError, methods, onAbort } from "../../../client/wire/index.ts";
 import { ExitError } from "../../../io/command-line/index.ts";
-import { bytesOf } from "../input/argument-bytes.ts";
+import { bytesOf } from "../../../terminal/input/index.ts";
 import { type Client, failureText } from "./client.ts";
 import { keepAlive } from "./keep-alive.ts";
 

@@ -6,7 +6,7 @@ import {
   flags,
   flagUsages,
 } from "../../../io/command-line/index.ts";
-import { connectionFlags } from "../cluster/connection-flags.ts";
+import { connectionFlags } from "../../../terminal/connection/index.ts";
 
 const { bool, int64, string } = flags;
 const group = "utility";

@@ -2,7 +2,7 @@
 import { encodeUtf8, id64Signed, varintEnd } from "../../../base/index.ts";
 import { decodeEvent, wire } from "../../../core/proto/index.ts";
 import type { JsonBytes } from "../../../io/json-bytes/index.ts";
-import type { GoJson } from "./go-json.ts";
+import type { GoJson } from "../../../terminal/go-output/index.ts";
 
 type Write = (json: JsonBytes, encoded: Uint8Array) => void;
 

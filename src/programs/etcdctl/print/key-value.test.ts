@@ -8,7 +8,8 @@ import {
   makeWatchResponse,
 } from "../../../core/proto/index.ts";
 import { rangeView, watchView } from "./key-value.ts";
-import { loadDescriptions, print, type Style, type View } from "./view.ts";
+import type { Style } from "../../../terminal/go-output/index.ts";
+import { loadDescriptions, print, type View } from "./view.ts";
 
 function printed<Answer>(view: View<Answer>, answer: Answer, style: Style): Buffer {
   const pieces: Uint8Array[] = [];

@@ -11,13 +11,13 @@ import {
 } from "../../../core/proto/index.ts";
 import type { WatchUpdate } from "../cluster/watch.ts";
 import { listJson, writeEvent } from "./key-value-json.ts";
+import type { Style } from "../../../terminal/go-output/index.ts";
 import {
   headerFields,
   headerJson,
   messageBytes,
   messageView,
   type OutputPage,
-  type Style,
   type View,
 } from "./view.ts";
 

@@ -11,14 +11,8 @@ import {
   makeResponseHeader,
 } from "../../../core/proto/index.ts";
 import { ExitError } from "../../../io/command-line/index.ts";
-import {
-  type Headed,
-  headerFields,
-  headerJson,
-  type OutputPage,
-  type Style,
-  type View,
-} from "./view.ts";
+import type { Style } from "../../../terminal/go-output/index.ts";
+import { type Headed, headerFields, headerJson, type OutputPage, type View } from "./view.ts";
 
 export const leaseHex = (id: bigint): string => id64Hex(id).padStart(16, "0");
 

@@ -8,7 +8,8 @@ import type {
   MemberRemoveResponse,
   MemberUpdateResponse,
 } from "../../../core/proto/index.ts";
-import type { GoJson } from "./go-json.ts";
+import type { GoJson } from "../../../terminal/go-output/index.ts";
+import type { Style } from "../../../terminal/go-output/index.ts";
 import {
   headerFields,
   hexHeaderJson,
@@ -16,7 +17,6 @@ import {
   messageBytes,
   messageJson,
   messageView,
-  type Style,
   type Table,
   type View,
 } from "./view.ts";

@@ -7,7 +7,7 @@ import {
   makeKeyValue,
   makePutResponse,
 } from "../../../core/proto/index.ts";
-import { goJson } from "./go-json.ts";
+import { goJson } from "../../../terminal/go-output/index.ts";
 import { writeEvent } from "./key-value-json.ts";
 import { messageJson } from "./message-json.ts";
 

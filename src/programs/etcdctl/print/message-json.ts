@@ -2,7 +2,7 @@
 // values, and enums as numbers.
 import { id64Signed } from "../../../base/index.ts";
 import { type FieldDescriptor, messageDescriptors } from "../../../core/proto/index.ts";
-import type { GoJson } from "./go-json.ts";
+import type { GoJson } from "../../../terminal/go-output/index.ts";
 import { listJson, writeKeyValue } from "./key-value-json.ts";
 
 type Message = Readonly<Record<string, unknown>>;

@@ -3,19 +3,9 @@ import { id64Hex } from "../../../base/index.ts";
 import type { MessageName, MessageTypes, ResponseHeader } from "../../../core/proto/index.ts";
 import { ExitError } from "../../../io/command-line/index.ts";
 import { JsonBytes } from "../../../io/json-bytes/index.ts";
-import { tableText } from "../../shared/printing/index.ts";
-import { type GoJson, writeGoJson } from "./go-json.ts";
+import { tableText } from "../../../terminal/printing/index.ts";
+import { type GoJson, type Style, writeGoJson } from "../../../terminal/go-output/index.ts";
 import type * as messageTables from "./message-json.ts";
-
-export const formats = ["simple", "fields", "json", "protobuf", "table"] as const;
-export type Format = (typeof formats)[number];
-
-export interface Style {
-  readonly format: Format;
-  /** True with `--hex`, which prints bytes and ids in hexadecimal in the formats that support it. */
-  readonly isHex: boolean;
-  readonly isValueOnly?: boolean;
-}
 
 export interface Table {
   readonly columns: readonly string[];

@@ -4,8 +4,8 @@ import { quoteText } from "../../../base/index.ts";
 import { methods, prefixEnd } from "../../../client/wire/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import type { Client } from "../cluster/client.ts";
-import { bytesOf } from "../input/argument-bytes.ts";
-import { suggestedCommand } from "../../shared/printing/index.ts";
+import { bytesOf } from "../../../terminal/input/index.ts";
+import { suggestedCommand } from "../../../terminal/printing/index.ts";
 
 export type Load = "s" | "m" | "l" | "xl";
 const loads: Readonly<Record<string, Load>> = {

@@ -3,8 +3,8 @@ import { errorText } from "../../../base/index.ts";
 import { methods } from "../../../client/wire/index.ts";
 import { fetchPage, Metrics, pageOptions, urlOf } from "../../../admin/metrics/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { readSettings, type Settings } from "../cluster/settings.ts";
-import { bar, ProgressLine } from "../../shared/printing/index.ts";
+import { readSettings, type Settings } from "../../../terminal/connection/index.ts";
+import { bar, ProgressLine } from "../../../terminal/printing/index.ts";
 import {
   belowPrefix,
   compactAt,

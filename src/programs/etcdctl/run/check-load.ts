@@ -3,8 +3,8 @@ import { randomBytes } from "node:crypto";
 import { methods } from "../../../client/wire/index.ts";
 import type { Call } from "../../../io/command-line/index.ts";
 import { type Client, clientFor, failureText } from "../cluster/client.ts";
-import type { Settings } from "../cluster/settings.ts";
-import { bytesOf } from "../input/argument-bytes.ts";
+import type { Settings } from "../../../terminal/connection/index.ts";
+import { bytesOf } from "../../../terminal/input/index.ts";
 
 interface LoadOptions {
   readonly prefix: string;

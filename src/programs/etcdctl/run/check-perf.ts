@@ -2,9 +2,8 @@
 import { methods } from "../../../client/wire/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import type { Client } from "../cluster/client.ts";
-import { pause } from "../cluster/pause.ts";
-import { readSettings } from "../cluster/settings.ts";
-import { bar, ProgressLine } from "../../shared/printing/index.ts";
+import { pause, readSettings } from "../../../terminal/connection/index.ts";
+import { bar, ProgressLine } from "../../../terminal/printing/index.ts";
 import {
   belowPrefix,
   compactAt,

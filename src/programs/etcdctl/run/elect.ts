@@ -9,10 +9,10 @@ import {
 } from "../../../core/proto/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { type Client, connect } from "../cluster/client.ts";
-import { interruption, untilAborted } from "../cluster/pause.ts";
+import { interruption, untilAborted } from "../../../terminal/connection/index.ts";
 import { waitForTurn } from "../cluster/lock-session.ts";
 import { CommandWatch, type WatchUpdate } from "../cluster/watch.ts";
-import { bytesOf } from "../input/argument-bytes.ts";
+import { bytesOf } from "../../../terminal/input/index.ts";
 import { rangeView } from "../print/key-value.ts";
 
 const sessionTtl = 60;

@@ -11,7 +11,7 @@ import { errors } from "../../../core/errors/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import type { Client } from "../cluster/client.ts";
 import { eachEndpoint, type EndpointClient } from "../cluster/each-member.ts";
-import { readSettings } from "../cluster/settings.ts";
+import { readSettings } from "../../../terminal/connection/index.ts";
 import { alarmName } from "../print/cluster.ts";
 import { type Health, healthView } from "../print/endpoint.ts";
 import { print } from "../print/view.ts";

@@ -4,7 +4,7 @@ import { methods } from "../../../client/wire/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { type Client, deadlineText } from "../cluster/client.ts";
 import { eachEndpoint } from "../cluster/each-member.ts";
-import { readSettings } from "../cluster/settings.ts";
+import { readSettings } from "../../../terminal/connection/index.ts";
 import { type EndpointAnswer, hashView, statusView } from "../print/endpoint.ts";
 import { print, type View } from "../print/view.ts";
 

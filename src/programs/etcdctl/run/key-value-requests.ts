@@ -9,8 +9,8 @@ import {
   SortTarget,
 } from "../../../core/proto/index.ts";
 import { type Call, ExitError, type FlagSet } from "../../../io/command-line/index.ts";
-import { pause } from "../cluster/pause.ts";
-import { bytesOf } from "../input/argument-bytes.ts";
+import { pause } from "../../../terminal/connection/index.ts";
+import { bytesOf } from "../../../terminal/input/index.ts";
 import { hexLease } from "../input/integers.ts";
 
 const badArguments = (message: string): ExitError => new ExitError(128, message);

@@ -8,7 +8,7 @@ import {
 import { type Call, ExitError, onlyArgument } from "../../../io/command-line/index.ts";
 import { type Client, connect, failureText } from "../cluster/client.ts";
 import { counterOf, readInteger } from "../input/integers.ts";
-import { inputOf } from "../input/standard-input.ts";
+import { inputOf } from "../../../terminal/input/index.ts";
 import { deleteView, putView, rangeView } from "../print/key-value.ts";
 import { deleteRequest, putRequest, rangeRequest } from "./key-value-requests.ts";
 

@@ -5,7 +5,7 @@ import { errors } from "../../../core/errors/index.ts";
 import { type Call, ExitError, onlyArgument } from "../../../io/command-line/index.ts";
 import { connect, failureText } from "../cluster/client.ts";
 import { keepAlive as keepLeaseAlive } from "../cluster/keep-alive.ts";
-import { untilAborted } from "../cluster/pause.ts";
+import { untilAborted } from "../../../terminal/connection/index.ts";
 import { counterOf, hexLease, readInteger } from "../input/integers.ts";
 import {
   grantView,

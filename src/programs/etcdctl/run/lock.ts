@@ -2,8 +2,8 @@ import { methods } from "../../../client/wire/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { connect } from "../cluster/client.ts";
 import { type Turn, waitForTurn } from "../cluster/lock-session.ts";
-import { interruption, untilAborted } from "../cluster/pause.ts";
-import { logText } from "../client-log.ts";
+import { interruption, untilAborted } from "../../../terminal/connection/index.ts";
+import { logText } from "../../../terminal/go-output/index.ts";
 import { rangeView } from "../print/key-value.ts";
 import { runChild } from "./child.ts";
 

@@ -11,15 +11,15 @@ import {
 } from "../../../core/proto/index.ts";
 import { type Call, ExitError, onlyArgument } from "../../../io/command-line/index.ts";
 import { type Client, clientFor } from "../cluster/client.ts";
-import { pause } from "../cluster/pause.ts";
 import {
+  pause,
   readSettings,
   type Settings,
   userAndPassword,
   validEndpoints,
-} from "../cluster/settings.ts";
+} from "../../../terminal/connection/index.ts";
 import { CommandWatch } from "../cluster/watch.ts";
-import { bytesOf } from "../input/argument-bytes.ts";
+import { bytesOf } from "../../../terminal/input/index.ts";
 
 const pageKeys = 1000;
 const putsAtOnce = 64;

@@ -4,7 +4,7 @@ import { quoteText, redactLogins, urlProblem, redactSplitLogins } from "../../..
 import { type Call, ExitError, onlyArgument } from "../../../io/command-line/index.ts";
 import { connect } from "../cluster/client.ts";
 import { eachEndpoint } from "../cluster/each-member.ts";
-import { readSettings } from "../cluster/settings.ts";
+import { readSettings } from "../../../terminal/connection/index.ts";
 import { hexMember, readInteger } from "../input/integers.ts";
 import { moveLeaderView } from "../print/cluster.ts";
 import {

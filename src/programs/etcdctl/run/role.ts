@@ -4,7 +4,7 @@ import { methods, openEnd, prefixEnd } from "../../../client/wire/index.ts";
 import { type Permission, PermissionType } from "../../../core/proto/index.ts";
 import { type Call, ExitError, noArguments, onlyArgument } from "../../../io/command-line/index.ts";
 import { connect } from "../cluster/client.ts";
-import { bytesOf } from "../input/argument-bytes.ts";
+import { bytesOf } from "../../../terminal/input/index.ts";
 import { doneView, revokedView, roleListView, roleView } from "../print/access.ts";
 
 export async function add(call: Call): Promise<void> {

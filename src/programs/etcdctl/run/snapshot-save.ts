@@ -6,11 +6,10 @@ import { errnoTexts, formatDuration, hexOf, humanSize, redactLogins } from "../.
 import { methods } from "../../../client/wire/index.ts";
 import { errorByMessage, EtcdError, statusText } from "../../../core/errors/index.ts";
 import { type Call, ExitError, onlyArgument } from "../../../io/command-line/index.ts";
-import { logText } from "../client-log.ts";
+import { type GoJson, logText } from "../../../terminal/go-output/index.ts";
 import { type Client, clientFor, failureText } from "../cluster/client.ts";
-import { readSettings } from "../cluster/settings.ts";
-import type { GoJson } from "../print/go-json.ts";
-import { ProgressLine } from "../../shared/printing/index.ts";
+import { readSettings } from "../../../terminal/connection/index.ts";
+import { ProgressLine } from "../../../terminal/printing/index.ts";
 
 const checksumBytes = 32;
 const sectorBytes = 512;

@@ -20,7 +20,7 @@ import {
   runProgram,
 } from "../../../io/command-line/index.ts";
 import { del, get, put } from "../commands/key-value.ts";
-import { bytesOf } from "../input/argument-bytes.ts";
+import { bytesOf } from "../../../terminal/input/index.ts";
 import { counterOf, hexLease, readInteger } from "../input/integers.ts";
 import { curlyQuoteHint, opensWithCurlyQuote, readQuoted, wordsOf } from "../input/quoted.ts";
 import { deleteRequest, putRequest, rangeRequest } from "./key-value-requests.ts";

@@ -3,7 +3,7 @@ import { methods } from "../../../client/wire/index.ts";
 import type { Compare, RequestOp } from "../../../core/proto/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { connect } from "../cluster/client.ts";
-import { inputOf } from "../input/standard-input.ts";
+import { inputOf } from "../../../terminal/input/index.ts";
 import { txnView } from "../print/key-value.ts";
 import { readComparison, readRequest } from "./txn-request.ts";
 

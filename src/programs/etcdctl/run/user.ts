@@ -2,7 +2,7 @@
 import { methods } from "../../../client/wire/index.ts";
 import { type Call, ExitError, noArguments, onlyArgument } from "../../../io/command-line/index.ts";
 import { connect } from "../cluster/client.ts";
-import { askNewPassword, readPassword } from "../input/password.ts";
+import { askNewPassword, readPassword } from "../../../terminal/input/index.ts";
 import { doneView, roleView, userListView, userView } from "../print/access.ts";
 
 /**

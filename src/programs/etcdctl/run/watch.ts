@@ -19,9 +19,8 @@ import {
 import { type Client, connect } from "../cluster/client.ts";
 import { CommandWatch, type WatchUpdate } from "../cluster/watch.ts";
 import { watch as watchCommand } from "../commands/key-value.ts";
-import { bytesOf } from "../input/argument-bytes.ts";
+import { bytesOf, inputOf } from "../../../terminal/input/index.ts";
 import { wordsOf } from "../input/quoted.ts";
-import { inputOf } from "../input/standard-input.ts";
 import { watchView } from "../print/key-value.ts";
 import { runChild } from "./child.ts";
 

@@ -1,7 +1,7 @@
 // Prints a command's result in the format of --write-out, and turns its failure into an exit code.
 import { EtcdError } from "../../../core/errors/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { tableText } from "../../shared/printing/index.ts";
+import { tableText } from "../../../terminal/printing/index.ts";
 
 type Value = number | string;
 

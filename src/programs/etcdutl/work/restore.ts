@@ -2,7 +2,7 @@ import { humanSize } from "../../../base/index.ts";
 import { nodeClock, nodeDisk, nodeRandom } from "../../../io/host/node/index.ts";
 import { restoreSnapshot } from "../../../offline/restore/index.ts";
 import { type Call, ExitError, onlyArgument } from "../../../io/command-line/index.ts";
-import { ProgressLine } from "../../shared/printing/index.ts";
+import { ProgressLine } from "../../../terminal/printing/index.ts";
 import { consoleLog } from "./console-log.ts";
 import { exitBadArguments, exitOnFailure } from "./output.ts";
 

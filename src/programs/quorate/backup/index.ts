@@ -2,7 +2,7 @@
 // and never replace a data directory.
 import type { TimelineReport } from "../../../backup/index.ts";
 import type { Call } from "../../../io/command-line/index.ts";
-import type { Settings } from "../../etcdctl/cluster/index.ts";
+import type { Settings } from "../../../terminal/connection/index.ts";
 import type { StoredMoment } from "./named-store.ts";
 import type * as workspace from "./workspace.ts";
 

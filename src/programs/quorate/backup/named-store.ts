@@ -12,8 +12,8 @@ import {
   usableTimelines,
 } from "../../../backup/index.ts";
 import type { Call } from "../../../io/command-line/index.ts";
-import type { Settings } from "../../etcdctl/cluster/index.ts";
-import { ProgressLine } from "../../shared/printing/index.ts";
+import type { Settings } from "../../../terminal/connection/index.ts";
+import { ProgressLine } from "../../../terminal/printing/index.ts";
 import { clusterAt, momentOf, withWorkspace } from "./workspace.ts";
 
 /**

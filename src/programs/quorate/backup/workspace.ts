@@ -24,7 +24,7 @@ import {
   pause,
   readSettings,
   type Settings as ConnectionSettings,
-} from "../../etcdctl/cluster/index.ts";
+} from "../../../terminal/connection/index.ts";
 
 /**
  * A command that does not run continuously gives up after this many transient failures of one

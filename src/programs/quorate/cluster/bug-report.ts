@@ -11,7 +11,7 @@ import { examine, readVariables } from "../../../admin/doctor/index.ts";
 import { fetchPage, pageOptions, urlOf } from "../../../admin/metrics/index.ts";
 import { profileSecondsMax, requestProfile } from "../../../server/debugging/index.ts";
 import { gitSha, quorateVersion } from "../../../server/embed/index.ts";
-import { withEtcd } from "../common/index.ts";
+import { withEtcd } from "../../../centre/command-support/index.ts";
 
 /** A file of the report, and the function that gathers its contents. */
 type Part = readonly [name: string, gather: () => Promise<string | Uint8Array>];

@@ -9,8 +9,8 @@ import {
 } from "../../../admin/doctor/index.ts";
 import { inspectNamedStore, planPlainRestore } from "../backup/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { withEtcd } from "../common/index.ts";
-import { withConnection } from "../../shared/printing/index.ts";
+import { withEtcd } from "../../../centre/command-support/index.ts";
+import { withConnection } from "../../../terminal/printing/index.ts";
 
 /** The exit codes that Nagios and its successors expect. */
 const exitCodes = { critical: 2, warning: 1, note: 0 } as const;

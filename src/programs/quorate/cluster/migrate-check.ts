@@ -8,8 +8,8 @@ import {
   settingsOfFlags,
 } from "../../../admin/member-settings/index.ts";
 import { checkMigration, type MigrationReport } from "../../../admin/migrate/index.ts";
-import { isJson, jsonLine, withConnection } from "../../shared/printing/index.ts";
-import { withEtcd } from "../common/index.ts";
+import { isJson, jsonLine, withConnection } from "../../../terminal/printing/index.ts";
+import { withEtcd } from "../../../centre/command-support/index.ts";
 
 const ways: Readonly<Record<MigrationReport["way"], readonly [exitCode: number, text: string]>> = {
   rolling: [0, "swap one member at a time"],

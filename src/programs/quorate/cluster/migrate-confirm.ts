@@ -3,8 +3,8 @@
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { nameOf, type SeenMember, seenMembers } from "../../../admin/members/index.ts";
 import { apiVersion, endOfHold } from "../../../release/index.ts";
-import { isJson, jsonLine } from "../../shared/printing/index.ts";
-import { withEtcd } from "../common/index.ts";
+import { isJson, jsonLine } from "../../../terminal/printing/index.ts";
+import { withEtcd } from "../../../centre/command-support/index.ts";
 
 export const confirm = (call: Call): Promise<number | void> =>
   withEtcd(call, async (etcd, { commandTimeoutMs }) => {

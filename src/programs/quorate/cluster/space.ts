@@ -2,8 +2,8 @@
 import { errorText, escapeForTerminal, humanSize } from "../../../base/index.ts";
 import { planRecovery } from "../../../admin/space/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { isJson, jsonLine, tableText, withConnection } from "../../shared/printing/index.ts";
-import { revisionOf, withEtcd } from "../common/index.ts";
+import { isJson, jsonLine, tableText, withConnection } from "../../../terminal/printing/index.ts";
+import { revisionOf, withEtcd } from "../../../centre/command-support/index.ts";
 import { nameOf, seenMembers } from "../../../admin/members/index.ts";
 import { type StoredSize, storedSizes, totalSize } from "../../../centre/sizes/index.ts";
 

@@ -12,9 +12,9 @@ import {
 } from "../../../admin/traffic/index.ts";
 import { escapeBytes } from "../../../centre/values/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { pause } from "../../etcdctl/cluster/index.ts";
-import { isJson, jsonLine, tableText } from "../../shared/printing/index.ts";
-import { withEtcd } from "../common/index.ts";
+import { pause } from "../../../terminal/connection/index.ts";
+import { isJson, jsonLine, tableText } from "../../../terminal/printing/index.ts";
+import { withEtcd } from "../../../centre/command-support/index.ts";
 
 const refreshMs = 2000;
 

@@ -10,9 +10,9 @@ import {
   versionWarnings,
 } from "../../../admin/trial/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { interruption } from "../../etcdctl/cluster/index.ts";
-import { withEtcd } from "../common/index.ts";
-import { isJson, jsonLine, withConnection } from "../../shared/printing/index.ts";
+import { interruption } from "../../../terminal/connection/index.ts";
+import { withEtcd } from "../../../centre/command-support/index.ts";
+import { isJson, jsonLine, withConnection } from "../../../terminal/printing/index.ts";
 
 const peerFlagNames = [
   "listen-peer-urls",

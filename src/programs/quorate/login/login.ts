@@ -10,9 +10,9 @@ import {
   StoredLogins,
 } from "../../../connection/tokens/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { hintFor, readSettings, type Settings } from "../../etcdctl/cluster/index.ts";
-import { urlsOf, whyLoginIsUnused } from "../../etcdctl/cluster/logins/index.ts";
-import { askToContinue } from "../../shared/printing/index.ts";
+import { hintFor, readSettings, type Settings } from "../../../terminal/connection/index.ts";
+import { urlsOf, whyLoginIsUnused } from "../../../terminal/connection/logins/index.ts";
+import { askToContinue } from "../../../terminal/printing/index.ts";
 import { signInWithBrowser } from "./browser-sign-in.ts";
 
 interface Target {

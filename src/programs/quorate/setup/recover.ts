@@ -20,7 +20,7 @@ import {
   type WithBackupStorage,
 } from "../../../admin/recovery/index.ts";
 import { loadWorkspace } from "../backup/index.ts";
-import { askToContinue, ProgressLine } from "../../shared/printing/index.ts";
+import { askToContinue, ProgressLine } from "../../../terminal/printing/index.ts";
 import { linesOf, reportingFailure, safeLinesOf } from "./failures.ts";
 
 const sayTo = (call: Call) => (line: string) => call.out(linesOf([line]));

@@ -17,9 +17,9 @@ import { counted, humanSize } from "../../../../base/index.ts";
 import type { Log } from "../../../../io/host/index.ts";
 import { metricsListener, MetricsRegistry } from "../../../../server/metrics/index.ts";
 import type { Call } from "../../../../io/command-line/index.ts";
-import { interruption } from "../../../etcdctl/cluster/index.ts";
+import { interruption } from "../../../../terminal/connection/index.ts";
 import { clusterOf, withWorkspace } from "../workspace.ts";
-import { isJson, jsonLine } from "../../../shared/printing/index.ts";
+import { isJson, jsonLine } from "../../../../terminal/printing/index.ts";
 
 /** How long a stop may take. Kubernetes kills a process 30 seconds after SIGTERM. */
 const stopGraceMs = 20_000;

@@ -22,7 +22,7 @@ import {
   ProgressLine,
   repeatedFlag,
   repeatedStorageFlags,
-} from "../../../shared/printing/index.ts";
+} from "../../../../terminal/printing/index.ts";
 import { momentOf, usersChoiceOf, withWorkspace } from "../workspace.ts";
 
 const defaultPeerUrl = "http://localhost:2380";

@@ -24,7 +24,7 @@ import {
 } from "../../../../backup/index.ts";
 import { formatDuration, humanSize } from "../../../../base/index.ts";
 import { type Call, ExitError } from "../../../../io/command-line/index.ts";
-import { isJson, jsonLine, tableText } from "../../../shared/printing/index.ts";
+import { isJson, jsonLine, tableText } from "../../../../terminal/printing/index.ts";
 import { withWorkspace } from "../workspace.ts";
 
 const sizeOf = (objects: Timeline["objects"]): number =>

@@ -34,7 +34,7 @@ import { hashTimeoutMs } from "../../../../client/wire/index.ts";
 import { connectWith } from "../../../../connection/index.ts";
 import { nameOf, nextPoll, pollMs, seenMembers } from "../../../../admin/members/index.ts";
 import type { Call } from "../../../../io/command-line/index.ts";
-import { isJson, ProgressLine, suggestedCommand } from "../../../shared/printing/index.ts";
+import { isJson, ProgressLine, suggestedCommand } from "../../../../terminal/printing/index.ts";
 import { clusterOf, momentOf, usersChoiceOf, withWorkspace, type Workspace } from "../workspace.ts";
 
 export const verify = (call: Call): Promise<void> =>

@@ -1,8 +1,8 @@
 // Builds the TLS options from the flags (client/v3 newTLSConfig). It is loaded only when TLS is used.
-import { errorText } from "../../../base/index.ts";
-import { type ClientTls, clientTls, noTls } from "../../../io/http/index.ts";
-import { silentLog } from "../../../io/host/index.ts";
-import { ExitError } from "../../../io/command-line/index.ts";
+import { errorText } from "../../base/index.ts";
+import { type ClientTls, clientTls, noTls } from "../../io/http/index.ts";
+import { silentLog } from "../../io/host/index.ts";
+import { ExitError } from "../../io/command-line/index.ts";
 
 export interface TlsFiles {
   readonly cert: string;

@@ -1,10 +1,10 @@
 // programs/etcdctl/cluster/logins: finds the login of `quorate login` for a command. It is loaded only if
 // the user has such logins.
 import { readFileSync } from "node:fs";
-import { errorText, httpUrlOf, parseEndpoint } from "../../../../base/index.ts";
-import { commonNameOf } from "../../../../connection/index.ts";
-import { StoredLogins } from "../../../../connection/tokens/index.ts";
-import { ExitError } from "../../../../io/command-line/index.ts";
+import { errorText, httpUrlOf, parseEndpoint } from "../../../base/index.ts";
+import { commonNameOf } from "../../../connection/index.ts";
+import { StoredLogins } from "../../../connection/tokens/index.ts";
+import { ExitError } from "../../../io/command-line/index.ts";
 import type { TlsFiles } from "../tls-settings.ts";
 
 interface Cluster {

@@ -1,6 +1,6 @@
 // The program's default input and output.
-import { terminalSafeJson } from "../../../base/index.ts";
-import type { Call, SignalTrap, ProcessIo } from "../../../io/command-line/index.ts";
+import { terminalSafeJson } from "../../base/index.ts";
+import type { Call, SignalTrap, ProcessIo } from "../../io/command-line/index.ts";
 import { LogOutput } from "./log-output.ts";
 
 /** After `trapSignals`, a failed write must not change the exit code. */

@@ -1,25 +1,19 @@
 // Reads the connection flags and ETCDCTL_* variables in etcdctl's order, so the first error is the
 // same.
 import { existsSync } from "node:fs";
-import {
-  errorText,
-  parseEndpoints,
-  variableOfFlag,
-  redactSplitLogins,
-} from "../../../base/index.ts";
-import { loginsPathOf, tokenOfCommand, tokenOfFile } from "../../../connection/tokens/index.ts";
-import { discoverEndpoints } from "../../../io/dns/index.ts";
-import { redactValue } from "../../../io/host/index.ts";
-import type { ClientTls } from "../../../io/http/index.ts";
+import { errorText, parseEndpoints, variableOfFlag, redactSplitLogins } from "../../base/index.ts";
+import { loginsPathOf, tokenOfCommand, tokenOfFile } from "../../connection/tokens/index.ts";
+import { discoverEndpoints } from "../../io/dns/index.ts";
+import { redactValue } from "../../io/host/index.ts";
+import type { ClientTls } from "../../io/http/index.ts";
 import {
   type Call,
   childEnvironment,
   ExitError,
   setFlagsFromEnvironment,
-} from "../../../io/command-line/index.ts";
-import { logText } from "../client-log.ts";
-import { askPassword } from "../input/password.ts";
-import { type Format, formats, type Style } from "../print/view.ts";
+} from "../../io/command-line/index.ts";
+import { type Format, formats, logText, type Style } from "../go-output/index.ts";
+import { askPassword } from "../input/index.ts";
 import type { TlsFiles } from "./tls-settings.ts";
 
 export interface Login {

@@ -1,6 +1,6 @@
 // The output of a command that must keep working when nobody can read what it prints.
-import { counted } from "../../../base/index.ts";
-import { logPipe } from "../../../io/host/node/index.ts";
+import { counted } from "../../base/index.ts";
+import { logPipe } from "../../io/host/node/index.ts";
 
 /** Drops the text that a full disk, a closed terminal or a closed pipe rejects, and tries again with the next. */
 export class LogOutput {

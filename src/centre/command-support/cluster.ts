@@ -1,10 +1,10 @@
 // Connects a command to the cluster that its flags name.
-import { escapeForTerminal } from "../../../base/index.ts";
-import { type Etcd, EtcdError, isCompacted } from "../../../client/index.ts";
-import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { hintFor, readSettings, type Settings } from "../../etcdctl/cluster/index.ts";
-import { connectWith, OperationError } from "../../../connection/index.ts";
-import { RefusedWrite } from "../../../centre/writes/index.ts";
+import { escapeForTerminal } from "../../base/index.ts";
+import { type Etcd, EtcdError, isCompacted } from "../../client/index.ts";
+import { type Call, ExitError } from "../../io/command-line/index.ts";
+import { hintFor, readSettings, type Settings } from "../../terminal/connection/index.ts";
+import { connectWith, OperationError } from "../../connection/index.ts";
+import { RefusedWrite } from "../writes/index.ts";
 import { Refusal } from "./exit-codes.ts";
 
 /** Runs `work` with a client. A failure prints one line, with advice where possible. */

@@ -1,4 +1,4 @@
-// programs/shared/printing: output shared by etcd's tools. Tables match Go's tablewriter. Progress appears only on
+// terminal/printing: output shared by etcd's tools. Tables match Go's tablewriter. Progress appears only on
 // a terminal. A closed pipe ends a command quietly, unless the command treats its output as a log.
 export { bar, ProgressLine } from "./progress-line.ts";
 export { isJson, jsonLine, standardOutput } from "./standard-output.ts";

@@ -1,5 +1,5 @@
 // Buffers standard input, so that several readers can share it: first a password, then a transaction.
-import { ExitError, type ProcessIo } from "../../../io/command-line/index.ts";
+import { ExitError, type ProcessIo } from "../../io/command-line/index.ts";
 import { exactText } from "./argument-bytes.ts";
 
 export interface InputLine {

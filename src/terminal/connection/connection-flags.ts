@@ -1,5 +1,5 @@
 // The flags that name a cluster and say how to connect to it.
-import { type FlagSpec, flags } from "../../../io/command-line/index.ts";
+import { type FlagSpec, flags } from "../../io/command-line/index.ts";
 
 const { bool, duration, string } = flags;
 

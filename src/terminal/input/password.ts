@@ -1,5 +1,5 @@
 // Reads passwords: from a terminal without echo, or as lines from a pipe.
-import { type Call, ExitError } from "../../../io/command-line/index.ts";
+import { type Call, ExitError } from "../../io/command-line/index.ts";
 import { bytesOf } from "./argument-bytes.ts";
 import { inputOf } from "./standard-input.ts";
 

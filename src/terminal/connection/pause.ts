@@ -1,5 +1,5 @@
 // Sleeping and waiting for signals. Both keep the process alive.
-import { after, onAbort, sleep } from "../../../client/wire/index.ts";
+import { after, onAbort, sleep } from "../../client/wire/index.ts";
 
 /** Waits for any duration, or until the signal aborts. */
 export const pause = (ms: number, signal?: AbortSignal): Promise<void> =>

@@ -1,6 +1,6 @@
 // The exit codes of the commands that a pipeline asks a question: 1 means "no", and 2 means "unknown".
-import { errorText, escapeForTerminal } from "../../../base/index.ts";
-import { ExitError } from "../../../io/command-line/index.ts";
+import { errorText, escapeForTerminal } from "../../base/index.ts";
+import { ExitError } from "../../io/command-line/index.ts";
 
 /** The command worked, and its answer is no. Nothing was written. */
 export class Refusal extends ExitError {

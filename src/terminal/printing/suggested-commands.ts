@@ -1,6 +1,6 @@
 // A command that we suggest must reach the same cluster when it is pasted. Secrets are never repeated.
-import { shellLine, tryParseEndpoint, variableOfFlag } from "../../../base/index.ts";
-import type { Call } from "../../../io/command-line/index.ts";
+import { shellLine, tryParseEndpoint, variableOfFlag } from "../../base/index.ts";
+import type { Call } from "../../io/command-line/index.ts";
 
 const connectionFlags = [
   "endpoints",

@@ -1,7 +1,7 @@
 // JSON as Go's encoding/json writes it: integers of 64 bits in full, bytes as base64, and characters
 // that mean something to HTML escaped.
-import { goString } from "../../../base/index.ts";
-import { JsonBytes } from "../../../io/json-bytes/index.ts";
+import { goString } from "../../base/index.ts";
+import { JsonBytes } from "../../io/json-bytes/index.ts";
 
 /** Writes a value's JSON itself. Large outputs use it to do without an object for each item. */
 type JsonWriter = (json: JsonBytes) => void;

@@ -1,5 +1,5 @@
 // Lines for operators on standard error, in the shape of the zap log that Go's client writes.
-import { type GoJson, goJson } from "./print/go-json.ts";
+import { type GoJson, goJson } from "./go-json.ts";
 
 export interface LogLine {
   readonly level: "info" | "warn" | "fatal";

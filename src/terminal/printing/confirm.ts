@@ -1,5 +1,5 @@
 // Asks before a command does what it has just printed.
-import { type Call, ExitError } from "../../../io/command-line/index.ts";
+import { type Call, ExitError } from "../../io/command-line/index.ts";
 
 /** @throws ExitError unless the user types yes. */
 export async function askToContinue({ out, input }: Pick<Call, "out" | "input">): Promise<void> {

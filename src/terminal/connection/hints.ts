@@ -1,11 +1,11 @@
 // Explains a failed call.
 import { existsSync } from "node:fs";
-import { errorText, escapeForTerminal } from "../../../base/index.ts";
-import { loginsPathOf } from "../../../connection/tokens/index.ts";
-import { errors } from "../../../core/errors/index.ts";
-import { connectionFailureOf } from "../../../client/wire/index.ts";
-import type { Call } from "../../../io/command-line/index.ts";
-import { withConnection } from "../../shared/printing/index.ts";
+import { errorText, escapeForTerminal } from "../../base/index.ts";
+import { loginsPathOf } from "../../connection/tokens/index.ts";
+import { errors } from "../../core/errors/index.ts";
+import { connectionFailureOf } from "../../client/wire/index.ts";
+import type { Call } from "../../io/command-line/index.ts";
+import { withConnection } from "../printing/index.ts";
 
 /** Advice that is printed on a line of its own after etcd's error. */
 const hints: ReadonlyMap<string, string> = new Map([

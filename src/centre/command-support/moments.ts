@@ -1,6 +1,6 @@
 // Revisions and times in flags and in output.
-import { escapeForTerminal } from "../../../base/index.ts";
-import type { Etcd, Pair } from "../../../client/index.ts";
+import { escapeForTerminal } from "../../base/index.ts";
+import type { Etcd, Pair } from "../../client/index.ts";
 import {
   localTimeZone,
   type Moment,
@@ -9,9 +9,9 @@ import {
   revisionAt,
   type RevisionTime,
   timeText,
-} from "../../../centre/history/index.ts";
-import { scan } from "../../../centre/ranges/index.ts";
-import { type Call, ExitError } from "../../../io/command-line/index.ts";
+} from "../history/index.ts";
+import { scan } from "../ranges/index.ts";
+import { type Call, ExitError } from "../../io/command-line/index.ts";
 
 /** The revision that a flag names, directly or by a time; undefined if the flag is not given. */
 export async function revisionOf(
