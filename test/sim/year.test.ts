@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { connect } from "../../src/client/index.ts";
 import { Cluster } from "../../src/core/membership/index.ts";
-import { silentLog } from "../../src/io/host/index.ts";
+import { type LineFiles, silentLog } from "../../src/io/host/index.ts";
 import { MemoryDisk } from "../../src/io/memory-disk/index.ts";
 import { TransportCounters } from "../../src/io/rafthttp/index.ts";
 import { AuditFile } from "../../src/server/extensions/audit/audit-file.ts";
@@ -55,19 +55,26 @@ test("the times of revisions keep their size, with a write every minute", async 
 });
 
 test("the audit log keeps its number of files, each within its size", async () => {
-  const [clock, disk] = [new ManualClock(), newDisk()];
-  const file = new AuditFile(
-    { path: "/audit/log", fileBytesMax: 10_000, backupsMax: 3 },
-    { clock, disk, log: silentLog },
-  );
+  const clock = new ManualClock();
+  const sizes = new Map<string, number>();
+  const files: LineFiles = {
+    sizeOf: async (path) => sizes.get(path),
+    appendLines: async (path, text) => void sizes.set(path, (sizes.get(path) ?? 0) + text.length),
+    rename: async (from, to) => void sizes.set(to, sizes.get(from)!).delete(from),
+    sync: async () => {},
+    release() {},
+  };
+  const options = { path: "log", fileBytesMax: 10_000, backupsMax: 3 };
+  const file = new AuditFile(options, { clock, files, log: silentLog });
+  await file.open();
   for (let hour = 0; hour < hours; hour++) {
     file.append({ hour });
     clock.advance(hourMs);
     await settled();
   }
   await file.close();
-  assert.deepEqual(disk.readdir("/audit").toSorted(), ["log", "log.1", "log.2", "log.3"]);
-  for (const name of disk.readdir("/audit")) assert.ok(disk.stat(`/audit/${name}`)!.size <= 10_000);
+  assert.deepEqual([...sizes.keys()].toSorted(), ["log", "log.1", "log.2", "log.3"]);
+  assert.ok(Math.max(...sizes.values()) <= 10_000);
   assert.equal(file.dropped, 0);
 });
 

@@ -1,6 +1,7 @@
 // io/host: the interfaces for the disk, clock, randomness and logging. They are injected into other
 // modules, so that the simulator can supply its own. Every disk failure is a DiskError with Go's
 // error text. The implementations for Node are in node/index.ts.
+export { type LineFiles, type ReadSettings, readSettingsNow } from "./background-files.ts";
 export { type Cancel, type Clock, every } from "./clock.ts";
 export {
   type Disk,

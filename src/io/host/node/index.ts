@@ -7,6 +7,8 @@ export { localTime } from "./local-time.ts";
 export { logCaller } from "./log-caller.ts";
 export { nodeLog } from "./node-log.ts";
 export { nodeClock } from "./node-clock.ts";
+export { FileThread } from "./file-thread.ts";
+export { SettingsReader } from "./settings-reader.ts";
 export { IoThreads } from "./io-threads.ts";
 export { nodeDisk, nodeDiskOn } from "./node-disk.ts";
 export { nodeHost, nodeRandom } from "./node-host.ts";

@@ -62,14 +62,14 @@ interface Audit extends Pick<ServiceOptions, "wrap"> {
 
 /** Without --quorate-audit-log nothing is loaded and no method is wrapped. */
 async function openAudit(
-  { config, run, log, metrics }: TrafficHost,
+  { config, run, metrics }: TrafficHost,
   member: EtcdMember,
 ): Promise<Audit> {
   if (config.audit === undefined) return { close: () => Promise.resolve() };
-  const { AuditFile, AuditLog } = await import("../../extensions/audit/index.ts");
+  const { AuditLog } = await import("../../extensions/audit/index.ts");
+  const file = await run.outside.audit(config.audit);
   try {
-    // The queued lines are of acknowledged calls, so a repair or a rejoin must not lose them.
-    const file = new AuditFile(config.audit, { ...run.processHost, log });
+    await file.open();
     const audit = new AuditLog(member, file);
     member.leases.observeExpiries((id) => audit.expiring(id));
     const dropped = counter(
@@ -79,6 +79,7 @@ async function openAudit(
     metrics.registry.addValue(dropped, () => file.dropped);
     return { wrap: (path, handler) => audit.wrap(path, handler), close: () => file.close() };
   } catch (error) {
+    await file.close();
     throw new Error(`--quorate-audit-log needs a writable file: ${errorText(error)}`, {
       cause: error,
     });

@@ -8,7 +8,7 @@ import {
   every,
   type Host,
   type Log,
-  readWholeFile,
+  readSettingsNow,
 } from "../../../io/host/index.ts";
 import { memoryLimitBytes, threadCpuMs } from "../../../io/host/node/index.ts";
 import { type Config, UsageError } from "../../config/index.ts";
@@ -24,7 +24,6 @@ const reloadMs = 2000;
  * anchor.
  */
 const aliasesMax = 10_000;
-const limitsFileBytesMax = 1024 * 1024;
 /** This many of the heaviest clients have metrics of their own. */
 const labelledClientsMax = 5;
 
@@ -116,16 +115,13 @@ function addMetrics(
 
 /** Reads the file now, and again whenever it has changed. A bad change leaves the limits as they are. */
 async function followLimits(
-  { config, host, log }: TrafficHost,
+  { config, host, log, run }: TrafficHost,
   traffic: TrafficAccounts,
 ): Promise<{ readonly stop: Cancel; isRejected(): boolean }> {
   const { parse } = await import("yaml");
   const path = config.limitsFile;
   let applied: string | undefined;
-  const load = (): void => {
-    const bytes = readWholeFile(host.disk, path);
-    if (bytes.length > limitsFileBytesMax) throw new Error("it is larger than 1 MiB");
-    const text = new TextDecoder("utf-8", { fatal: true }).decode(bytes);
+  const apply = (text: string): void => {
     if (text === applied) return;
     // An editor empties a file before it writes it.
     if (text.trim() === "") throw new Error("it is empty; write {} for no limits");
@@ -141,22 +137,30 @@ async function followLimits(
     }
   };
   try {
-    load();
+    apply(readSettingsNow(host.disk, path));
   } catch (error) {
     throw new UsageError(`--quorate-limits-file ${path}: ${errorText(error)}`, 1);
   }
   let problem: string | undefined;
-  const reload = (): void => {
+  let isStopped = false;
+  const reload = async (): Promise<void> => {
     try {
-      load();
+      const text = await run.outside.settings.read(path);
+      if (!isStopped) apply(text);
       problem = undefined;
     } catch (error) {
-      if (problem !== errorText(error))
+      if (problem !== errorText(error) && !isStopped)
         log.warn("failed to reload limits; keeping the old ones", { path, error });
       problem = errorText(error);
     }
   };
-  return { stop: every(host.clock, reloadMs, reload), isRejected: () => problem !== undefined };
+  const cancel = every(host.clock, reloadMs, () => void reload());
+  const stop = (): void => {
+    isStopped = true;
+    cancel();
+    run.outside.settings.release();
+  };
+  return { stop, isRejected: () => problem !== undefined };
 }
 
 const flagBytesMin = 16 * 1024 * 1024;

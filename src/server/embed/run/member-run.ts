@@ -5,11 +5,13 @@ import { Fence, type Host, type Log } from "../../../io/host/index.ts";
 import type { Config } from "../../config/index.ts";
 import { Healer, type Repair } from "../../extensions/healing/index.ts";
 import { walDirectoryOf } from "../../start/index.ts";
+import type { OutsideFiles } from "./outside-files.ts";
 
 export interface RunDeps {
   readonly config: Config;
   readonly log: Log;
   readonly host: Host;
+  readonly outside: OutsideFiles;
   /** Called when the member has stopped permanently. */
   readonly fail: (error: Error) => void;
 }
@@ -23,17 +25,20 @@ export class MemberRun {
   readonly fence = new Fence();
   /** Its timers, files and locks end with the run. */
   readonly host: Host;
-  /** For work that must finish after an abort. It must not touch the member's data. */
-  readonly processHost: Host;
+  readonly outside: OutsideFiles;
   readonly healer: Healer;
   readonly #closers: (() => unknown)[] = [];
   readonly #end = Promise.withResolvers<RunEnd>();
   readonly #fail: RunDeps["fail"];
   #isAborted = false;
 
-  constructor({ config, log, host, fail }: RunDeps, mayRepair: () => boolean, found?: Repair) {
+  constructor(
+    { config, log, host, outside, fail }: RunDeps,
+    mayRepair: () => boolean,
+    found?: Repair,
+  ) {
     this.host = { ...host, clock: this.fence.clock(host.clock), disk: this.fence.disk(host.disk) };
-    this.processHost = host;
+    this.outside = outside;
     this.#fail = fail;
     const deps = {
       ...config,

@@ -169,8 +169,9 @@ async function loadSignOn(run: MemberRun, options: RunOptions): Promise<SignOn |
   const signOn = await import("../../extensions/sign-on/index.ts");
   const keysPath = join(config.dataDirectory, "member", "provider-keys.json");
   const wallMs = (): number => tokenClock.wallMs();
+  const deps = { ...run.host, settings: run.outside.settings, log, wallMs, path, keysPath };
   try {
-    return run.closeOnAbort(new signOn.SignOn({ ...run.host, log, wallMs, path, keysPath }));
+    return run.closeOnAbort(new signOn.SignOn(deps));
   } catch (error) {
     throw new UsageError(`--quorate-auth-providers ${path}: ${errorText(error)}`, 1);
   }

@@ -3,6 +3,7 @@
 import type { Repair } from "../../extensions/healing/index.ts";
 import type { EtcdMember } from "../../member/index.ts";
 import { MemberRun, type RunDeps } from "./member-run.ts";
+import { OutsideFiles } from "./outside-files.ts";
 
 export interface RunningServer {
   readonly member: EtcdMember;
@@ -28,8 +29,8 @@ export class Supervisor implements RunningServer {
   #ready: { readonly run: MemberRun; readonly running: RunningServer } | undefined;
   #isStopped = false;
 
-  constructor(deps: RunDeps, start: Start) {
-    this.#deps = deps;
+  constructor(deps: Omit<RunDeps, "outside">, start: Start) {
+    this.#deps = { ...deps, outside: new OutsideFiles(deps.host.clock, deps.log) };
     this.#start = start;
   }
 

@@ -12,8 +12,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { setImmediate as turn } from "node:timers/promises";
-import { type Clock, silentLog } from "../../../io/host/index.ts";
-import { nodeHost } from "../../../io/host/node/index.ts";
+import { type Clock, DiskError, silentLog } from "../../../io/host/index.ts";
+import { FileThread } from "../../../io/host/node/index.ts";
 import { AuditFile } from "./audit-file.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-audit-"));
@@ -29,11 +29,16 @@ const clock = {
   },
 } satisfies Partial<Clock> as unknown as Clock;
 
-const open = (name: string, fileBytesMax = 1 << 30): AuditFile =>
-  new AuditFile(
-    { path: join(folder, name), fileBytesMax, backupsMax: 2 },
-    { clock, disk: nodeHost.disk, log: silentLog },
-  );
+async function open(
+  name: string,
+  fileBytesMax = 1 << 30,
+  files = new FileThread(),
+): Promise<AuditFile> {
+  const options = { path: join(folder, name), fileBytesMax, backupsMax: 2 };
+  const file = new AuditFile(options, { clock, files, log: silentLog });
+  await file.open();
+  return file;
+}
 
 const linesOf = (name: string): { at?: number; dropped?: number }[] =>
   readFileSync(join(folder, name), "utf8")
@@ -44,7 +49,7 @@ const linesOf = (name: string): { at?: number; dropped?: number }[] =>
 const filler = "x".repeat(10_000);
 
 test("rotation keeps the newest lines, in order, in a bounded number of private files", async () => {
-  const file = open("rotated/log", 600_000);
+  const file = await open("rotated/log", 600_000);
   for (let at = 0; at < 400; at++) file.append({ at, filler });
   await file.close();
   const names = readdirSync(join(folder, "rotated")).toSorted().toReversed();
@@ -60,7 +65,7 @@ test("rotation keeps the newest lines, in order, in a bounded number of private 
 });
 
 test("lines that the disk does not take in time are dropped, and the file says how many", async () => {
-  const file = open("slow");
+  const file = await open("slow");
   for (let at = 0; at < 1000; at++) file.append({ at, filler });
   await file.close();
   const [report, ...kept] = linesOf("slow");
@@ -68,7 +73,7 @@ test("lines that the disk does not take in time are dropped, and the file says h
 });
 
 test("the log continues after it could not be written", async () => {
-  const file = open("lost/log");
+  const file = await open("lost/log");
   renameSync(join(folder, "lost"), join(folder, "moved"));
   writeFileSync(join(folder, "lost"), "");
   file.append({ at: 1 });
@@ -88,8 +93,55 @@ test("the log continues after it could not be written", async () => {
 
 test("a line that a crash truncated does not corrupt the next", async () => {
   writeFileSync(join(folder, "torn"), '{"ti');
-  const file = open("torn");
+  const file = await open("torn");
   file.append({ at: 1 });
   await file.close();
   assert.match(readFileSync(join(folder, "torn"), "utf8"), /^\{"ti\n\{"time".*"at":1\}\n$/);
+});
+
+test("a write that hangs through a repair stays ahead of the next run's writes", async () => {
+  const hang = Promise.withResolvers<void>();
+  const begun: string[] = [];
+  class HungFiles extends FileThread {
+    override async appendLines(path: string, text: string): Promise<void> {
+      if (text !== "" && begun.push(text) === 1) await hang.promise;
+      await super.appendLines(path, text);
+    }
+  }
+  const file = await open("hung", 1 << 30, new HungFiles());
+  file.append({ at: 1 });
+  const closed = file.close();
+  const giveUp = fire;
+  while (begun.length === 0) await turn();
+  giveUp();
+  await closed;
+  await file.open();
+  file.append({ at: 2 });
+  const closedAgain = file.close();
+  fire();
+  await closedAgain;
+  assert.equal(begun.length, 1);
+  hang.resolve();
+  await file.close();
+  assert.deepEqual(
+    linesOf("hung").map(({ at }) => at),
+    [1, 2],
+  );
+});
+
+test("lines wait while the process has no free descriptor", async () => {
+  let isScarce = true;
+  class ScarceFiles extends FileThread {
+    override async appendLines(path: string, text: string): Promise<void> {
+      if (text === "" || !isScarce) return await super.appendLines(path, text);
+      isScarce = false;
+      throw new DiskError("open", path, "EMFILE");
+    }
+  }
+  const file = await open("scarce", 1 << 30, new ScarceFiles());
+  file.append({ at: 1 });
+  fire();
+  while (isScarce) await turn();
+  await file.close();
+  assert.deepEqual([linesOf("scarce").map(({ at }) => at), file.dropped], [[1], 0]);
 });

@@ -3,12 +3,9 @@ import { terminalSafeJson } from "../../../base/index.ts";
 import {
   type Cancel,
   type Clock,
-  type Disk,
-  type DiskFile,
-  existsOn,
+  isDiskError,
+  type LineFiles,
   type Log,
-  parentDirectory,
-  settled,
 } from "../../../io/host/index.ts";
 
 export interface AuditOptions {
@@ -20,41 +17,48 @@ export interface AuditOptions {
 
 interface Ports {
   readonly clock: Clock;
-  readonly disk: Disk;
+  readonly files: LineFiles;
   readonly log: Log;
 }
 
 const waitingCharactersMax = 8 * 1024 * 1024;
 const batchCharacters = 256 * 1024;
 const flushMs = 50;
-const closeMsMax = 5000;
-const newline = 0x0a;
+/** How long a hung volume may delay the member's start, or its stop. */
+const waitMsMax = 5000;
 
+/**
+ * All runs of a member share one, so that a write which hangs through a repair stays ahead of the
+ * next run's writes.
+ */
 export class AuditFile {
   /** Lines lost since the start. */
   dropped = 0;
   readonly #options: AuditOptions;
   readonly #ports: Ports;
-  #file: DiskFile | undefined;
-  /** A crash or a full disk has cut the file's last line short. */
-  #isTorn = false;
   readonly #waiting: string[] = [];
   #waitingCharacters = 0;
   /** How many of the lost lines have already been reported in the file itself. */
   #reported = 0;
+  /** Set from when a flush is planned until it has ended. */
   #cancelFlush: Cancel | undefined;
-  #flushing = Promise.resolve();
-  #isClosed = false;
+  #lastTask: Promise<unknown> = Promise.resolve();
+  #state: "new" | "open" | "closed" = "new";
 
-  /** Throws if the file cannot be opened. */
   constructor(options: AuditOptions, ports: Ports) {
     this.#options = options;
     this.#ports = ports;
-    this.#open();
+  }
+
+  /** The first time, it rejects if the file cannot be written. */
+  async open(): Promise<void> {
+    const isFirst = this.#state === "new";
+    this.#state = "open";
+    if (isFirst) await this.#waitFor(() => this.#ports.files.appendLines(this.#options.path, ""));
   }
 
   append(fields: object): void {
-    if (this.#isClosed) return;
+    if (this.#state !== "open") return;
     if (this.#waitingCharacters >= waitingCharactersMax)
       return this.drop(1, "its disk is too slow");
     const line = this.#lineOf(fields);
@@ -63,21 +67,35 @@ export class AuditFile {
     this.#flushSoon();
   }
 
-  /** Writes the queued lines. A hung disk does not keep the member from stopping. */
+  /** Writes the queued lines. */
   async close(): Promise<void> {
-    this.#isClosed = true;
+    const { files } = this.#ports;
+    this.#state = "closed";
     this.#cancelFlush?.();
-    const { promise: timeout, resolve } = Promise.withResolvers<void>();
-    const cancel = this.#ports.clock.after(closeMsMax, resolve);
-    await Promise.race([this.#finish(), timeout]).finally(cancel);
+    await this.#waitFor(async () => {
+      await this.#flush();
+      // A file that is gone has nothing to sync, and a failed write has been reported.
+      await files.sync(this.#options.path).catch(() => {});
+      files.release();
+    });
   }
 
-  async #finish(): Promise<void> {
-    await this.#flushing;
-    await this.#flush();
-    const file = this.#file;
-    if (file !== undefined) await new Promise((done) => file.sync(done));
-    this.#release();
+  /** Runs `task` after all earlier ones. */
+  #queue(task: () => Promise<void>): Promise<void> {
+    const done = this.#lastTask.then(task);
+    this.#lastTask = done.catch(() => {});
+    return done;
+  }
+
+  /** A task that takes too long continues in the background. */
+  async #waitFor(task: () => Promise<void>): Promise<void> {
+    const { clock, log } = this.#ports;
+    const { promise: timeout, resolve } = Promise.withResolvers<void>();
+    const cancel = clock.after(waitMsMax, () => {
+      log.error("the audit log does not respond", { path: this.#options.path });
+      resolve();
+    });
+    await Promise.race([this.#queue(task), timeout]).finally(cancel);
   }
 
   #lineOf(fields: object): string {
@@ -92,21 +110,25 @@ export class AuditFile {
         await this.#write((lost > 0 ? this.#lineOf({ dropped: lost }) : "") + lines.join(""));
         this.#reported += lost;
       } catch (error) {
+        // Clients can use up the descriptors, and that must not keep their calls out of the log.
+        if (this.#state === "open" && isDiskError(error, "EMFILE")) {
+          this.#waiting.unshift(...lines);
+          this.#waitingCharacters += lines.join("").length;
+          break;
+        }
         this.drop(lines.length, error);
-        this.#release();
       }
       // Let a small batch wait for more lines, so that a busy member does not write after each
       // request.
-      if (!this.#isClosed && this.#waitingCharacters < batchCharacters) break;
+      if (this.#state === "open" && this.#waitingCharacters < batchCharacters) break;
     }
     this.#cancelFlush = undefined;
     if (this.#waiting.length > 0) this.#flushSoon();
   }
 
   #flushSoon(): void {
-    this.#cancelFlush ??= this.#ports.clock.after(flushMs, () => {
-      this.#flushing = this.#flush();
-    });
+    const flush = (): void => void this.#queue(() => this.#flush());
+    this.#cancelFlush ??= this.#ports.clock.after(flushMs, flush);
   }
 
   #takeBatch(): string[] {
@@ -120,51 +142,21 @@ export class AuditFile {
 
   async #write(text: string): Promise<void> {
     const { path, fileBytesMax } = this.#options;
-    // Somebody may have moved or removed the file.
-    if (this.#ports.disk.stat(path)?.size !== this.#file?.size()) this.#release();
-    const bytes = new TextEncoder().encode(`\n${text}`);
-    const size = this.#open().size();
-    if (size > 0 && size + bytes.length > fileBytesMax) await this.#rotate();
-    const file = this.#open();
-    await settled((done) =>
-      file.writeInBackground(bytes.subarray(this.#isTorn ? 0 : 1), file.size(), done),
-    );
-    this.#isTorn = false;
+    const { files } = this.#ports;
+    const size = (await files.sizeOf(path)) ?? 0;
+    // One more byte may be needed to end a line that was cut short.
+    const addedBytes = new TextEncoder().encode(text).length + 1;
+    if (size > 0 && size + addedBytes > fileBytesMax) await this.#rotate();
+    await files.appendLines(path, text);
   }
 
   async #rotate(): Promise<void> {
     const { path, backupsMax } = this.#options;
-    const { disk } = this.#ports;
+    const { files } = this.#ports;
     const nameAt = (age: number): string => (age === 0 ? path : `${path}.${age}`);
-    this.#release();
     let age = 1;
-    while (age < backupsMax && existsOn(disk, nameAt(age))) age++;
-    // Freeing the oldest file's blocks takes time, so it happens in the background.
-    const oldest = disk.open(nameAt(age), { create: true });
-    await settled((done) => oldest.truncateInBackground(0, done)).finally(() => oldest.close());
-    for (; age > 0; age--) disk.rename(nameAt(age - 1), nameAt(age));
-  }
-
-  #open(): DiskFile {
-    if (this.#file !== undefined) return this.#file;
-    const { path } = this.#options;
-    this.#ports.disk.mkdir(parentDirectory(path));
-    const file = (this.#file = this.#ports.disk.open(path, { create: true }));
-    const last = Uint8Array.of(newline);
-    // This also refuses a pipe or a terminal at the start: neither can be rotated.
-    file.readInto(last, 0, 1, Math.max(0, file.size() - 1));
-    this.#isTorn = last[0] !== newline;
-    return file;
-  }
-
-  #release(): void {
-    const file = this.#file;
-    this.#file = undefined;
-    try {
-      file?.close();
-    } catch (error) {
-      this.drop(0, error);
-    }
+    while (age < backupsMax && (await files.sizeOf(nameAt(age))) !== undefined) age++;
+    for (; age > 0; age--) await files.rename(nameAt(age - 1), nameAt(age));
   }
 
   /** Counts lost lines, and logs the first loss of a series. */

@@ -3,7 +3,7 @@
 import { createSecureContext } from "node:tls";
 import * as v from "valibot";
 import { errorText } from "../../../base/index.ts";
-import { type Disk, readWholeFile } from "../../../io/host/index.ts";
+import type { ReadSettings } from "../../../io/host/index.ts";
 import { sendRequest } from "../../../io/http-request/index.ts";
 import { isProtectedUrl, type Provider } from "../../../io/providers-file/index.ts";
 
@@ -43,16 +43,16 @@ export interface FetchedKeys {
 
 export async function fetchKeys(
   source: KeySource,
-  disk: Disk,
+  read: ReadSettings,
   signal: AbortSignal,
 ): Promise<FetchedKeys> {
   const { issuer, keysFile } = source;
   if (keysFile !== undefined) {
-    return { keys: keysIn(readText(disk, keysFile), keysFile), dateMs: undefined };
+    return { keys: keysIn(await read(keysFile), keysFile), dateMs: undefined };
   }
   const url =
     source.discoveryUrl ?? `${issuer.replace(/\/$/, "")}/.well-known/openid-configuration`;
-  const found = await get(url, source, disk, signal);
+  const found = await get(url, source, read, signal);
   const document = parsed(discovery, found.text, `${url} is not a discovery document`);
   if (document.issuer !== issuer) {
     throw new Error(`${url} names the issuer ${JSON.stringify(document.issuer.slice(0, 200))}`);
@@ -61,14 +61,8 @@ export async function fetchKeys(
   if (!isProtectedUrl(keysUrl) || (url.startsWith("https:") && !keysUrl.startsWith("https:"))) {
     throw new Error(`${url} has a jwks_uri that is not an https URL`);
   }
-  const { text, dateMs } = await get(keysUrl, source, disk, signal);
+  const { text, dateMs } = await get(keysUrl, source, read, signal);
   return { keys: keysIn(text, keysUrl), dateMs: dateMs ?? found.dateMs };
-}
-
-export function readText(disk: Disk, path: string): string {
-  if ((disk.stat(path)?.size ?? 0) > documentBytesMax)
-    throw new Error(`${path} is larger than 1 MiB`);
-  return new TextDecoder("utf-8", { fatal: true }).decode(readWholeFile(disk, path));
 }
 
 /** Leaves out keys for encryption, shared secrets, and kinds that we do not know. */
@@ -95,12 +89,12 @@ function parsed<Shape extends v.GenericSchema>(
 async function get(
   url: string,
   { caFile, tokenFile }: KeySource,
-  disk: Disk,
+  read: ReadSettings,
   signal: AbortSignal,
 ): Promise<{ readonly text: string; readonly dateMs: number | undefined }> {
   // Both files are read each time, because Kubernetes replaces them.
-  const login = tokenFile && { authorization: `Bearer ${readText(disk, tokenFile).trim()}` };
-  const ca = caFile && { secureContext: createSecureContext({ ca: readText(disk, caFile) }) };
+  const login = tokenFile && { authorization: `Bearer ${(await read(tokenFile)).trim()}` };
+  const ca = caFile && { secureContext: createSecureContext({ ca: await read(caFile) }) };
   const { status, headers, body } = await sendRequest(url, {
     method: "GET",
     headers: {

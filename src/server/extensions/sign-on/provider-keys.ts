@@ -1,7 +1,7 @@
 // Keeps one provider's keys current. They are refreshed in the background, and the last good set is
 // used for a day, so that an outage of the provider does not become ours.
 import { errorText } from "../../../base/index.ts";
-import type { Cancel, Clock, Disk, Log } from "../../../io/host/index.ts";
+import type { Cancel, Clock, Log, ReadSettings } from "../../../io/host/index.ts";
 import { fetchKeys, fetchTimeoutMs, type KeySource, type PublicKey } from "./fetch-keys.ts";
 
 const refreshMs = 60_000;
@@ -20,7 +20,7 @@ export interface KeySet {
 
 export interface KeysDeps {
   readonly clock: Clock;
-  readonly disk: Disk;
+  readonly settings: { readonly read: ReadSettings };
   readonly log: Log;
   readonly wallMs: () => number;
   readonly onFetched: () => void;
@@ -90,7 +90,7 @@ export class ProviderKeys {
   }
 
   async #refresh(): Promise<void> {
-    const { clock, disk, log, wallMs, onFetched } = this.#deps;
+    const { clock, settings, log, wallMs, onFetched } = this.#deps;
     const { issuer } = this.#source;
     const waiters = this.#waiters.splice(0);
     if (waiters.length > 0) this.#demandedMs = clock.nowMs();
@@ -99,7 +99,7 @@ export class ProviderKeys {
     this.#cancelTimer = clock.after(fetchTimeoutMs, () => running.abort());
     let problem = "";
     try {
-      const { keys, dateMs } = await fetchKeys(this.#source, disk, running.signal);
+      const { keys, dateMs } = await fetchKeys(this.#source, settings.read, running.signal);
       if (this.problem !== "" || JSON.stringify(keys) !== JSON.stringify(this.last?.keys)) {
         log.info("loaded the keys of a provider", { issuer, keys: keys.length });
       }

@@ -3,10 +3,18 @@ import { createHash } from "node:crypto";
 import { dirname, resolve } from "node:path";
 import { errorText } from "../../../base/index.ts";
 import { makeSignOnProvider } from "../../../core/proto/index.ts";
-import { type Cancel, type Clock, type Disk, every, type Log } from "../../../io/host/index.ts";
+import {
+  type Cancel,
+  type Clock,
+  type Disk,
+  every,
+  type Log,
+  type ReadSettings,
+  readSettingsNow,
+} from "../../../io/host/index.ts";
 import { parseProvidersFile, type Provider } from "../../../io/providers-file/index.ts";
 import type { EtcdMember, ProviderTokens } from "../../member/index.ts";
-import { type KeySource, readText } from "./fetch-keys.ts";
+import type { KeySource } from "./fetch-keys.ts";
 import { type KeySet, ProviderKeys } from "./provider-keys.ts";
 import { StoredKeys } from "./stored-keys.ts";
 import { TokenGate } from "./token-gate.ts";
@@ -17,6 +25,7 @@ const tickMs = 2000;
 export interface SignOnDeps {
   readonly clock: Clock;
   readonly disk: Disk;
+  readonly settings: { readonly read: ReadSettings; release(): void };
   readonly log: Log;
   /** The time by which tokens expire. */
   readonly wallMs: () => number;
@@ -42,12 +51,13 @@ export class SignOn {
   #reviewedKeys = "";
   #member: EtcdMember | undefined;
   #stopTicks: Cancel | undefined;
+  #isClosed = false;
 
   /** Only reads the file, so that a mistake stops a start early. @throws the mistake, with its line */
   constructor(deps: SignOnDeps) {
     const { disk, wallMs } = deps;
     this.#deps = deps;
-    this.#text = readText(disk, deps.path);
+    this.#text = readSettingsNow(disk, deps.path);
     this.#listed = parseProvidersFile(this.#text);
     this.#stored = new StoredKeys(disk, deps.keysPath, deps.log);
     const member = (): EtcdMember => this.#member!;
@@ -70,7 +80,7 @@ export class SignOn {
     this.#member = member;
     this.#apply();
     this.#stopTicks = every(this.#deps.clock, tickMs, () => {
-      this.#reload();
+      void this.#reload();
       this.#reviewIfKeysChanged();
       this.gate.checkStreams();
       this.#verifier.forgetExpired();
@@ -78,21 +88,24 @@ export class SignOn {
   }
 
   close(): void {
+    this.#isClosed = true;
     this.#stopTicks?.();
     for (const keys of this.#keysBySource.values()) keys.close();
+    this.#deps.settings.release();
   }
 
-  #reload(): void {
-    const { disk, path, log } = this.#deps;
+  async #reload(): Promise<void> {
+    const { settings, path, log } = this.#deps;
     try {
-      const text = readText(disk, path);
+      const text = await settings.read(path);
+      if (this.#isClosed) return;
       const isChanged = text !== this.#text;
       if (isChanged) this.#listed = parseProvidersFile(text);
       this.#text = text;
       this.#fileProblem = "";
       if (!isChanged) return;
     } catch (error) {
-      if (this.#fileProblem !== errorText(error)) {
+      if (this.#fileProblem !== errorText(error) && !this.#isClosed) {
         log.warn("failed to reload the providers; keeping the old ones", { path, error });
       }
       this.#fileProblem = errorText(error);
