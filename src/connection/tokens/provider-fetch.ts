@@ -3,7 +3,7 @@
 import { createSecureContext } from "node:tls";
 import type { CustomFetch } from "openid-client";
 import { isLoopbackHost } from "../../base/index.ts";
-import { sendRequest } from "../../io/http-request/index.ts";
+import { sendOutside } from "../../io/http-request/index.ts";
 import { defaultRoots } from "../../io/http/index.ts";
 
 export const providerTimeoutMs = 10_000;
@@ -18,7 +18,7 @@ let secureContext: ReturnType<typeof createSecureContext> | undefined;
 
 export const providerFetch: CustomFetch = async (url, { method, headers, body, signal }) => {
   checkEncrypted(new URL(url));
-  const response = await sendRequest(url, {
+  const response = await sendOutside(url, {
     method,
     headers,
     body: body instanceof URLSearchParams ? [Buffer.from(body.toString())] : [],

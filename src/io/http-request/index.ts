@@ -5,6 +5,9 @@ import * as https from "node:https";
 import type { ConnectionOptions } from "node:tls";
 import { BytePieces, formatDuration } from "../../base/index.ts";
 import { lookup } from "../dns/index.ts";
+import { ProxyError, proxyFor, throughProxy } from "./proxy.ts";
+
+export { ProxyError };
 
 export interface HttpRequest {
   readonly method: string;
@@ -55,6 +58,26 @@ export function sendRequest(url: string, options: HttpRequest): Promise<HttpAnsw
     );
     writeBody(request, body);
   });
+}
+
+/** Like `sendRequest`, for an identity provider or a webhook, which may be behind a proxy. */
+export async function sendOutside(url: string, options: HttpRequest): Promise<HttpAnswer> {
+  const proxy = proxyFor(new URL(url), process.env);
+  if (proxy === undefined) return await sendRequest(url, options);
+  const { HttpsProxyAgent } = await import("https-proxy-agent");
+  const { timeoutMs: timeout, signal } = options;
+  const agent = new HttpsProxyAgent(proxy, { timeout, lookup, ...(signal && { signal }) });
+  let tunnelStatus = 200;
+  agent.on("proxyConnect", ({ statusCode }: { statusCode: number }) => (tunnelStatus = statusCode));
+  const answer = await sendRequest(url, { ...options, agent }).catch(
+    ({ code, message }: NodeJS.ErrnoException) =>
+      code === "ABORT_ERR" ? "no response in time" : (code ?? message),
+  );
+  // The agent passes a refusal of the proxy on as if it were the service's response.
+  const outcome =
+    tunnelStatus === 200 ? answer : `the tunnel was refused with HTTP ${tunnelStatus}`;
+  if (typeof outcome === "string") throw new ProxyError(`${outcome} (${throughProxy(proxy)})`);
+  return outcome;
 }
 
 /**

@@ -3,7 +3,7 @@ import { createHmac } from "node:crypto";
 import { createSecureContext, type SecureContext } from "node:tls";
 import { formatDuration, OperationError } from "../../../base/index.ts";
 import { defaultRoots } from "../../../io/http/index.ts";
-import { type HttpAnswer, sendRequest } from "../../../io/http-request/index.ts";
+import { type HttpAnswer, sendOutside } from "../../../io/http-request/index.ts";
 import { pause } from "../../../terminal/connection/index.ts";
 import type { EventJson } from "./event-json.ts";
 
@@ -30,7 +30,7 @@ function send({ url, signingKey, signal }: WebhookOptions, event: EventJson): Pr
   const signature =
     signingKey &&
     createHmac("sha256", signingKey).update(`${event.id}.${timestamp}.${body}`).digest("base64");
-  return sendRequest(url.href, {
+  return sendOutside(url.href, {
     method: "POST",
     headers: {
       "content-type": "application/json",

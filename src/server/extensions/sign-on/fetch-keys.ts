@@ -4,7 +4,7 @@ import { createSecureContext } from "node:tls";
 import * as v from "valibot";
 import { errorText } from "../../../base/index.ts";
 import type { ReadSettings } from "../../../io/host/index.ts";
-import { sendRequest } from "../../../io/http-request/index.ts";
+import { ProxyError, sendOutside } from "../../../io/http-request/index.ts";
 import { isProtectedUrl, type Provider } from "../../../io/providers-file/index.ts";
 
 export const fetchTimeoutMs = 10_000;
@@ -95,7 +95,7 @@ async function get(
   // Both files are read each time, because Kubernetes replaces them.
   const login = tokenFile && { authorization: `Bearer ${(await read(tokenFile)).trim()}` };
   const ca = caFile && { secureContext: createSecureContext({ ca: await read(caFile) }) };
-  const { status, headers, body } = await sendRequest(url, {
+  const { status, headers, body } = await sendOutside(url, {
     method: "GET",
     headers: {
       accept: "application/json, application/jwk-set+json",
@@ -107,7 +107,8 @@ async function get(
     answerBytesMax: documentBytesMax,
     tls: () => ({ rejectUnauthorized: true, ...ca }),
   }).catch((error: NodeJS.ErrnoException) => {
-    const reason = signal.aborted ? "no response in time" : errorText(error) || error.code;
+    const isLate = signal.aborted && !(error instanceof ProxyError);
+    const reason = isLate ? "no response in time" : errorText(error) || error.code;
     throw new Error(`${url}: ${reason}`, { cause: error });
   });
   if (status !== 200) throw new Error(`${url}: status ${status}`);
