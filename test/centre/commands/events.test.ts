@@ -1,6 +1,7 @@
 // quorate events, without --follow.
 import assert from "node:assert/strict";
 import { readFileSync, statSync } from "node:fs";
+import type { ServerResponse } from "node:http";
 import { test, type TestContext } from "node:test";
 import { Webhook } from "standardwebhooks";
 import { writeVerdict } from "../../../src/centre/canaries/index.ts";
@@ -354,6 +355,26 @@ test("only a refusal skips an event, and any other failure keeps the position", 
   assert.equal(receiver.accepted.length, 2);
 });
 
+test("a receiver that does not accept the gap either loses no event", async (t) => {
+  const { etcd, since } = await shop(t);
+  for (const value of ["1", "2"]) await etcd.put("shop/prod/a", value);
+  using receiver = await new Receiver().start();
+  const words = ["events", since, `--webhook=${receiver.url}`, `--state=${newPath("broken")}`];
+  const respond = (...statuses: number[]): unknown =>
+    receiver.troubles.push(
+      ...statuses.map((status) => (response: ServerResponse) => response.writeHead(status).end()),
+    );
+  respond(...Array.from({ length: 10 }, () => 400));
+  const failed = await quorate(etcd, ...words);
+  assert.equal(failed.status, 1);
+  assert.match(failed.err, /HTTP 400, nor a gap in its place: HTTP 400/);
+  assert.doesNotMatch(failed.err, /skipped/);
+
+  respond(422, 503);
+  assert.equal((await quorate(etcd, ...words)).status, 0);
+  assert.deepEqual(namesOf(receiver.accepted), ["change written", "change written"]);
+});
+
 test("wrong flags are refused, without showing the URL", async (t) => {
   const { etcd } = await shop(t);
   using receiver = await new Receiver().start();
@@ -362,6 +383,7 @@ test("wrong flags are refused, without showing the URL", async (t) => {
     [/must be a URL/, "--webhook=s3cr3t"],
     [/cannot read the file of --webhook-file/, `--webhook-file=${receiver.url}`],
     [/at least 24 bytes/, hook, `--signing-key-file=${fileOf("key", "s3cr3t")}`],
+    [/needs --state or --since/, hook],
     [/--kind must be among/, "--kind=changes"],
     [/is in the future/, "--since=1000"],
     [/cannot use the state file/, `--state=${newPath("none")}/state`],
@@ -371,6 +393,6 @@ test("wrong flags are refused, without showing the URL", async (t) => {
     assert.match(err, pattern);
     assert.doesNotMatch(err, /s3cr3t/);
   }
-  await outputOf(etcd, "events", hook);
+  await outputOf(etcd, "events", hook, `--state=${newPath("first")}`);
   assert.deepEqual(receiver.posts, []);
 });

@@ -9,7 +9,7 @@ import { type Centre, type FeedEvent, readEvents } from "../../operations/index.
 import { centreOf } from "../centre.ts";
 import { firstRevision } from "../keys/history.ts";
 import { eventKinds } from "./command.ts";
-import { eventJson, refusalJson } from "./event-json.ts";
+import { eventJson } from "./event-json.ts";
 import { readState, writeState } from "./state-file.ts";
 import { post, type WebhookOptions } from "./webhook.ts";
 
@@ -57,6 +57,8 @@ async function webhookOf(
   }
   if (flags.bool("follow") && flags.string("state") === "")
     throw usageError("--follow with a webhook needs --state, or a restart would skip events");
+  if (flags.string("state") === "" && !flags.isChanged("since"))
+    throw usageError("a webhook needs --state or --since, or there would be nothing to post");
   return {
     url: urlOf(url, "the webhook"),
     signingKey: key === undefined ? undefined : signingKeyOf(key),
@@ -98,7 +100,6 @@ function senderOf(
     call.err(
       `the receiver refused this event with HTTP ${status}, so it is skipped: ${jsonLine(json)}`,
     );
-    await post(webhook, refusalJson(json, status));
     return false;
   };
 }

@@ -5,13 +5,13 @@ import { formatDuration, OperationError } from "../../../base/index.ts";
 import { defaultRoots } from "../../../io/http/index.ts";
 import { type HttpAnswer, sendOutside } from "../../../io/http-request/index.ts";
 import { pause } from "../../../terminal/connection/index.ts";
-import type { EventJson } from "./event-json.ts";
+import { type EventJson, refusalJson } from "./event-json.ts";
 
 const timeoutMs = 30_000;
 const answerBytesMax = 1024 * 1024;
 const backoff = { minMs: 250, maxMs: 30_000 };
 const retryAfterMsMax = 3_600_000;
-/** These say that the event itself is the problem, so it would be refused for ever. */
+/** These may mean that the event itself is the problem, so that it would be refused for ever. */
 const refusals: ReadonlySet<number> = new Set([400, 413, 422]);
 
 export interface WebhookOptions {
@@ -59,19 +59,37 @@ function causeOf({ code, message }: NodeJS.ErrnoException): string {
   return code === "ABORT_ERR" ? `no response in ${formatDuration(timeoutMs)}` : (code ?? message);
 }
 
-/** Tries until the receiver accepts the event. If it refuses the event for good, this returns the status. */
+/** A response, or why there was none. */
+type Outcome = HttpAnswer | string;
+
+const outcomeOf = (options: WebhookOptions, event: EventJson): Promise<Outcome> =>
+  send(options, event).catch((error: unknown) => causeOf(error as Error));
+
+const statusOf = (outcome: Outcome): number => (typeof outcome === "string" ? 0 : outcome.status);
+const isAccepted = (outcome: Outcome): boolean => Math.floor(statusOf(outcome) / 100) === 2;
+const textOf = (outcome: Outcome): string =>
+  typeof outcome === "string" ? outcome : `HTTP ${outcome.status}`;
+
+/**
+ * Tries until the receiver accepts the event, or refuses it and accepts a gap in its place. Then it
+ * returns the refusal's status. A receiver that does not take the gap either is itself at fault.
+ */
 export async function post(options: WebhookOptions, event: EventJson): Promise<number | undefined> {
   const { attemptsMax, signal, log } = options;
   for (let attempt = 1; ; attempt++) {
-    const answer = await send(options, event).catch((error: unknown) => causeOf(error as Error));
-    const hasAnswer = typeof answer !== "string";
-    if (hasAnswer && answer.status >= 200 && answer.status < 300) return undefined;
-    if (hasAnswer && refusals.has(answer.status)) return answer.status;
+    let outcome = await outcomeOf(options, event);
+    if (isAccepted(outcome)) return undefined;
+    let failure = `cannot post event ${event.id}: ${textOf(outcome)}`;
+    const status = statusOf(outcome);
+    if (refusals.has(status)) {
+      outcome = await outcomeOf(options, refusalJson(event, status));
+      if (isAccepted(outcome)) return status;
+      failure += `, nor a gap in its place: ${textOf(outcome)}`;
+    }
     signal?.throwIfAborted();
-    const failure = `cannot post event ${event.id}: ${hasAnswer ? `HTTP ${answer.status}` : answer}`;
     if (attempt === attemptsMax) throw new OperationError(failure);
     const backoffMs = Math.min(backoff.minMs * 2 ** (attempt - 1), backoff.maxMs);
-    const waitMs = Math.max(backoffMs, hasAnswer ? retryAfterMs(answer) : 0);
+    const waitMs = Math.max(backoffMs, typeof outcome === "string" ? 0 : retryAfterMs(outcome));
     log(`${failure}. Trying again in ${formatDuration(waitMs)}`);
     await pause(waitMs, signal);
   }
