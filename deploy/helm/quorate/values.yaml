@@ -108,6 +108,10 @@ console:
   # With tls: a secret like tls.existingSecret, whose certificate has no common name. Default: the members' secret.
   clientSecret: ""
   serviceType: ClusterIP
+  # For this pod, as for the members below: for example a private CA of the provider, or HTTPS_PROXY.
+  extraEnv: []
+  extraVolumes: []
+  extraVolumeMounts: []
 
 events:
   # Runs `quorate events --follow` as the pod NAME-events-0. Without a webhook, the events go to its log.
@@ -121,6 +125,10 @@ events:
   clientSecret: ""
   # Further flags, such as --app=shop or --kind=request,decision.
   args: []
+  # For this pod, as for the members below: for example a private CA of the webhook, or HTTPS_PROXY.
+  extraEnv: []
+  extraVolumes: []
+  extraVolumeMounts: []
 
 # Closes the peer port to everything but the members.
 networkPolicy: true
@@ -157,6 +165,7 @@ podSecurityContext:
 
 # More flags of etcd, such as [--quota-backend-bytes=4294967296].
 extraArgs: []
+# For the members. The console and the events have their own lists.
 extraEnv: []
 extraVolumes: []
 extraVolumeMounts: []

@@ -275,6 +275,41 @@ test("the events' pod keeps its position, and gets its secrets from files", { sk
   await assert.rejects(podOf({ events: { enabled: true, signed: true } }), /events.webhookSecret/);
 });
 
+test("the console and the events each take their own CA", { skip }, async () => {
+  const extras = (name: string): object => ({
+    extraEnv: [{ name: "NODE_EXTRA_CA_CERTS", value: `/${name}/ca.crt` }],
+    extraVolumes: [{ name, configMap: { name } }],
+    extraVolumeMounts: [{ name, mountPath: `/${name}` }],
+  });
+  const objects = await render({
+    ...everything,
+    console: { publicUrl: "https://config.example", httpsSecret: "web", ...extras("console-ca") },
+    events: { enabled: true, loginSecret: "login", ...extras("events-ca") },
+  });
+  for (const pod of ["console", "events"]) {
+    const { spec } = objects.find(({ metadata }) => metadata.name === `db-quorate-${pod}`)!;
+    const name = `${pod}-ca`;
+    const container = {
+      env: [{ value: `/${name}/ca.crt` }],
+      volumeMounts: [{ name, mountPath: `/${name}` }],
+    };
+    assert.partialDeepStrictEqual(spec["template"], {
+      spec: { containers: [container], volumes: [{ name, configMap: { name } }] },
+    });
+    // The members' volumes may hold their keys.
+    assert.doesNotMatch(JSON.stringify(spec), /audit/);
+  }
+});
+
+test("every StatefulSet has a name for which Kubernetes makes pods", { skip }, async () => {
+  const objects = await render({ events: { enabled: true } }, "a".repeat(53));
+  const names = objects.flatMap(({ kind, metadata }) =>
+    kind === "StatefulSet" ? metadata.name : [],
+  );
+  assert.equal(new Set(names).size, 2);
+  for (const name of names) assert.ok(name.length <= 52, name);
+});
+
 test("the providers' file reaches the members as it was written", { skip }, async () => {
   const providersFile = "providers:\n  - require: { id: 0123456789 } # {{ text }}\n";
   const renderWith = (text: string): Promise<Rendered[]> =>

@@ -52,6 +52,9 @@ spec:
             - --key=/etc/quorate/tls/tls.key
             {{- end }}
             {{- end }}
+          {{- with $console.extraEnv }}
+          env: {{ toJson . }}
+          {{- end }}
           ports:
             - { name: console, containerPort: 2378 }
           readinessProbe:
@@ -64,8 +67,14 @@ spec:
             - { name: {{ $volume }}, mountPath: /etc/quorate/{{ $volume }}, readOnly: true }
             {{- end }}
             {{- end }}
+            {{- range $console.extraVolumeMounts }}
+            - {{ toJson . }}
+            {{- end }}
       volumes:
         - { name: tmp, emptyDir: {} }
+        {{- range $console.extraVolumes }}
+        - {{ toJson . }}
+        {{- end }}
         {{- range $volume, $secret := $secrets }}
         {{- if $secret }}
         - { name: {{ $volume }}, secret: { secretName: {{ quote $secret }}, defaultMode: 288 } }

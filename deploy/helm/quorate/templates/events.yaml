@@ -6,7 +6,8 @@
 {{- if and $events.signed (not $events.webhookSecret) }}
 {{- fail "events.signed needs events.webhookSecret" }}
 {{- end }}
-{{- $name := printf "%s-events" (include "quorate.name" .) }}
+{{- /* A StatefulSet makes no pod if its name has more than 52 characters. */}}
+{{- $name := printf "%s-events" (include "quorate.name" . | trunc 45 | trimSuffix "-") }}
 {{- /* Another name than the members', so that their Services and policies do not select this pod. */}}
 {{- $selector := dict "app.kubernetes.io/name" "quorate-events" "app.kubernetes.io/instance" (include "quorate.name" .) }}
 {{- $clientSecret := and (include "quorate.tlsSecret" .) ($events.clientSecret | default (include "quorate.tlsSecret" .)) }}
@@ -61,11 +62,16 @@ spec:
             {{- range $events.args }}
             - {{ quote . }}
             {{- end }}
-          {{- with $events.loginSecret }}
+          {{- if or $events.loginSecret $events.extraEnv }}
           env:
+            {{- with $events.loginSecret }}
             - name: ETCDCTL_USER
               valueFrom:
                 secretKeyRef: { name: {{ quote . }}, key: user }
+            {{- end }}
+            {{- range $events.extraEnv }}
+            - {{ toJson . }}
+            {{- end }}
           {{- end }}
           volumeMounts:
             - { name: tmp, mountPath: /tmp }
@@ -75,8 +81,14 @@ spec:
             - { name: {{ $volume }}, mountPath: /etc/quorate/{{ $volume }}, readOnly: true }
             {{- end }}
             {{- end }}
+            {{- range $events.extraVolumeMounts }}
+            - {{ toJson . }}
+            {{- end }}
       volumes:
         - { name: tmp, emptyDir: {} }
+        {{- range $events.extraVolumes }}
+        - {{ toJson . }}
+        {{- end }}
         {{- range $volume, $secret := $secrets }}
         {{- if $secret }}
         - { name: {{ $volume }}, secret: { secretName: {{ quote $secret }}, defaultMode: 288 } }
