@@ -1,11 +1,13 @@
 // Compares the warnings and refusals of both servers for unusual data directories.
 import assert from "node:assert/strict";
-import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
+import { chmodSync, globSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { connect } from "../../src/client/index.ts";
 import { ClusterRecords } from "../../src/core/apply/index.ts";
 import { FileBackend } from "../../src/io/backend/index.ts";
 import { nodeDisk } from "../../src/io/host/node/index.ts";
+import { waitMsMax } from "../support/wait-limit.ts";
 import { bothKinds, type Kind, ServerProcess } from "./server-process.ts";
 
 /** Returns the warnings of one run, without their varying parts. */
@@ -58,4 +60,22 @@ test("a database of a newer etcd is refused, as by etcd, and not set back", asyn
   }
   await markStorage(server.dataDirectory, "3.7.0");
   await server.handOver("quorate");
+});
+
+test("a directory without .snap files opens whole, as after a downgrade from etcd 3.8", async () => {
+  await using server = await ServerProcess.start({ kind: "etcd", flags: ["--snapshot-count=10"] });
+  let keys = 0;
+  for (const next of ["quorate", "etcd", "quorate"] as const) {
+    {
+      await using etcd = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
+      for (const last = keys + 35; keys < last; keys++) await etcd.put(`key/${keys}`, "");
+    }
+    await server.end("SIGTERM");
+    const files = globSync(`${server.dataDirectory}/member/snap/*.snap`);
+    assert.ok(files.length > 0);
+    for (const file of files) rmSync(file);
+    await server.handOver(next);
+    await using etcd = connect({ endpoints: server.endpoint, timeoutMs: waitMsMax });
+    assert.equal(await etcd.count({ prefix: "key/" }), keys);
+  }
 });
