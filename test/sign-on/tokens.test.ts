@@ -1,6 +1,6 @@
 // Which tokens a member accepts, and what they may do.
 import assert from "node:assert/strict";
-import { createPublicKey, generateKeyPairSync, randomBytes } from "node:crypto";
+import { createPublicKey, generateKeyPairSync, randomBytes, sign } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -97,6 +97,36 @@ test("a token that the provider has not signed is refused", async () => {
     [issuer.token({}, undefined, { kid: undefined }), ann],
     ["a.b.c", "16 etcdserver: invalid auth token"],
     [good, ann],
+  ]);
+});
+
+test("an unusual key is accepted, or its problem is named", async () => {
+  using other = await TestIssuer.start();
+  const [good] = other.keys;
+  const weak = generateKeyPairSync("rsa", { modulusLength: 1024 });
+  const keys = [
+    { ...good!.jwk, alg: null, use: null },
+    { ...weak.publicKey.export({ format: "jwk" }), kid: "weak" },
+    { ...good!.jwk, kid: "damaged", x: "AAAA" },
+  ];
+  other.override = (request, response) =>
+    request.url === "/keys"
+      ? response.end(JSON.stringify({ keys }))
+      : other.respond(request, response);
+  await using member = await startMember(other);
+  const text = [{ alg: "RS256", kid: "weak" }, other.claims()]
+    .map((part) => Buffer.from(JSON.stringify(part)).toString("base64url"))
+    .join(".");
+  const signature = sign("sha256", Buffer.from(text), weak.privateKey).toString("base64url");
+  const tokens = [
+    await other.token(),
+    `${text}.${signature}`,
+    await other.token({}, good, { kid: "damaged" }),
+  ];
+  assert.deepEqual(await Promise.all(tokens.map((token) => whoIs(member.endpoint, token))), [
+    ann,
+    refused('the provider\'s key "weak" has 1024 bits, and needs 2048'),
+    refused('the provider\'s key "damaged" is not a valid key'),
   ]);
 });
 

@@ -72,8 +72,16 @@ function keysIn(text: string, origin: string): PublicKey[] {
     text,
     `${origin} is not a set of at most ${keysMax} JSON Web Keys`,
   );
-  return keys.flatMap((key) => (v.is(publicKey, key) ? v.parse(publicKey, key) : []));
+  return keys
+    .map(withoutNulls)
+    .flatMap((key) => (v.is(publicKey, key) ? v.parse(publicKey, key) : []));
 }
+
+/** Some providers write null for a member that a key lacks. */
+const withoutNulls = (key: unknown): unknown =>
+  typeof key === "object" && key !== null
+    ? Object.fromEntries(Object.entries(key).filter(([, value]) => value !== null))
+    : key;
 
 /** The parsers' own errors quote the text, which may be a secret if a path is wrong. */
 function parsed<Shape extends v.GenericSchema>(

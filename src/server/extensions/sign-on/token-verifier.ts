@@ -1,5 +1,6 @@
 // Decides which user a provider's token acts as. The signature is verified once. The expiry and the
 // user are checked on every use, so no change of users or roles can outdate what is remembered.
+import { createPublicKey } from "node:crypto";
 import { compactVerify, decodeJwt, decodeProtectedHeader, type JWK, type JWTPayload } from "jose";
 import { Code, EtcdError } from "../../../core/errors/index.ts";
 import type { Provider } from "../../../io/providers-file/index.ts";
@@ -16,6 +17,8 @@ const algorithms = [
   "EdDSA",
   "Ed25519",
 ];
+const rsaBitsMin = 2048;
+const wrongSignature = "its signature is wrong";
 const ownTokensMax = 1024;
 const tokenLengthMax = 32 * 1024;
 
@@ -205,7 +208,17 @@ async function signingKeyOf(
     // With b64 set to false, the signature would cover other bytes than the claims that were decoded.
     if (result !== undefined && result.protectedHeader.b64 !== false) return textOf(key);
   }
-  return refusal("its signature is wrong");
+  const problems = keys.map(problemOf);
+  return refusal(problems.includes(undefined) ? wrongSignature : (problems[0] ?? wrongSignature));
+}
+
+/** Why this key verifies no signature at all, if that is so. */
+function problemOf(key: PublicKey): string | undefined {
+  const name = `the provider's key ${quoted(key.kid)}`;
+  const parsed = orUndefined(() => createPublicKey({ key: key as JWK, format: "jwk" }));
+  if (parsed === undefined) return `${name} is not a valid key`;
+  const bits = parsed.asymmetricKeyDetails?.modulusLength ?? rsaBitsMin;
+  return bits < rsaBitsMin ? `${name} has ${bits} bits, and needs ${rsaBitsMin}` : undefined;
 }
 
 const texts = new WeakMap<PublicKey, string>();
