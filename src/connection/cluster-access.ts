@@ -8,6 +8,7 @@ import {
 } from "../base/index.ts";
 import { connect, type Etcd, type TlsOptions } from "../client/index.ts";
 import { defaultRoots } from "../io/http/index.ts";
+import { tokenOfConnection, type TokenSource } from "./tokens/index.ts";
 
 /** An empty string stands for a setting that is not given. */
 export interface ClusterAccess {
@@ -25,7 +26,7 @@ export interface ClusterAccess {
   readonly login: {
     readonly username: string;
     readonly password: string;
-    readonly token: string | (() => Promise<string>);
+    readonly token: string | TokenSource;
   };
   readonly commandTimeoutMs: number;
 }
@@ -43,7 +44,7 @@ export function connectWith({ endpoints, login, tls, commandTimeoutMs }: Cluster
       endpoints,
       username: login.username || undefined,
       password: login.password || undefined,
-      token: login.token || undefined,
+      token: tokenOfConnection(login.token) || undefined,
       timeoutMs: commandTimeoutMs,
       // The server's own limit decides how large a value may be.
       sendBytesMax: 2 ** 31 - 1,

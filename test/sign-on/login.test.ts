@@ -2,8 +2,10 @@
 import assert from "node:assert/strict";
 import { chmodSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
-import type { StoredLogin } from "../../src/connection/tokens/index.ts";
-import { makeCertificates } from "../centre/console/team.ts";
+import type { StoredLogin, TokenSource } from "../../src/connection/tokens/index.ts";
+import { storedTokenOf } from "../../src/terminal/connection/logins/index.ts";
+import { ask } from "../centre/console/test-console.ts";
+import { addTeam, makeCertificates } from "../centre/console/team.ts";
 import { backingKind, freePorts, ServerProcess } from "../e2e/server-process.ts";
 import { peer } from "../go/peers.ts";
 import { untilTrue } from "../support/until.ts";
@@ -83,6 +85,68 @@ test("a refresh happens once, survives an outage, and ends with a refusal", asyn
   provider.isDown = true;
   assert.match(await fails(company, ["logout"]), /deleted, but not revoked/);
   assert.equal(storedOf(company).tokens, null);
+});
+
+test("a token that a member refuses is refreshed, once", async (t) => {
+  using provider = await TestProvider.start(lifetimeSeconds);
+  const company = await startCompany(t, providersText(provider.issuer));
+  await succeeds(company, ["login"]);
+  for (const command of ["etcdctl put app/a 1", "quorate export app/"]) {
+    const { tokens, ...login } = storedOf(company);
+    const removedKey = Buffer.from('{"alg":"RS256","kid":"removed"}').toString("base64url");
+    const idToken = tokens!.idToken.replace(/^[^.]+/, removedKey);
+    writeFileSync(
+      loginsFileOf(company),
+      JSON.stringify([{ ...login, tokens: { ...tokens, idToken } }]),
+    );
+    await company.space.run(command);
+  }
+  assert.equal(provider.refreshes, 2);
+  await company.root.auth.deleteUser(`sso/${ann}`);
+  assert.match(await fails(company, ["export", "app/"]), /there is no user/);
+  assert.equal(provider.refreshes, 3);
+});
+
+test("the local console blames the provider for its outage", async (t) => {
+  using provider = await TestProvider.start(lifetimeSeconds);
+  const company = await startCompany(t, providersText(provider.issuer));
+  await succeeds(company, ["login"]);
+  age(company, 1.1);
+  provider.isDown = true;
+  const job = company.space.start("ETCDCTL_COMMAND_TIMEOUT=3s exec quorate console");
+  await job.prints(/Ctrl-C/);
+  const read = () => ask(/http\S+\/(?=\s)/.exec(job.output())![0], "folder", { prefix: "app/" });
+  const message = /^Your identity provider could not renew your login .* --user/;
+  await assert.rejects(read(), { message });
+  provider.isSilent = true;
+  await assert.rejects(read(), { message });
+});
+
+test("another cluster at a tunnel's address gets no token, and logout lists other logins", async (t) => {
+  using provider = await TestProvider.start(lifetimeSeconds);
+  const company = await startCompany(t, providersText(provider.issuer));
+  const { server, space } = company;
+  await succeeds(company, ["login"]);
+  const elsewhere = await fails(company, ["logout", "--endpoints=127.0.0.1:1"]);
+  assert.ok(elsewhere.includes(`quorate logout --endpoints http://${server.endpoint}`), elsewhere);
+
+  await server.end("SIGTERM");
+  assert.match(await space.run("etcdctl get app/a --command-timeout=3s", 1), /refused/);
+  const cluster = { endpoints: [server.endpoint], tls: undefined };
+  const late = (await storedTokenOf(loginsFileOf(company), cluster)) as TokenSource;
+  const other = `--data-dir=${space.path("other.etcd")}`;
+  await server.restart(other, "--initial-cluster-token=other");
+  await assert.rejects(late(), /login is for another cluster/);
+  // Without authentication, it needs no login.
+  await space.run("etcdctl put app/a 1");
+  await using root = await addTeam({ endpoints: server.endpoint }, {});
+  await root.auth.addUser(`sso/${ann}`, undefined);
+  assert.match(await fails(company, ["export", "app/"]), /name is empty\n.*quorate login/);
+  assert.match(await fails(company, ["login"]), /another ID[^]*--yes/);
+
+  await server.end("SIGTERM");
+  await server.restart();
+  await space.run("etcdctl put app/a 1");
 });
 
 test("a sign-in that fails says why, and keeps the earlier login", async (t) => {

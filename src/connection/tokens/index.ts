@@ -6,7 +6,11 @@ export {
   currentToken,
   LoginEnded,
   type ProviderClient,
+  passwordAdvice,
+  ProviderOutage,
   type SignInChecks,
+  tokenOfConnection,
+  type TokenSource,
   type Tokens,
 } from "./session.ts";
 export { type StoredLogin, StoredLogins } from "./stored-logins.ts";

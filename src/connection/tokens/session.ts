@@ -37,6 +37,33 @@ export class LoginEnded extends Error {
   readonly code = Code.Unauthenticated;
 }
 
+/** The login goes on once the provider is back. */
+export class ProviderOutage extends Error {
+  constructor(reason: string, advice = "") {
+    super(`Your identity provider could not renew your login (${reason}).${advice}`);
+  }
+}
+
+export const passwordAdvice = " To use a password meanwhile, run the command with --user.";
+
+/** Returns a token. `doubted` is an earlier one that a member may have refused. */
+export type TokenSource = (doubted?: string) => Promise<string>;
+
+/** So that a refusal which a new token does not cure causes no flood of refreshes. */
+const doubtSpacingMs = 60_000;
+
+/** A connection asks again only if its token is old, or was refused, as after the provider has replaced its key. */
+export function tokenOfConnection(source: string | TokenSource): string | (() => Promise<string>) {
+  if (typeof source === "string") return source;
+  let given: string | undefined;
+  let doubtedMs = -Infinity;
+  return async () => {
+    const doubted = performance.now() - doubtedMs < doubtSpacingMs ? undefined : given;
+    if (doubted !== undefined) doubtedMs = performance.now();
+    return (given = await source(doubted));
+  };
+}
+
 /** This is before the client asks for a new token, at two thirds. */
 const refreshedAtShare = 1 / 2;
 /** A slow provider delays a request this long, if the present token still works. */
@@ -59,15 +86,16 @@ function usedShareOf(tokens: Tokens): number {
 }
 
 /**
- * Returns an ID token, and calls `refresh` if this one is old. A refusal by the provider ends the
+ * Returns an ID token, and calls `refresh` if this one is old or doubted. A refusal by the provider ends the
  * login. During an outage, the present token is used until it is about to expire.
  */
 export async function currentToken(
   tokens: Tokens,
   refresh: () => Promise<Tokens>,
+  doubted?: string,
 ): Promise<string> {
   const usedShare = usedShareOf(tokens);
-  if (usedShare < refreshedAtShare) return tokens.idToken;
+  if (usedShare < refreshedAtShare && doubted !== tokens.idToken) return tokens.idToken;
   if (tokens.refreshToken === "") {
     if (usedShare < 1) return tokens.idToken;
     throw new LoginEnded("the login has expired, and the provider gave no refresh token");

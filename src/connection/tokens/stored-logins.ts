@@ -5,9 +5,17 @@
 import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import * as v from "valibot";
+import { errorText } from "../../base/index.ts";
 import { after } from "../../io/timer/index.ts";
 import { openProvider } from "./open-provider.ts";
-import { currentToken, LoginEnded, type ProviderClient, type Tokens } from "./session.ts";
+import {
+  currentToken,
+  LoginEnded,
+  type ProviderClient,
+  passwordAdvice,
+  ProviderOutage,
+  type Tokens,
+} from "./session.ts";
 
 export interface StoredLogin {
   /** The only URLs to which the tokens are sent. */
@@ -15,6 +23,8 @@ export interface StoredLogin {
   /** It outlasts the tokens, so that the next login notices if the cluster names another client. */
   readonly client: ProviderClient;
   readonly tokens: Tokens | null;
+  /** Kept for loopback addresses, where a tunnel may lead to another cluster tomorrow. */
+  readonly clusterId?: string | undefined;
 }
 
 const fileShape = v.array(
@@ -27,6 +37,7 @@ const fileShape = v.array(
       scopes: v.array(v.string()),
       nameClaim: v.string(),
     }),
+    clusterId: v.optional(v.string()),
     tokens: v.nullable(
       v.object({ idToken: v.string(), refreshToken: v.string(), receivedMs: v.number() }),
     ),
@@ -65,10 +76,10 @@ export class StoredLogins {
   }
 
   /** Returns an ID token for these URLs. */
-  async token(endpoints: readonly string[]): Promise<string> {
+  async token(endpoints: readonly string[], doubted?: string): Promise<string> {
     try {
       const { tokens } = this.#signedIn(endpoints);
-      return await currentToken(tokens, () => this.#refresh(endpoints, tokens));
+      return await currentToken(tokens, () => this.#refresh(endpoints, tokens), doubted);
     } catch (error) {
       if (error instanceof LoginEnded) throw new LoginEnded(`${error.message}; run quorate login`);
       throw error;
@@ -100,15 +111,16 @@ export class StoredLogins {
     return this.#locked(async () => {
       const login = this.#signedIn(endpoints);
       if (login.tokens.receivedMs !== seen.receivedMs) return login.tokens;
-      const provider = await openProvider(login.client);
-      try {
-        const tokens = await provider.refresh(login.tokens);
-        await this.#write({ ...login, tokens });
-        return tokens;
-      } catch (error) {
-        if (error instanceof LoginEnded) await this.#write({ ...login, tokens: null });
-        throw error;
-      }
+      const tokens = await openProvider(login.client)
+        .then((provider) => provider.refresh(login.tokens))
+        .catch(async (error: unknown) => {
+          if (!(error instanceof LoginEnded))
+            throw new ProviderOutage(errorText(error), passwordAdvice);
+          await this.#write({ ...login, tokens: null });
+          throw error;
+        });
+      await this.#write({ ...login, tokens });
+      return tokens;
     });
   }
 

@@ -2,7 +2,12 @@
 // same.
 import { existsSync } from "node:fs";
 import { errorText, parseEndpoints, variableOfFlag, redactSplitLogins } from "../../base/index.ts";
-import { loginsPathOf, tokenOfCommand, tokenOfFile } from "../../connection/tokens/index.ts";
+import {
+  loginsPathOf,
+  tokenOfCommand,
+  tokenOfFile,
+  type TokenSource,
+} from "../../connection/tokens/index.ts";
 import { discoverEndpoints } from "../../io/dns/index.ts";
 import { redactValue } from "../../io/host/index.ts";
 import type { ClientTls } from "../../io/http/index.ts";
@@ -19,7 +24,7 @@ import type { TlsFiles } from "./tls-settings.ts";
 export interface Login {
   readonly username: string;
   readonly password: string;
-  readonly token: string | (() => Promise<string>);
+  readonly token: string | TokenSource;
 }
 
 export interface Settings {

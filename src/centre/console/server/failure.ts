@@ -2,6 +2,7 @@
 import { errorText } from "../../../base/index.ts";
 import { Code, EtcdError, isCompacted, isOutcomeUnknown } from "../../../client/index.ts";
 import { isStaleToken } from "../../../client/wire/index.ts";
+import { ProviderOutage } from "../../../connection/tokens/index.ts";
 import { RefusedWrite } from "../../operations/index.ts";
 import { errors } from "../../../core/errors/index.ts";
 
@@ -22,13 +23,6 @@ export class SignInNeeded extends Error {
 }
 
 export class OutcomeUnknown extends Error {}
-
-/** The login goes on once the provider is back. */
-export class ProviderOutage extends Error {
-  constructor(reason: string) {
-    super(`Your identity provider could not renew your login (${reason}).`);
-  }
-}
 
 /** etcd refuses a change of members with these errors, although one has the code of an outage. */
 const quorumRefusals = [errors.unhealthy(), errors.memberNotEnoughStarted()];

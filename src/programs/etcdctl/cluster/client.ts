@@ -9,6 +9,7 @@ import {
   type UnaryMethod,
   Wire,
 } from "../../../client/wire/index.ts";
+import { tokenOfConnection } from "../../../connection/tokens/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { logText, type Style } from "../../../terminal/go-output/index.ts";
 import { loadDescriptions, print, type View } from "../print/view.ts";
@@ -160,7 +161,12 @@ export async function clientFor(call: Call, settings: Settings): Promise<Client>
     throw new ExitError(2, "etcdclient: no available endpoints");
   }
   try {
-    return new Client(call, settings, { endpoints, tls, ...login });
+    return new Client(call, settings, {
+      endpoints,
+      tls,
+      ...login,
+      token: tokenOfConnection(login.token),
+    });
   } catch (error) {
     throw error instanceof CallError ? new ExitError(2, error.message) : error;
   }

@@ -15,6 +15,7 @@ import {
   type UsersChoice,
 } from "../../../backup/index.ts";
 import { Wire } from "../../../client/wire/index.ts";
+import { tokenOfConnection } from "../../../connection/tokens/index.ts";
 import { failureText, nodeHost, nodeLog } from "../../../io/host/node/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import type { ClusterAccess } from "../../../connection/index.ts";
@@ -117,7 +118,14 @@ export async function clusterAt(settings: ConnectionSettings): Promise<Cluster> 
   const { endpoints, login, keepalive, dialTimeoutMs, commandTimeoutMs } = settings;
   const tls = await loadTls(settings);
   const connect = (): Wire =>
-    new Wire({ ...login, endpoints, tls, keepalive, dialTimeoutMs: dialTimeoutMs || undefined });
+    new Wire({
+      ...login,
+      token: tokenOfConnection(login.token),
+      endpoints,
+      tls,
+      keepalive,
+      dialTimeoutMs: dialTimeoutMs || undefined,
+    });
   // Fail now if the list of endpoints is empty.
   connect().close();
   return { connect, timeoutMs: commandTimeoutMs, access: settings };

@@ -1,5 +1,10 @@
 // quorate login, logout and token.
-import { errorText, escapeForTerminal, parseLoopbackAddress } from "../../../base/index.ts";
+import {
+  errorText,
+  escapeForTerminal,
+  isLoopbackHost,
+  parseLoopbackAddress,
+} from "../../../base/index.ts";
 import { EtcdError } from "../../../client/index.ts";
 import { loginClientsOf, userOfTokens } from "../../../connection/index.ts";
 import {
@@ -11,7 +16,11 @@ import {
 } from "../../../connection/tokens/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
 import { hintFor, readSettings, type Settings } from "../../../terminal/connection/index.ts";
-import { urlsOf, whyLoginIsUnused } from "../../../terminal/connection/logins/index.ts";
+import {
+  clusterIdOf,
+  urlsOf,
+  whyLoginIsUnused,
+} from "../../../terminal/connection/logins/index.ts";
 import { askToContinue } from "../../../terminal/printing/index.ts";
 import { signInWithBrowser } from "./browser-sign-in.ts";
 
@@ -58,13 +67,19 @@ function chosenClient({ flags }: Call, offered: readonly ProviderClient[]): Prov
  * A token works at every cluster that has its client. So a cluster that names another one's client
  * could collect tokens for it, and the user must confirm such a choice.
  */
-function doubtOf(client: ProviderClient, urls: readonly string[], pinned: readonly StoredLogin[]) {
+function doubtOf(
+  { client, endpoints: urls, clusterId }: Omit<StoredLogin, "tokens">,
+  pinned: readonly StoredLogin[],
+): string | undefined {
   const isSame = (login: StoredLogin): boolean =>
     login.client.issuer === client.issuer && login.client.clientId === client.clientId;
-  const changed = pinned.find(
-    (login) => !isSame(login) && login.endpoints.some((url) => urls.includes(url)),
-  );
+  const earlier = pinned.filter(({ endpoints }) => endpoints.some((url) => urls.includes(url)));
+  const changed = earlier.find((login) => !isSame(login));
   if (changed !== undefined) return `Until now, these endpoints used ${nameOf(changed.client)}.`;
+  if (
+    earlier.some((login) => clusterId !== undefined && (login.clusterId ?? clusterId) !== clusterId)
+  )
+    return "These endpoints now lead to a cluster with another ID. Continue only if yours was restored.";
   const known = pinned.filter(isSame).flatMap(({ endpoints }) => endpoints);
   const added = urls.filter((url) => !known.includes(url));
   if (known.length === 0 || added.length === 0) return undefined;
@@ -81,12 +96,15 @@ export const login = withLogins(async (call, { settings, urls, logins }) => {
     throw new ExitError(128, `commands would not use this login, because ${conflict}`);
   const client = chosenClient(call, await loginClientsOf(settings));
   call.out(`Signing in to ${urls.join(",")} with ${nameOf(client)}.\n`);
-  const doubt = doubtOf(client, urls, logins.all());
+  const isLocal = urls.some((url) => URL.canParse(url) && isLoopbackHost(new URL(url).hostname));
+  const clusterId = isLocal ? await clusterIdOf(settings, settings.commandTimeoutMs) : undefined;
+  const target = { endpoints: urls, client, clusterId };
+  const doubt = doubtOf(target, logins.all());
   if (doubt !== undefined) call.out(`${doubt}\n`);
   if (doubt !== undefined && !call.flags.bool("yes")) await askToContinue(call);
   const tokens = await signInWithBrowser(call, await openProvider(client), address);
   const user = await userOfTokens(settings, tokens);
-  await logins.save({ endpoints: urls, client, tokens });
+  await logins.save({ ...target, tokens });
   call.out(`Signed in as ${escapeForTerminal(user)}.\n`);
   if (tokens.refreshToken === "")
     call.err("The provider gave no refresh token, so this login expires with its first token.\n");
@@ -95,9 +113,20 @@ export const login = withLogins(async (call, { settings, urls, logins }) => {
 /** The tokens are deleted first, so that they are gone even while the provider is down. */
 export const logout = withLogins(async (call, { urls, logins }) => {
   const forgotten = await logins.forget(urls);
+  const others = logins
+    .all()
+    .filter(({ tokens }) => tokens !== null)
+    .map(
+      ({ endpoints }) => `\n  quorate logout --endpoints ${escapeForTerminal(endpoints.join(","))}`,
+    )
+    .join("");
+  const remaining = `You are still signed in to other endpoints. To end those logins, run:${others}`;
+  if (forgotten.length === 0 && others !== "")
+    throw new ExitError(1, `you have no login to ${urls.join(",")}. ${remaining}`);
   call.out(
     forgotten.length === 0 ? "You are not signed in to these endpoints.\n" : "Signed out.\n",
   );
+  if (others !== "") call.out(`${remaining}\n`);
   for (const { client, tokens } of forgotten) {
     if (!tokens?.refreshToken) continue;
     try {

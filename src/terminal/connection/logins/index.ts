@@ -1,11 +1,20 @@
 // programs/etcdctl/cluster/logins: finds the login of `quorate login` for a command. It is loaded only if
 // the user has such logins.
 import { readFileSync } from "node:fs";
-import { errorText, httpUrlOf, parseEndpoint } from "../../../base/index.ts";
+import { errorText, httpUrlOf, id64Hex, parseEndpoint } from "../../../base/index.ts";
+import { type CallError, connectionFailureOf, methods, Wire } from "../../../client/wire/index.ts";
 import { commonNameOf } from "../../../connection/index.ts";
-import { StoredLogins } from "../../../connection/tokens/index.ts";
+import {
+  LoginEnded,
+  type StoredLogin,
+  StoredLogins,
+  type TokenSource,
+} from "../../../connection/tokens/index.ts";
+import { Code } from "../../../core/errors/index.ts";
 import { ExitError } from "../../../io/command-line/index.ts";
-import type { TlsFiles } from "../tls-settings.ts";
+import { type TlsFiles, tlsOf } from "../tls-settings.ts";
+
+const clusterIdMsMax = 2000;
 
 interface Cluster {
   readonly endpoints: readonly string[];
@@ -24,14 +33,43 @@ export function whyLoginIsUnused({ tls }: Cluster): string | undefined {
   return name === "" ? undefined : `--cert already makes you the user "${name}"`;
 }
 
-/** Returns the token function, or "" if the command has no such login. */
-export function storedTokenOf(path: string, cluster: Cluster): string | (() => Promise<string>) {
-  const logins = new StoredLogins(path);
-  const urls = urlsOf(cluster);
+/** Asks without a token. Go's etcd does not know the question, and has the ID "". */
+export async function clusterIdOf({ endpoints, tls }: Cluster, timeoutMs: number): Promise<string> {
+  const wire = new Wire({ endpoints, tls: tls && tlsOf(tls) });
   try {
-    if (!logins.find(urls)?.tokens || whyLoginIsUnused(cluster) !== undefined) return "";
+    const { header } = await wire.call(methods.signOnProviders, {}, { timeoutMs });
+    return id64Hex(header!.clusterId);
+  } catch (error) {
+    if ((error as CallError).code === Code.Unimplemented) return "";
+    throw new Error(connectionFailureOf(error) ?? errorText(error), { cause: error });
+  } finally {
+    wire.close();
+  }
+}
+
+function usableLogin(logins: StoredLogins, cluster: Cluster): StoredLogin | undefined {
+  try {
+    const login = logins.find(urlsOf(cluster));
+    return login?.tokens && whyLoginIsUnused(cluster) === undefined ? login : undefined;
   } catch (error) {
     throw new ExitError(128, errorText(error));
   }
-  return () => logins.token(urls);
+}
+
+/** Returns the token function, or "" if the command has no such login. */
+export async function storedTokenOf(path: string, cluster: Cluster): Promise<string | TokenSource> {
+  const logins = new StoredLogins(path);
+  const login = usableLogin(logins, cluster);
+  if (login === undefined) return "";
+  const { clusterId } = login;
+  const isOwnCluster = async (): Promise<boolean> =>
+    clusterId === undefined || clusterId === (await clusterIdOf(cluster, clusterIdMsMax));
+  // Some commands work while the cluster is down. Its ID is then checked before the first token.
+  let isOwn = await isOwnCluster().catch(() => undefined);
+  if (isOwn === false) return "";
+  return async (doubted) => {
+    isOwn ||= await isOwnCluster();
+    if (!isOwn) throw new LoginEnded("your login is for another cluster; run quorate login");
+    return await logins.token(urlsOf(cluster), doubted);
+  };
 }

@@ -12,7 +12,8 @@ import * as v from "valibot";
 import { Code, type Etcd } from "../../../../client/index.ts";
 import type { Cancel, Clock } from "../../../../io/host/index.ts";
 import type { Login } from "../context.ts";
-import { ProviderOutage, SignInNeeded } from "../failure.ts";
+import { ProviderOutage } from "../../../../connection/tokens/index.ts";
+import { SignInNeeded } from "../failure.ts";
 import { mayReadEverything } from "../../../operations/index.ts";
 import { isWrongPassword, SignInDelays } from "./sign-in-delays.ts";
 

@@ -13,10 +13,11 @@ import {
   openProvider,
   type Provider,
   type ProviderClient,
+  ProviderOutage,
   type SignInChecks,
+  type TokenSource,
   type Tokens,
 } from "../../../../connection/tokens/index.ts";
-import { ProviderOutage } from "../failure.ts";
 import type { Credentials, ProviderChoice, ProviderResponse } from "./logins.ts";
 
 /** These steps need no login, and each makes requests to the cluster and the provider. */
@@ -66,7 +67,7 @@ export class SignOn {
 }
 
 /** Only one refresh runs at a time, because a provider may accept each refresh token only once. */
-function tokenFunctionOf(provider: Provider, first: Tokens): () => Promise<string> {
+function tokenFunctionOf(provider: Provider, first: Tokens): TokenSource {
   let tokens = first;
   let refreshing: Promise<Tokens> | undefined;
   const refresh = (): Promise<Tokens> =>
@@ -77,5 +78,5 @@ function tokenFunctionOf(provider: Provider, first: Tokens): () => Promise<strin
         throw error instanceof LoginEnded ? error : new ProviderOutage(errorText(error));
       })
       .finally(() => (refreshing = undefined)));
-  return () => currentToken(tokens, refresh);
+  return (doubted) => currentToken(tokens, refresh, doubted);
 }
