@@ -131,7 +131,7 @@ test("another cluster at a tunnel's address gets no token, and logout lists othe
   assert.ok(elsewhere.includes(`quorate logout --endpoints http://${server.endpoint}`), elsewhere);
 
   await server.end("SIGTERM");
-  assert.match(await space.run("etcdctl get app/a --command-timeout=3s", 1), /refused/);
+  assert.match(await space.run("ETCDCTL_COMMAND_TIMEOUT=5s etcdctl get app/a", 1), /refused/);
   const cluster = { endpoints: [server.endpoint], tls: undefined };
   const late = (await storedTokenOf(loginsFileOf(company), cluster)) as TokenSource;
   const other = `--data-dir=${space.path("other.etcd")}`;

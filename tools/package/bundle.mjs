@@ -5,13 +5,6 @@ import { root } from "../runtime.mjs";
 import { ownUrls } from "./own-urls.mjs";
 import { lazyBuiltins } from "./quick-loading.mjs";
 
-/** https-proxy-agent imports this optional package only for a login that we do not offer. */
-const withoutKerberos = {
-  name: "without-kerberos",
-  resolveId: { filter: { id: /^kerberos$/ }, handler: () => "\0kerberos" },
-  load: { filter: { id: /^\0kerberos$/ }, handler: () => "export {};" },
-};
-
 /** Bundles the `entries`, each a name and a path from the root. Common code is shared. */
 export async function bundle(entries, ...plugins) {
   const made = await rolldown({
@@ -28,7 +21,7 @@ export async function bundle(entries, ...plugins) {
     },
     // The comments that name each module only take space. Stack traces use source-lines.mjs instead.
     experimental: { attachDebugInfo: "none" },
-    plugins: [ownUrls(root), lazyBuiltins(), withoutKerberos, ...plugins],
+    plugins: [ownUrls(root), lazyBuiltins(), ...plugins],
     transform: {
       target: "node20.19",
       // Node 20 lacks this function. Injecting it leaves the importing program's globals untouched.

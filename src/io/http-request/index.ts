@@ -1,11 +1,14 @@
 // io/http-request: makes one HTTP request, with limits on its time and on the size of its response.
 // Redirects are not followed.
+import { once } from "node:events";
 import * as http from "node:http";
 import * as https from "node:https";
-import type { ConnectionOptions } from "node:tls";
+import { isIP } from "node:net";
+import type { Duplex } from "node:stream";
+import { connect, type ConnectionOptions } from "node:tls";
 import { BytePieces, formatDuration } from "../../base/index.ts";
 import { lookup } from "../dns/index.ts";
-import { ProxyError, proxyFor, throughProxy } from "./proxy.ts";
+import { ProxyError, proxyFor, throughProxy, withoutBrackets } from "./proxy.ts";
 
 export { ProxyError };
 
@@ -35,6 +38,9 @@ export interface HttpAnswer {
 /** A request has made no progress within its timeout. */
 export class StalledError extends Error {}
 
+const stalled = (timeoutMs: number): Error =>
+  new StalledError(`no progress for ${formatDuration(timeoutMs)}`);
+
 const sliceBytes = 128 * 1024;
 
 /** Rejects unless a complete response arrives. */
@@ -49,9 +55,7 @@ export function sendRequest(url: string, options: HttpRequest): Promise<HttpAnsw
       ? https.request(url, { ...plain, ...options.tls() })
       : http.request(url, plain);
     request.on("error", reject);
-    request.on("timeout", () =>
-      request.destroy(new StalledError(`no progress for ${formatDuration(timeout)}`)),
-    );
+    request.on("timeout", () => request.destroy(stalled(timeout)));
     request.on(
       "response",
       (response) => void readAnswer(response, answerBytesMax).then(resolve, reject),
@@ -64,20 +68,77 @@ export function sendRequest(url: string, options: HttpRequest): Promise<HttpAnsw
 export async function sendOutside(url: string, options: HttpRequest): Promise<HttpAnswer> {
   const proxy = proxyFor(new URL(url), process.env);
   if (proxy === undefined) return await sendRequest(url, options);
-  const { HttpsProxyAgent } = await import("https-proxy-agent");
-  const { timeoutMs: timeout, signal } = options;
-  const agent = new HttpsProxyAgent(proxy, { timeout, lookup, ...(signal && { signal }) });
-  let tunnelStatus = 200;
-  agent.on("proxyConnect", ({ statusCode }: { statusCode: number }) => (tunnelStatus = statusCode));
-  const answer = await sendRequest(url, { ...options, agent }).catch(
-    ({ code, message }: NodeJS.ErrnoException) =>
-      code === "ABORT_ERR" ? "no response in time" : (code ?? message),
+  let tunnel: Duplex | undefined;
+  try {
+    tunnel = await openTunnel(proxy, new URL(url), options);
+    const socket = await handshake(tunnel, new URL(url), options);
+    const agent = Object.assign(new https.Agent(), { createConnection: () => socket });
+    return await sendRequest(url, { ...options, agent });
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    const cause = code === "ABORT_ERR" ? "no response in time" : (code ?? message);
+    throw new ProxyError(`${cause} (${throughProxy(proxy)})`);
+  } finally {
+    tunnel?.destroy();
+  }
+}
+
+/** On Node 26, a request that is written before the handshake in a tunnel has finished sometimes fails. */
+async function handshake(tunnel: Duplex, target: URL, options: HttpRequest): Promise<Duplex> {
+  const host = withoutBrackets(target.hostname);
+  const socket = connect({
+    socket: tunnel,
+    host,
+    servername: serverNameOf(target),
+    ...options.tls(),
+  });
+  const signal = options.signal ?? AbortSignal.timeout(options.timeoutMs);
+  // The request reports later errors.
+  await once(
+    socket.on("error", () => {}),
+    "secureConnect",
+    { signal },
   );
-  // The agent passes a refusal of the proxy on as if it were the service's response.
-  const outcome =
-    tunnelStatus === 200 ? answer : `the tunnel was refused with HTTP ${tunnelStatus}`;
-  if (typeof outcome === "string") throw new ProxyError(`${outcome} (${throughProxy(proxy)})`);
-  return outcome;
+  return socket;
+}
+
+/** TLS has no server name for an address. */
+const serverNameOf = ({ hostname }: URL): string =>
+  isIP(withoutBrackets(hostname)) === 0 ? hostname : "";
+
+function openTunnel(proxy: URL, target: URL, { timeoutMs, signal }: HttpRequest): Promise<Duplex> {
+  const path = `${target.hostname}:${target.port || 443}`;
+  const login = Buffer.from(decodeURIComponent(`${proxy.username}:${proxy.password}`));
+  const headers = {
+    host: path,
+    ...(proxy.username && { "proxy-authorization": `Basic ${login.toString("base64")}` }),
+  };
+  const options = {
+    method: "CONNECT",
+    path,
+    headers,
+    timeout: timeoutMs,
+    agent: false,
+    lookup,
+    signal,
+  };
+  return new Promise((resolve, reject) => {
+    // Node would take the name that it expects of a TLS proxy from the Host header.
+    const servername = serverNameOf(proxy);
+    const request =
+      proxy.protocol === "https:"
+        ? https.request(proxy.origin, { ...options, servername })
+        : http.request(proxy.origin, options);
+    request.on("error", reject);
+    request.on("timeout", () => request.destroy(stalled(timeoutMs)));
+    request.on("connect", ({ statusCode }, socket) => {
+      socket.on("error", reject);
+      if (statusCode === 200) return resolve(socket);
+      socket.destroy();
+      reject(new Error(`the tunnel was refused with HTTP ${statusCode}`));
+    });
+    request.end();
+  });
 }
 
 /**

@@ -8,7 +8,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
 /** Its message names the proxy, and neither its login nor the request's URL, which may be secrets. */
 export class ProxyError extends Error {}
 
-const withoutBrackets = (host: string): string => host.replace(/^\[(.*)\]$/, "$1");
+export const withoutBrackets = (host: string): string => host.replace(/^\[(.*)\]$/, "$1");
 const familyOf = (address: string): "ipv4" | "ipv6" => (isIP(address) === 6 ? "ipv6" : "ipv4");
 
 function isInSubnet(host: string, address: string, bitsText: string | undefined): boolean {

@@ -380,9 +380,9 @@ test("wrong flags are refused, without showing the URL", async (t) => {
   using receiver = await new Receiver().start();
   const hook = `--webhook=${receiver.url}`;
   const cases: [RegExp, ...string[]][] = [
-    [/must be a URL/, "--webhook=s3cr3t"],
+    [/must be a URL/, "--webhook=s3cr3t", "--since=1"],
     [/cannot read the file of --webhook-file/, `--webhook-file=${receiver.url}`],
-    [/at least 24 bytes/, hook, `--signing-key-file=${fileOf("key", "s3cr3t")}`],
+    [/at least 24 bytes/, hook, "--since=1", `--signing-key-file=${fileOf("key", "s3cr3t")}`],
     [/needs --state or --since/, hook],
     [/--kind must be among/, "--kind=changes"],
     [/is in the future/, "--since=1000"],

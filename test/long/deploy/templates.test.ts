@@ -287,7 +287,9 @@ test("the console and the events each take their own CA", { skip }, async () => 
     events: { enabled: true, loginSecret: "login", ...extras("events-ca") },
   });
   for (const pod of ["console", "events"]) {
-    const { spec } = objects.find(({ metadata }) => metadata.name === `db-quorate-${pod}`)!;
+    const { spec } = objects.find(
+      ({ kind, metadata }) => kind !== "Service" && metadata.name === `db-quorate-${pod}`,
+    )!;
     const name = `${pod}-ca`;
     const container = {
       env: [{ value: `/${name}/ca.crt` }],
