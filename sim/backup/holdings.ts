@@ -70,6 +70,22 @@ export class Holdings<Owner> {
     ];
   }
 
+  /** Whether the time lies between some writer's last upload before a stretch and its first one after it. */
+  isBetweenUploadsAround(
+    timeline: string,
+    timeMs: number,
+    fromMs: number,
+    untilMs: number,
+  ): boolean {
+    const runs = Map.groupBy(this.#changesOf(timeline), ({ object }) => object.run.id);
+    return [...runs.values()].some((uploads) => {
+      const times = uploads.map(({ atMs }) => atMs);
+      const beforeMs = times.findLast((atMs) => atMs <= fromMs) ?? fromMs;
+      const afterMs = times.find((atMs) => atMs > untilMs) ?? untilMs;
+      return times[0]! <= untilMs && beforeMs <= timeMs && timeMs <= afterMs;
+    });
+  }
+
   /** Whether the last batch of a writer has a stamp that is wrong by more than any outage lasts. */
   endsMisdated(timeline: string): boolean {
     const ends = new Map(this.#changesOf(timeline).map((upload) => [upload.object.run.id, upload]));

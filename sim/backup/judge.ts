@@ -4,8 +4,9 @@ import type { Timeline } from "../../src/backup/index.ts";
 import { listAll } from "../../src/backup/store/object-store.ts";
 import { hold } from "../judge/violation.ts";
 import type { State } from "./ledger.ts";
+import { changesUsersAtLeap } from "./life-judge.ts";
 import { newCluster } from "./restore-checks.ts";
-import { historiesIn, tryRestore } from "./restored-state.ts";
+import { blamesClock, historiesIn, type Restored, tryRestore } from "./restored-state.ts";
 import type { QuietMoment, Script } from "./script.ts";
 import type { Cluster } from "./site.ts";
 
@@ -121,6 +122,12 @@ async function timelinesThatMustRestore(script: Script, moment: QuietMoment): Pr
     .filter((id) => !script.holdings.isShared(id));
 }
 
+/** A warning that the backup ends before the time says that the state is not that of the time. */
+function resultOf(restored: Restored | string): State | string {
+  if (typeof restored === "string") return restored;
+  return restored.warning?.startsWith("the backup ends at") ? restored.warning : restored.state;
+}
+
 /** Restores quiet moments by time. A timeline may refuse only if it lacks something. */
 async function judgeMoments(script: Script, timelines: readonly Timeline[]): Promise<number> {
   const moments = sample(script, script.quietMoments, sampledMoments);
@@ -130,11 +137,16 @@ async function judgeMoments(script: Script, timelines: readonly Timeline[]): Pro
     const results: (State | string)[] = [];
     for (const timeline of timelines) {
       const restored = await tryRestore(script, [timeline], { timeMs });
-      const result = typeof restored === "string" ? restored : restored.state;
+      const result = resultOf(restored);
       results.push(result);
       if (!required.includes(timeline.id)) continue;
       script.requiredRestores++;
-      const isExcused = typeof result === "string" && script.isBeforeLeap(moment);
+      const isExcused =
+        typeof result === "string" &&
+        (script.isBeforeLeap(moment) ||
+          (result.startsWith("users or roles changed while") &&
+            changesUsersAtLeap(script, moment)) ||
+          (blamesClock.test(result) && script.isNearLeap(moment, timeline.id)));
       hold(
         isExcused || isDeepStrictEqual(result, state),
         "a stored time is restored",

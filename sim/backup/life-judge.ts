@@ -8,8 +8,8 @@ import { clusterNames } from "../member/settings.ts";
 import type { State } from "./ledger.ts";
 import type { Life } from "./life.ts";
 import { restoreContext } from "./restore-checks.ts";
-import { tryResolve, tryRestore } from "./restored-state.ts";
-import type { QuietMoment } from "./script.ts";
+import { blamesClock, tryResolve, tryRestore } from "./restored-state.ts";
+import type { QuietMoment, Script } from "./script.ts";
 import type { Cluster } from "./site.ts";
 
 /** A writer that is killed loses what it has not uploaded, and a probe before an outage may end within it. */
@@ -165,6 +165,11 @@ const reasonsOf = (
     /was not running/,
     hasLagged(life, moment, timeline),
   ],
+  [
+    "a clock jumped between the uploads around the time",
+    blamesClock,
+    life.isNearLeap(moment, timeline),
+  ],
   ["the next write has a wrong stamp", /run backwards or jump/, life.isBeforeLeap(moment)],
   [
     "the last write has a wrong stamp, and an outage delayed the next stamp",
@@ -209,7 +214,7 @@ function hasLagged(life: Life, { cluster, timeMs }: QuietMoment, timeline: strin
 }
 
 /** Only their stamps order a change of users and a time at one revision, and one of that revision's is wrong. */
-const changesUsersAtLeap = (life: Life, moment: QuietMoment): boolean =>
+export const changesUsersAtLeap = (life: Script, moment: QuietMoment): boolean =>
   (life.isBeforeLeap(moment) || life.isAfterLeap(moment)) &&
   moment.cluster.history.some(
     ({ revision, users }, at, all) =>

@@ -108,7 +108,10 @@ export class Life extends Script {
     if ((await this.#planOf(source, at)) === undefined) return;
     this.lose(lost);
     await this.run(5000);
-    const next = await this.#restored(source, at, clusterNames(1, 0).peerUrls[0]!);
+    // Retention may have removed the moment just before the loss.
+    const isKept = (await this.#planOf(source, at)) !== undefined;
+    const peerUrl = clusterNames(1, 0).peerUrls[0]!;
+    const next = await this.#restored(isKept ? source : lost, isKept ? at : {}, peerUrl);
     const used = Math.max(...this.productions.map(({ history }) => history.at(-1)!.revision));
     const begins = next.history.at(-1)!.revision;
     hold(begins > used, "a recovery never uses a revision again", () => `${begins} <= ${used}`);

@@ -27,6 +27,8 @@ export interface Restored {
   readonly warning: string | undefined;
 }
 
+export const blamesClock = /the clock of a backup process was wrong/;
+
 function contextOf(site: Site, disk?: SimDisk): RestoreContext {
   const base = restoreContext(site, site.store, disk);
   const clock = { ...base.host.clock, wallMs: () => site.clock.wallMs() };
@@ -98,7 +100,8 @@ export async function restoreState(
   { cluster, isWanted }: { cluster?: NewCluster; isWanted: (state: State) => boolean },
 ): Promise<Restored | undefined> {
   for (const timeline of await historiesIn(site)) {
-    const restored = await tryRestore(site, [timeline], at, cluster);
+    // An operator makes this choice if the users are in doubt.
+    const restored = await tryRestore(site, [timeline], at, cluster, "before");
     if (typeof restored !== "string" && isWanted(restored.state)) return restored;
   }
   return undefined;

@@ -11,6 +11,7 @@ import { type Cluster, Site } from "./site.ts";
 
 /** Longer than every poll of a writer. */
 const quietMs = 3000;
+const leapMs = 1100;
 const leaseTtlSeconds = 100_000;
 
 /** A time at which a cluster had been idle and backed up for a while. */
@@ -38,6 +39,15 @@ export class Script extends Site {
     return this.#leaps.some(
       (leap) =>
         leap.cluster === cluster && leap.timeMs > timeMs && leap.revision === state.revision,
+    );
+  }
+
+  /** The manual allows a refusal of the times between the uploads before and after a clock's jump. */
+  isNearLeap({ cluster, timeMs }: QuietMoment, timeline: string): boolean {
+    return this.#leaps.some(
+      (leap) =>
+        leap.cluster === cluster &&
+        this.holdings.isBetweenUploadsAround(timeline, timeMs, leap.timeMs, leap.timeMs + leapMs),
     );
   }
 
@@ -135,7 +145,7 @@ export class Script extends Site {
   async leap(cluster: Cluster, ms: number): Promise<void> {
     this.#leaps.push({ cluster, timeMs: this.clock.wallMs(), revision: stateOf(cluster).revision });
     for (const { clock } of cluster.writers) clock.jumpWall(ms);
-    await this.puts(cluster, 1, 1100);
+    await this.puts(cluster, 1, leapMs);
     for (const { clock } of cluster.writers) clock.jumpWall(-ms);
   }
 

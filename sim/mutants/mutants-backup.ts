@@ -83,7 +83,7 @@ export const backupMutants: readonly Mutant[] = mutantsOf("backup sequences", [
     "backup-takes-arrival-for-time",
     "a restore by time trusts the stamps of a writer that was behind",
     "backup/restore/times.ts",
-    "let lag = lagAt(batches, timeMs);",
+    "let lag = lagAt(batches, timeMs, read.revision);",
     "let lag = lagAt([], timeMs);",
   ],
   [

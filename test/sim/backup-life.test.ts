@@ -7,7 +7,8 @@ for (const [name, story] of Object.entries(lives))
   test(`restores are exact or refused for a true reason when ${name}`, async () =>
     assert.ok((await runLife(1, story)).restored > 0));
 
-for (const seed of [1, 8, 13, 17, 33])
+// A clock jumps long after a change of users in seed 43, and just before a lag in seed 63.
+for (const seed of [1, 8, 13, 17, 33, 43, 63])
   test(`ordinary moments are restored in the random life of seed ${seed}`, async (t) => {
     const tally = await runLife(seed);
     t.diagnostic(JSON.stringify(tally));

@@ -8,7 +8,8 @@ for (const [name, sequence] of Object.entries(sequences))
   test(`restores are right when ${name}`, async () =>
     assert.ok((await runSequence(1, sequence)) > 0));
 
-for (const seed of [1, 21])
+// A clock jumps during a lag in seed 44, and twice in a row in seed 132.
+for (const seed of [1, 21, 44, 132])
   test(`restores are right after the random sequence of seed ${seed}`, async () =>
     assert.ok((await runSequence(seed)) > 0));
 

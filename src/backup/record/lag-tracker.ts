@@ -11,7 +11,7 @@
 // although that revision was stamped 10:30.
 import type { Clock } from "../../io/host/index.ts";
 import { type Lag, takeOverMs } from "../archive/batch.ts";
-import type { Point } from "../archive/names.ts";
+import { jitterMs, type Point } from "../archive/names.ts";
 
 /** The writer is behind if it has not read a revision this long after a probe reported it. */
 const lateMs = 1000;
@@ -84,7 +84,7 @@ export class LagTracker {
       this.#lateRevision = probe.revision;
     const isBehind = read < this.#lateRevision;
     if (this.#awaited === undefined) this.#recent = [];
-    this.#recent.push({ ...this.#sinceLastProbe(), last: probe.revision });
+    for (const lag of this.#sinceLastProbe()) this.#recent.push({ ...lag, last: probe.revision });
     if (isBehind || this.#isInDoubt()) for (const lag of this.#recent.splice(0)) this.#keep(lag);
     if (read < probe.revision) this.#awaited ??= { revision: probe.revision, sinceMs: nowMs };
     [this.#last, this.#wasBehind] = [probe, isBehind];
@@ -92,7 +92,7 @@ export class LagTracker {
 
   /** Returns the lags for the batch that is being closed. The last may have no end revision yet. */
   take(): Lag[] {
-    return [...this.#lags.splice(0), ...(this.#isInDoubt() ? [this.#sinceLastProbe()] : [])];
+    return [...this.#lags.splice(0), ...(this.#isInDoubt() ? this.#sinceLastProbe() : [])];
   }
 
   #isPaused(): boolean {
@@ -104,11 +104,18 @@ export class LagTracker {
     return this.#clock.nowMs() - this.#last.asked.nowMs > takeOverMs;
   }
 
-  #sinceLastProbe(): Lag {
+  /** If the wall clock has jumped meanwhile, either of its readings may be right, so both get a lag. */
+  #sinceLastProbe(): Lag[] {
     const { revision, asked } = this.#last;
-    const from: Point = { revision, timeMs: asked.wallMs };
     // Measure the length on the monotonic clock, so that a jump of the wall clock has no effect.
-    return { from, untilMs: from.timeMs + Math.ceil(this.#clock.nowMs() - asked.nowMs) };
+    const lengthMs = Math.ceil(this.#clock.nowMs() - asked.nowMs);
+    const lagFrom = (timeMs: number): Lag => ({
+      from: { revision, timeMs },
+      untilMs: timeMs + lengthMs,
+    });
+    const beganMs = this.#clock.wallMs() - lengthMs;
+    const hasJumped = Math.abs(beganMs - asked.wallMs) > jitterMs;
+    return [lagFrom(asked.wallMs), ...(hasJumped ? [lagFrom(beganMs)] : [])];
   }
 
   #keep(lag: Lag): void {

@@ -45,6 +45,8 @@ export class AuthReplay {
   #latestMs = -Infinity;
   /** The first change that is placed after the restored moment by its timestamp alone. */
   #late: { change: AuthChange; batchesLeft: number } | undefined;
+  /** The timestamp of the last batch before that change, and before the restored moment. */
+  #beforeLateMs = -Infinity;
 
   /**
    * The number of batches at the target's revision whose timestamps are so much later that the
@@ -88,8 +90,13 @@ export class AuthReplay {
         `the backup is missing a change to users before revision ${head.revision}`,
       );
     const late = this.#late;
-    if (late !== undefined && late.batchesLeft-- > 0 && head.timeMs < late.change.timeMs - jitterMs)
-      this.#doubtful ??= { ...late.change, isOldFormat: false };
+    if (late === undefined && head.timeMs <= this.#target.timeMs) this.#beforeLateMs = head.timeMs;
+    if (late !== undefined && late.batchesLeft-- > 0) {
+      // A clock that returns from a leap lands after the time at which it leapt.
+      const mayHaveReturned = head.timeMs >= this.#beforeLateMs - jitterMs;
+      if (mayHaveReturned && head.timeMs < late.change.timeMs - jitterMs)
+        this.#doubtful ??= { ...late.change, isOldFormat: false };
+    }
     if (head.revision !== this.#target.revision) this.#leaptBatches = 0;
     else if (this.#leaptBatches > 0 || head.timeMs > this.#target.timeMs + 2 * heartbeatMs)
       this.#leaptBatches++;

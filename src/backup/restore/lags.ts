@@ -6,12 +6,14 @@ import { defaultSizes } from "../record/context.ts";
 
 /**
  * Returns the lag that contains the time, if any. If two overlap, it prefers one during which the
- * revision changed, because that is the cautious choice. `batches` must be consecutive.
+ * revision changed, because that is the cautious choice. `batches` must be consecutive. A lag is over if
+ * the writer had `read` its last revision by then, whatever end a wrong clock has given it.
  */
-export function lagAt(batches: readonly Batch[], timeMs: number): Lag | undefined {
+export function lagAt(batches: readonly Batch[], timeMs: number, read = 0): Lag | undefined {
   const around = batches
     .flatMap((batch, at) => batch.head.lags ?? pauseIn(batch, batches[at + 1]))
-    .filter(({ from, untilMs }) => from.timeMs <= timeMs && timeMs < untilMs);
+    .filter(({ from, untilMs }) => from.timeMs <= timeMs && timeMs < untilMs)
+    .filter((lag) => isIdle(lag) || (lag.last ?? Infinity) > read);
   // A lag that was still open appears again in the next batch, with its end.
   const ended = around.filter(({ last }) => last !== undefined);
   return ended.find((lag) => !isIdle(lag)) ?? ended[0] ?? around[0];

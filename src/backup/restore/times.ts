@@ -131,10 +131,10 @@ async function lagNear(
     next = at + 1;
   }
   // A writer that is catching up closes several batches before its next probe ends the lag.
-  let lag = lagAt(batches, timeMs);
+  let lag = lagAt(batches, timeMs, read.revision);
   for (const step of steps.slice(next, next + openLagObjectsMax)) {
     if (lag === undefined || lag.last !== undefined) break;
-    lag = lagAt(await batchesIn(archive, step, false), timeMs) ?? lag;
+    lag = lagAt(await batchesIn(archive, step, false), timeMs, read.revision) ?? lag;
   }
   return lag;
 }
@@ -202,12 +202,14 @@ function crossingIn(stamps: readonly Point[], query: TimeQuery): Pair | undefine
     if (before.timeMs <= timeMs && timeMs < after.timeMs) crossings.push([before, after]);
     before = after;
   }
-  // A gap is a forward leap of the clock if a jump back of about the same length undoes it, or if
-  // it ends in the future.
+  // A gap is a forward leap of the clock if a jump back of about the same length undoes it, if it
+  // shares a wrong time with a jump back, or if it ends in the future.
+  const isNear = (one: Point, other: Point): boolean =>
+    Math.abs(one.timeMs - other.timeMs) <= 2 * heartbeatMs;
   const isLeap = ([from, to]: Pair): boolean => {
     const isLong = to.timeMs - from.timeMs > 2 * heartbeatMs;
     const undoes = ([high, low]: Pair): boolean => {
-      if (isLong && (from === low || to === high)) return true;
+      if (isLong && (isNear(from, low) || isNear(to, high))) return true;
       const sharedMs = Math.min(to.timeMs, high.timeMs) - Math.max(from.timeMs, low.timeMs);
       return 2 * (isLong ? to.timeMs - from.timeMs : sharedMs) >= high.timeMs - low.timeMs;
     };
