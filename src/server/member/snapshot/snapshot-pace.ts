@@ -33,3 +33,31 @@ export class SnapshotPace {
     return nowMs < this.#quietFromMs ? pauseBesideWritesMs : 0;
   }
 }
+
+/** From 2,000 writes a second on, the pauses are as long as those of `SnapshotPace`. */
+const pausePerEntryMs = 0.5;
+
+/**
+ * The pace of a snapshot for a member, which the cluster is waiting for. It pauses in proportion to the
+ * writes, because a few hundred per second leave most of the time unused.
+ */
+export class MemberSnapshotPace {
+  readonly #loop: () => Applying;
+  #appliedIndex: number;
+  #owedMs = 0;
+
+  constructor(loop: () => Applying) {
+    this.#loop = loop;
+    this.#appliedIndex = loop().appliedIndex;
+  }
+
+  pauseMs(): number {
+    const { appliedIndex } = this.#loop();
+    const addedMs = (appliedIndex - this.#appliedIndex) * pausePerEntryMs;
+    this.#appliedIndex = appliedIndex;
+    this.#owedMs = Math.min(quietAfterMs, this.#owedMs + addedMs);
+    if (this.#owedMs < pauseBesideWritesMs) return 0;
+    this.#owedMs -= pauseBesideWritesMs;
+    return pauseBesideWritesMs;
+  }
+}

@@ -8,7 +8,7 @@ import type { OutgoingSnapshot, SnapshotSource } from "../../../io/rafthttp/inde
 import type { BackendCopy, DurableBackend } from "../backend-host.ts";
 import type { CommittedState } from "./committed-state.ts";
 import type { RaftLoop } from "../turn/raft-loop.ts";
-import { SnapshotPace } from "./snapshot-pace.ts";
+import { MemberSnapshotPace } from "./snapshot-pace.ts";
 
 export interface SnapshotSendingDeps {
   readonly loop: () => RaftLoop;
@@ -98,7 +98,7 @@ export class SnapshotSending {
     };
     const startMs = clock.nowMs();
     this.#sent.push(index);
-    const pace = new SnapshotPace(this.#deps.loop, clock);
+    const pace = new MemberSnapshotPace(this.#deps.loop);
     const source = sourceOf(copy, pace, (error) => {
       const release = (): void => {
         this.#sent.splice(this.#sent.indexOf(index), 1);
@@ -122,7 +122,7 @@ export class SnapshotSending {
 /** Adapts a copy for the transport, which reads it once from start to end. */
 function sourceOf(
   copy: BackendCopy,
-  pace: SnapshotPace,
+  pace: MemberSnapshotPace,
   closed: (error: Error | undefined) => void,
 ): SnapshotSource {
   return {
