@@ -31,6 +31,7 @@ export interface SeedsCommand extends Common {
   readonly damage?: boolean | undefined;
   readonly distance?: boolean | undefined;
   readonly earlyCommit?: boolean | undefined;
+  readonly catchUp?: boolean | undefined;
 }
 
 /** Runs seeds until one violates an invariant. Returns whether one did. */

@@ -16,6 +16,7 @@ const { values } = parseArgs({
     damage: { type: "boolean" },
     distance: { type: "boolean" },
     "early-commit": { type: "boolean" },
+    "catch-up": { type: "boolean" },
     backup: { type: "boolean", default: false },
     founding: { type: "boolean", default: false },
     authors: { type: "boolean", default: false },
@@ -144,6 +145,7 @@ async function runClusters(): Promise<boolean> {
     damage: values.damage,
     distance: values.distance,
     earlyCommit: values["early-commit"],
+    catchUp: values["catch-up"],
     transport: values.transport === "rafthttp" ? "rafthttp" : undefined,
   });
 }

@@ -1,6 +1,7 @@
 // Everything a run depends on, as plain data: the same plan is the same run. A seed becomes a plan; a
 // plan can be kept, shortened and run again.
 import type { ThresholdSizes } from "../src/io/host/index.ts";
+import type { CatchUpSizes } from "../src/server/member/index.ts";
 
 /** Chances are out of a million. */
 export interface BytesPlan {
@@ -31,6 +32,8 @@ export interface ClusterPlan {
   readonly snapshotCount: number;
   /** How many applied entries stay in memory. If absent, all do. */
   readonly catchUpEntries?: number;
+  /** Lets leaders send from their log files although few entries stay in memory. */
+  readonly catchUpSizes?: CatchUpSizes;
   /**
    * Members sometimes send a database under an older index, as this version of Go's etcd does. With
    * 3.5, the cluster has that version too.

@@ -79,6 +79,7 @@ function countsOf(world: World): Record<string, number> {
       promises: checks.promises,
       "early commits": checks.earlyCommits,
     }),
+    ...(world.plan.cluster.catchUpSizes && { "entries from files": checks.entriesFromFiles }),
     connectionsLost: world.connections.notices,
   };
 }

@@ -10,6 +10,7 @@ import {
   type PlannedOp,
   seedFor,
 } from "./plan.ts";
+import { catchUpMembers, withCatchUp } from "./catch-up.ts";
 import { damageSeconds, withDamage } from "./damage/plan.ts";
 import { earlyCommitMembers, withEarlyCommit } from "./early-commit.ts";
 import { planAuthOps, planTokens, withUsers } from "./load/auth-load.ts";
@@ -34,6 +35,8 @@ export interface SwarmOptions {
   readonly distance?: boolean | undefined;
   /** Gives most or all members --quorate-early-commit, and adds faults that let a leader lag. */
   readonly earlyCommit?: boolean | undefined;
+  /** Keeps few entries in memory and in each log file, and adds absences. */
+  readonly catchUp?: boolean | undefined;
 }
 
 const faultNames = [
@@ -70,6 +73,10 @@ const stepsRepeatedMost = 1000;
 
 export function planFrom(options: SwarmOptions): Plan {
   const { seed } = options;
+  if (options.catchUp === true) {
+    const members = options.members ?? catchUpMembers(options);
+    return withCatchUp(planFrom({ ...options, members, catchUp: false }));
+  }
   if (options.earlyCommit === true) {
     const members = options.members ?? earlyCommitMembers(options);
     return withEarlyCommit(planFrom({ ...options, members, earlyCommit: false }));

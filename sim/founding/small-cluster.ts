@@ -6,10 +6,10 @@ import { localWire } from "../../src/server/extensions/backup/local-wire.ts";
 import { methodsOf, promisesSettled } from "../backup/backed-up-world.ts";
 import { RaftChecks } from "../judge/raft-checks.ts";
 import { Loop, runEvent } from "../loop.ts";
-import { founderOf, SimMember } from "../member/member.ts";
+import { founderOf, type Joining, SimMember } from "../member/member.ts";
 import { Network } from "../network/network.ts";
 import type { DatabaseCarrier } from "../network/transport.ts";
-import { faultlessNetwork, type Plan } from "../plan.ts";
+import { type ClusterPlan, faultlessNetwork, type Plan } from "../plan.ts";
 import { planFrom } from "../swarm.ts";
 
 export class SmallCluster {
@@ -21,7 +21,7 @@ export class SmallCluster {
   readonly #plan: Plan;
   readonly #network: Network;
 
-  constructor(seed: number, size: number) {
+  constructor(seed: number, size: number, settings: Partial<ClusterPlan> = {}) {
     this.random = repeatableRandom(seed);
     const base = planFrom({ seed, members: size, damage: true });
     const timing = { heartbeatMs: 100, electionMs: 500, clockRates: [] };
@@ -29,7 +29,7 @@ export class SmallCluster {
     const log = seed % 2 === 0 ? { snapshotCount: 10, catchUpEntries: 2 } : {};
     this.#plan = {
       ...base,
-      cluster: { ...base.cluster, ...timing, ...log },
+      cluster: { ...base.cluster, ...timing, ...log, ...settings },
       disk: { syncUsMin: 60, syncUsMax: 300, slowSyncPpm: 0 },
     };
     const members = Array.from({ length: size }, (_, index) => this.#newMember(index));
@@ -67,6 +67,14 @@ export class SmallCluster {
     return (this.members[member.index] = this.#newMember(member.index));
   }
 
+  /** Like `wipe`, for a member that has been added to the cluster with this ID. */
+  replace(member: SimMember, id: bigint): SimMember {
+    member.kill({ power: false });
+    const { clusterId } = founderOf(this.#plan.members, member.index);
+    const joining = { kind: "learner", id, clusterId } as const;
+    return (this.members[member.index] = this.#newMember(member.index, joining));
+  }
+
   cutOff({ index }: SimMember): void {
     for (const other of this.members) {
       this.#network.block(index, other.index);
@@ -94,16 +102,18 @@ export class SmallCluster {
     return isAcknowledged;
   }
 
-  #newMember(index: number): SimMember {
+  #newMember(index: number, joining: Joining = { kind: "founder" }): SimMember {
     const { members: size } = this.#plan;
     const byId = (id: bigint) => this.members.find((member) => member.id === id);
-    const reach = (from: { index: number }, id: bigint) =>
-      this.#network.isBlocked(from.index, byId(id)!.index) ? undefined : byId(id)!.server;
+    const reach = (from: { index: number }, id: bigint) => {
+      const peer = byId(id);
+      return peer && !this.#network.isBlocked(from.index, peer.index) ? peer.server : undefined;
+    };
     const carrier: DatabaseCarrier = {
       isConnected: (from, id) => reach(from, id) !== undefined,
       memberOf: byId,
       sends: (from, messages) => {
-        for (const message of messages)
+        for (const message of messages.filter(({ to }) => byId(to) !== undefined))
           this.#network.send(from.index, byId(message.to)!.index, message);
       },
       carry: ({ from, to }, arrived, lost) => {
@@ -112,8 +122,9 @@ export class SmallCluster {
         this.#network.carry(link, () => receiver.isUp && arrived(receiver), lost);
       },
     };
+    const { id } = joining.kind === "learner" ? joining : founderOf(size, index).local;
     return new SimMember(
-      { index, name: `m${index}`, id: founderOf(size, index).local.id },
+      { index, name: `m${index}`, id },
       {
         plan: this.#plan,
         loop: this.#loop,
@@ -123,7 +134,7 @@ export class SmallCluster {
         beforeCut() {},
         stopped: (member, error) => this.#stopped(member, error),
       },
-      { kind: "founder" },
+      joining,
     );
   }
 

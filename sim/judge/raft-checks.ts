@@ -62,6 +62,7 @@ export class RaftChecks {
   promises = 0;
   /** How often a follower was the first to commit an entry, by a promise. */
   earlyCommits = 0;
+  entriesFromFiles = 0;
 
   add(name: string, id: Id64): RaftWitness {
     const witness: RaftWitness = {
@@ -141,6 +142,7 @@ export class RaftChecks {
     }
     this.#announced = Math.max(this.#announced, message.commit);
     if (type === promiseType) this.#checkEarlyPromise(witness, message);
+    else if (type === MessageType.MsgApp) this.#checkOlderEntries(witness, message);
     else if (type === MessageType.MsgAppResp && !reject && message.index > 0) {
       // Within one sync, a later leader's entries may replace those acknowledged here to an earlier leader.
       // That is safe. The later leader was elected without this member's vote. So the earlier leader's quorum
@@ -163,6 +165,21 @@ export class RaftChecks {
         () => `${witness.name} proposes to ${receiver} in term ${term}`,
       );
     }
+  }
+
+  /** Entries that have left the sender's memory come from its files, which also have uncommitted ones. */
+  #checkOlderEntries({ name, firstIndex }: RaftWitness, message: Message): void {
+    // A message may have waited for the disk since before the sender lost its leadership.
+    if (message.index + 1 >= firstIndex || message.commit <= message.index) return;
+    const sent = [{ index: message.index, term: message.logTerm }, ...message.entries];
+    for (const { index, term } of sent.filter((entry) => entry.index <= message.commit)) {
+      hold(
+        index >= firstIndex || term === this.committedTerm(index),
+        "an entry from the files is the committed one",
+        () => `${name} sends ${index} of term ${term}, not of ${this.committedTerm(index)}`,
+      );
+    }
+    this.entriesFromFiles += message.entries.length;
   }
 
   /** A promise stands in for the leader's own acknowledgement. Only a member with the flag gives one. */

@@ -166,7 +166,7 @@ export class SimMember implements Endpoint {
   // Start and stop ------------------------------------------------------------------------------
 
   /** Starts the process. The member is up once it has opened its files and passed its checks. */
-  start(): void {
+  start({ forceNewCluster = false } = {}): void {
     const { plan, loop } = this.#scope;
     this.lives++;
     const process = new Process(this.name);
@@ -184,6 +184,7 @@ export class SimMember implements Endpoint {
         ...clusterNames(plan.members, this.index),
         // A member that joined never bootstraps a new cluster, however early it first crashed.
         initialClusterState: this.#joining.kind === "learner" ? "existing" : "new",
+        forceNewCluster,
         recordsAuthors: plan.cluster.recordsAuthors === true,
       },
       options: serverOptions(plan, this.name, this.lives),

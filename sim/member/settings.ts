@@ -29,6 +29,7 @@ export function serverOptions(plan: Plan, name: string, life = 1): ServerOptions
     commitsEarly: commitsEarly(plan, `${name} ${life}`),
     maxRequestBytes: 1_572_864,
     snapshotCatchUpEntries: plan.cluster.catchUpEntries ?? Number.MAX_SAFE_INTEGER,
+    catchUpSizes: plan.cluster.catchUpSizes,
     quotaBackendBytes: 0,
     snapshotCount: plan.cluster.snapshotCount,
     maxWalFiles: 5,

@@ -35,6 +35,7 @@ const suites: Readonly<Record<Mutant["net"], { flags: readonly string[]; seedsMa
   "byte streams": { flags: ["--transport", "rafthttp"], seedsMax: 300 },
   damage: { flags: ["--damage"], seedsMax: 300 },
   "early commit": { flags: ["--early-commit"], seedsMax: 100 },
+  "catch up": { flags: ["--catch-up"], seedsMax: 100 },
   "a test": { flags: [], seedsMax: 1 },
   "crash suite": { flags: ["--crash-suite"], seedsMax: 1 },
   "backup sequences": { flags: ["--backup"], seedsMax: 300 },

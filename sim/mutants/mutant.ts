@@ -12,6 +12,7 @@ export interface Mutant {
     | "byte streams"
     | "damage"
     | "early commit"
+    | "catch up"
     | "a test"
     | "crash suite"
     | "backup sequences"
@@ -37,6 +38,10 @@ export type MutantRow = readonly [
   snippet: string,
   instead: string,
 ];
+
+/** Mutants for which `testFile` must fail. */
+export const byTest = (testFile: string, rows: readonly MutantRow[]): Mutant[] =>
+  mutantsOf("a test", rows).map((mutant) => Object.assign(mutant, { testFile }));
 
 /** Turns table rows into mutants. File paths are relative to `folder`. */
 export const mutantsOf = (

@@ -1,14 +1,11 @@
 // One bug or more for each rule of docs/adr/0041-one-round-trip.md. The simulator's seeds hunt those
 // that faults expose often. The others need a narrow sequence of events, which a test sets up.
-import { type Mutant, type MutantRow, mutantsOf } from "./mutant.ts";
+import { byTest, type Mutant, mutantsOf } from "./mutant.ts";
 
 const given = "core/raft/early-commit/given-promises.ts";
 const received = "core/raft/early-commit/received-promise.ts";
 const held = "core/raft/early-commit/held-reads.ts";
 const promisedReads = "server/member/turn/promised-reads.ts";
-
-const byTest = (testFile: string, rows: readonly MutantRow[]): Mutant[] =>
-  mutantsOf("a test", rows).map((mutant) => Object.assign(mutant, { testFile }));
 
 const shortcutMutants = byTest("test/raft/read-shortcut.test.ts", [
   [

@@ -14,6 +14,7 @@ import { authorMutants } from "./mutants-authors.ts";
 import { autopilotMutants } from "./mutants-autopilot.ts";
 import { backupMutants } from "./mutants-backup.ts";
 import { cancellationMutants } from "./mutants-cancellation.ts";
+import { catchUpMutants } from "./mutants-catch-up.ts";
 import { centreMutants } from "./mutants-centre.ts";
 import { earlyCommitMutants } from "./mutants-early-commit.ts";
 import { foundingMutants, healingMutants } from "./mutants-healing.ts";
@@ -28,6 +29,7 @@ import { storageMutants } from "./mutants-storage.ts";
 export const mutants: readonly Mutant[] = [
   ...raftMutants,
   ...earlyCommitMutants,
+  ...catchUpMutants,
   ...storageMutants,
   ...leaseMutants,
   ...authMutants,

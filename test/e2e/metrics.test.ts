@@ -94,6 +94,7 @@ test("every metric of etcd is there, of the same kind, with the same labels and 
   assert.deepEqual(more, [
     "quorate_alarms",
     "quorate_build_info",
+    "quorate_catch_ups_total",
     "quorate_compaction_kept_bytes",
     "quorate_compaction_waiting",
     "quorate_disk_free_bytes",

@@ -39,7 +39,7 @@ const kinds: Readonly<Record<Fault["kind"] | PlannedAction["kind"], true>> = {
   renew: true,
 };
 
-/** Damage, early commit and a history of single keys, are options that few or no seeds draw by themselves. */
+/** Damage, early commit, tiny log files and a history of single keys, are options that few or no seeds draw by themselves. */
 const searches = [
   ...seedsFrom(1, { count: sampleOr(16, 50) }).map((seed) => ({ seed })),
   ...seedsFrom(1, { count: sampleOr(1, 3) }).map((seed) => ({ seed, damage: true })),
@@ -49,6 +49,8 @@ const searches = [
     earlyCommit: true,
     damage: true,
   })),
+  ...seedsFrom(1, { count: sampleOr(3, 20) }).map((seed) => ({ seed, catchUp: true })),
+  ...seedsFrom(1, { count: sampleOr(1, 5) }).map((seed) => ({ seed, catchUp: true, damage: true })),
   ...seedsFrom(100, { count: 1 }).map((seed) => ({ seed, registers: true })),
   // A paused leader commits and is deposed in one event.
   { seed: 20270160, earlyCommit: true },

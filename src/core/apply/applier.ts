@@ -376,6 +376,10 @@ export class Applier {
 
   #auth(kind: AuthRequestCase, value: Uint8Array, info: AuthInfo | undefined): Response {
     const { auth, store } = this.#machine;
+    // A simple token lives from the moment at which it is applied, so an old login would revive it.
+    const isSimpleLogin = kind === "authenticate" && auth.tokens.wantsPrefix;
+    if (isSimpleLogin && this.#machine.isLongPast?.(this.#consistentIndex + 1) === true)
+      throw errors.timeout();
     const encode = applyAuth(auth, kind, { value, info, index: this.#consistentIndex });
     return answer(store.currentRevision, encode);
   }

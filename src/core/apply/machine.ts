@@ -45,6 +45,8 @@ export interface Machine {
    * Called before a compaction, so that watchers that are still behind it can keep their history.
    */
   readonly beforeCompaction?: (revision: number) => void;
+  /** Whether the cluster is so far past this entry that etcd would have sent a snapshot instead. */
+  readonly isLongPast?: (index: number) => boolean;
   /** Reports the user whose entry has made a revision. It is not called while auth is off. */
   readonly authored?:
     | ((revision: number, username: string, isRevocation: boolean) => void)

@@ -19,6 +19,7 @@ export type { ProgressStatus } from "./host/status.ts";
 export { encodedSize, noLimit, payloadSize } from "./log/entry-size.ts";
 export { LostEntriesError, type RaftLog } from "./log/log.ts";
 export { MemoryStorage } from "./log/memory-storage.ts";
+export type { OlderLog } from "./log/older-log.ts";
 export type { Storage } from "./log/storage.ts";
 export {
   ConfChangeType,

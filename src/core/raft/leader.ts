@@ -120,6 +120,7 @@ function receiveRejection(raft: RaftState, progress: Progress, message: Message)
     // The follower's entry at the hint has `logTerm`, and terms never decrease along a log. Our entries with
     // a later term cannot match. Skipping them takes one probe per term instead of one per entry.
     hint = raft.log.findConflictByTerm(hint, message.logTerm).index;
+    hint = raft.settings.olderLog?.findConflictByTerm(progress.id, hint, message.logTerm) ?? hint;
   }
   if (!progress.maybeDecrease(message.index, hint)) return;
   if (progress.state === "replicate") progress.becomeProbe();

@@ -28,6 +28,7 @@ import {
   newMessage,
 } from "./messages.ts";
 import { readMark } from "./read-mark.ts";
+import { resumeSending } from "./replication.ts";
 import { becomeFollower } from "./roles.ts";
 import { adoptInstalled } from "./snapshot.ts";
 import { isSound } from "./soundness.ts";
@@ -210,6 +211,12 @@ export class RawNode {
     message.from = id;
     message.reject = outcome === "failed";
     step(this.#raft, message);
+  }
+
+  /** The `OlderLog` has finished loading for `id`. */
+  resumeSending(id: Id64): void {
+    const progress = this.#raft.tracker.get(id);
+    if (this.#raft.role === "leader" && progress !== undefined) resumeSending(this.#raft, progress);
   }
 
   status(): Status {

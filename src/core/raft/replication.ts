@@ -49,7 +49,7 @@ export function maybeSendAppend(
   const { log } = raft;
   const previousIndex = progress.next - 1;
   const previousTerm = log.term(previousIndex);
-  if (previousTerm === undefined) return maybeSendSnapshot(raft, progress);
+  if (previousTerm === undefined) return maybeSendOlder(raft, progress, { sendIfEmpty });
   // With a full window, send only empty appends. If all appends in flight were lost, the response
   // to an empty one clears the window.
   const isThrottled = progress.state === "replicate" && progress.inflights.isFull();
@@ -57,15 +57,57 @@ export function maybeSendAppend(
   if (!isThrottled) entries = log.entriesFrom(progress.next, raft.settings.messageSizeMax);
   if (!sendIfEmpty && (entries === undefined || entries.length === 0)) return false;
   if (entries === undefined) return maybeSendSnapshot(raft, progress);
+  sendEntries(raft, progress, previousTerm, entries);
+  return true;
+}
+
+function sendEntries(
+  raft: RaftState,
+  progress: Progress,
+  previousTerm: number,
+  entries: Entry[],
+): void {
+  const { log } = raft;
   const append = newMessage(MessageType.MsgApp, progress.id);
-  append.index = previousIndex;
+  append.index = progress.next - 1;
   append.logTerm = previousTerm;
   append.entries = entries;
   append.commit = log.committed;
   send(raft, append);
   progress.sentEntries(entries.length, payloadSize(entries));
   progress.sentCommit(log.committed);
+}
+
+/** Like `maybeSendAppend`, for a follower whose next entry is compacted. */
+function maybeSendOlder(
+  raft: RaftState,
+  progress: Progress,
+  { sendIfEmpty }: { sendIfEmpty: boolean },
+): boolean {
+  const { olderLog } = raft.settings;
+  if (olderLog === undefined || !progress.recentActive) return maybeSendSnapshot(raft, progress);
+  const previousTerm = olderLog.term(progress.id, progress.next - 1);
+  if (previousTerm === undefined) return maybeSendSnapshot(raft, progress);
+  if (previousTerm === "loading") return false;
+  // Nothing is read for a follower that may reject it, or that has no room for it.
+  if (progress.state === "probe" || progress.inflights.isFull()) {
+    if (!sendIfEmpty) return false;
+    sendEntries(raft, progress, previousTerm, []);
+    progress.appendPaused = true;
+    return true;
+  }
+  const entries = olderLog.entriesAfter(progress.id, progress.next - 1);
+  if (entries === "loading") return false;
+  assert(entries[0]?.index === progress.next, "older entries leave no gap", progress.next);
+  assert(entries.at(-1)!.index <= raft.log.committed, "older entries are committed");
+  sendEntries(raft, progress, previousTerm, entries);
   return true;
+}
+
+/** Continues after the host has loaded older entries for a follower, or has found that it cannot. */
+export function resumeSending(raft: RaftState, progress: Progress): void {
+  if (progress.state === "probe") sendAppend(raft, progress);
+  else sendAllAppends(raft, progress);
 }
 
 /** Returns false if the follower is inactive or no snapshot is ready. The leader retries later. */

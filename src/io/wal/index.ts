@@ -16,8 +16,9 @@ export {
 } from "./read.ts";
 export { createWal, openOrRepairWal, openWal } from "./wal-files.ts";
 export { repairWal } from "./repair.ts";
-export { walExists } from "./segment-name.ts";
+export { LogHistory } from "./history.ts";
+export { type SegmentName, walExists } from "./segment-name.ts";
 export { dropForeignMark } from "./synced-mark.ts";
-export { type Wal } from "./wal.ts";
+export { type PurgeLimits, type SizedSegment, type Wal } from "./wal.ts";
 export { isWalError, WalError, type WalErrorCode } from "./wal-error.ts";
 export type { WalMeter, WalOptions } from "./wal-options.ts";

@@ -13,7 +13,7 @@ import { RecordEncoder } from "./record-encoder.ts";
 import { segmentBytesDefault } from "./record.ts";
 import type { SegmentName } from "./segment-name.ts";
 import { SpareSegment } from "./spare-segment.ts";
-import { removeSyncedMark, SyncedMark } from "./synced-mark.ts";
+import { removeSyncedMark, SyncedMark, type SyncedPosition } from "./synced-mark.ts";
 import { WalError } from "./wal-error.ts";
 import type { WalOptions } from "./wal-options.ts";
 import { writePieces, writePiecesInBackground } from "./write-pieces.ts";
@@ -41,6 +41,8 @@ const noWaiters: Synced[] = [];
 
 export class LogWriter {
   readonly encoder: RecordEncoder;
+  /** The end of the durable records. It is set before their callbacks are called. */
+  synced: SyncedPosition;
   readonly #options: WalOptions;
   readonly #segmentBytes: number;
   readonly #isInline: boolean;
@@ -71,6 +73,7 @@ export class LogWriter {
     this.#spare = new SpareSegment(options.disk, options.directory, this.#segmentBytes);
     this.#file = tail.file;
     this.#offset = tail.offset;
+    this.synced = this.#position();
     this.#largeWriteBytes = this.#isInline
       ? Infinity
       : (options.largeWriteBytes ?? largeWriteBytesDefault);
@@ -352,7 +355,8 @@ export class LogWriter {
    */
   #settled(waiting: Synced[], sealed: SealedBatch | undefined): void {
     this.#busy = false;
-    const syncedTo = this.#offset;
+    const synced = this.#position();
+    this.synced = synced;
     const next = sealed?.next;
     if (next !== undefined) {
       try {
@@ -367,15 +371,14 @@ export class LogWriter {
     // Deferred callbacks run after the next sync has started, so a slow one does not delay it.
     this.answer(waiting, undefined);
     this.flush();
-    if (next === undefined) this.#markSynced(syncedTo);
+    if (next === undefined) this.#mark?.advance(synced);
     if (this.#busy) return;
     if (this.#closing !== undefined) this.#closeFiles();
   }
 
-  #markSynced(offset: number): void {
+  #position(): SyncedPosition {
     const { path } = this.#file;
-    const segment = path.slice(path.lastIndexOf("/") + 1);
-    this.#mark?.advance({ segment, offset });
+    return { segment: path.slice(path.lastIndexOf("/") + 1), offset: this.#offset };
   }
 
   #openNext(next: SegmentName): void {

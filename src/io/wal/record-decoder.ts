@@ -17,7 +17,7 @@ const zerosMin = 9;
 
 /** Decodes records. When `next()` returns true, the fields describe the record until the next call. */
 export class RecordDecoder {
-  readonly #readers: SegmentReader[];
+  #readers: SegmentReader[];
   readonly #mark: SyncedPosition | undefined;
   readonly #skims: boolean;
   #at = 0;
@@ -37,6 +37,15 @@ export class RecordDecoder {
     this.#readers = files.map((file) => new SegmentReader(file));
     this.#mark = mark;
     this.#skims = skims;
+  }
+
+  /** Reads the records in [start, end) of one file. `crc` is the checksum before them, or 0 if not known. */
+  static within(file: DiskFile, range: Record<"start" | "end" | "crc", number>): RecordDecoder {
+    const decoder = new RecordDecoder([]);
+    decoder.#readers = [new SegmentReader(file, range.end)];
+    decoder.#offset = range.start;
+    decoder.#crc = range.crc;
+    return decoder;
   }
 
   /** The end of the last valid record in the current file. */
@@ -236,9 +245,9 @@ class SegmentReader {
   bytes: Uint8Array = new Uint8Array(0);
   start = 0;
 
-  constructor(file: DiskFile) {
+  constructor(file: DiskFile, size = file.size()) {
     this.file = file;
-    this.size = file.size();
+    this.size = size;
   }
 
   /**

@@ -15,7 +15,7 @@ export function segmentName(sequence: number, index: number): SegmentName {
 }
 
 /** Undefined for any other file. */
-function parseSegmentName(name: string): SegmentName | undefined {
+export function parseSegmentName(name: string): SegmentName | undefined {
   const found = /^([0-9a-f]{1,16})-([0-9a-f]{1,16})\.wal$/i.exec(name);
   if (found === null) return undefined;
   const sequence = Number.parseInt(found[1]!, 16);

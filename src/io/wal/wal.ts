@@ -6,11 +6,12 @@ import {
   type HardState,
   type WalSnapshot,
 } from "../../core/proto/index.ts";
-import type { DiskFile, DiskLock, Synced } from "../host/index.ts";
+import { DiskError, type DiskFile, type DiskLock, silentLog, type Synced } from "../host/index.ts";
 import { LogWriter } from "./log-writer.ts";
 import { isEmptyHardState, RecordType, segmentBytesDefault } from "./record.ts";
 import type { RecordEncoder } from "./record-encoder.ts";
-import { segmentName, type SegmentName } from "./segment-name.ts";
+import { listSegments, parseSegmentName, segmentName, type SegmentName } from "./segment-name.ts";
+import type { SyncedPosition } from "./synced-mark.ts";
 import { WalError } from "./wal-error.ts";
 import type { WalOptions } from "./wal-options.ts";
 
@@ -27,6 +28,20 @@ export interface WalTail {
   readonly hardState: HardState;
   readonly lastIndex: number;
 }
+
+export interface SizedSegment extends SegmentName {
+  readonly bytes: number;
+}
+
+/** Exceptions to the number of segments that `purge` keeps, as sequence numbers. */
+export interface PurgeLimits {
+  /** This segment and the later ones stay. */
+  readonly keptSequence: number;
+  /** This segment and the earlier ones go, even if they are among the kept ones. */
+  readonly damagedSequence: number;
+}
+
+const noLimits: PurgeLimits = { keptSequence: Infinity, damagedSequence: -1 };
 
 /**
  * An open log. All records appended during one sync share the next write and fdatasync. The first
@@ -76,6 +91,40 @@ export class Wal {
   /** The next record's offset in its segment, counting bytes that are not written yet. */
   get offset(): number {
     return this.#writer.position;
+  }
+
+  /** The end of the records that are durable. */
+  get synced(): SyncedPosition {
+    return this.#writer.synced;
+  }
+
+  /** The segments on disk, oldest first, including the released ones. None if they cannot be listed. */
+  segments(): SizedSegment[] {
+    const { disk, directory } = this.#options;
+    try {
+      return listSegments(disk, directory, silentLog).map((segment) => ({
+        ...segment,
+        bytes: disk.stat(`${directory}/${segment.name}`)?.size ?? 0,
+      }));
+    } catch (error) {
+      if (error instanceof DiskError || error instanceof WalError) return [];
+      throw error;
+    }
+  }
+
+  /** Opens a segment for reading. */
+  openSegment({ name }: SegmentName): DiskFile {
+    return this.#options.disk.open(`${this.#options.directory}/${name}`, { readOnly: true });
+  }
+
+  /** The free space on the log's volume, or 0 if it cannot be measured. */
+  freeBytes(): number {
+    try {
+      return this.#options.disk.freeBytes(this.#options.directory);
+    } catch (error) {
+      if (error instanceof DiskError) return 0;
+      throw error;
+    }
   }
 
   /**
@@ -136,14 +185,18 @@ export class Wal {
    * Removes the oldest segments, as long as there are more than `max` and this log has released them; 0
    * keeps all. Returns the names removed.
    */
-  purge(max: number): string[] {
+  purge(max: number, { keptSequence, damagedSequence } = noLimits): string[] {
     if (max === 0 || this.#closed) return [];
     const { disk, directory } = this.#options;
     const held = new Set(this.#segments.map(({ name }) => name));
     const names = disk.readdir(directory).filter((name) => name.endsWith("wal"));
     const removed: string[] = [];
-    for (const name of names.slice(0, Math.max(0, names.length - max))) {
-      if (held.has(name)) break;
+    for (const [at, name] of names.entries()) {
+      const sequence = parseSegmentName(name)?.sequence ?? 0;
+      const isSurplus = at < names.length - max && sequence < keptSequence;
+      // While a new segment is being written, the one before it may be released already.
+      const isInUse = held.has(name) || name === this.synced.segment;
+      if (isInUse || !(isSurplus || sequence <= damagedSequence)) break;
       disk.unlink(`${directory}/${name}`);
       this.#options.log?.info("purged", { path: `${directory}/${name}` });
       removed.push(name);

@@ -24,6 +24,8 @@ import type { BackendDone, BackendHost, DurableBackend } from "./backend-host.ts
 import { checkDatabaseReaches, checkLogReaches } from "./snapshot/committed-state.ts";
 import type { CompactionRunner } from "./upkeep/compaction.ts";
 import { compactByRetention, compactionRunnerOf } from "./upkeep/compaction-setup.ts";
+import { CatchUp } from "./catch-up/catch-up.ts";
+import { MissedEntries } from "./catch-up/missed-entries.ts";
 import { ClusterDuties } from "./cluster-duties.ts";
 import { type Credentials, noCredentials } from "./credentials.ts";
 import { FullDiskPolicy } from "./upkeep/full-disk.ts";
@@ -71,6 +73,8 @@ export class EtcdMember implements MemberState {
   /** The member's background work for its cluster. */
   readonly duties: ClusterDuties;
   readonly peers: Peers | undefined;
+  readonly catchUp: CatchUp;
+  readonly missed = new MissedEntries();
   /** If set, readiness probes fail with this reason, even if the member has a quorum. */
   unreadyReason: string | undefined;
   readonly #deps: MemberDeps;
@@ -119,7 +123,13 @@ export class EtcdMember implements MemberState {
     });
     this.compactions = compactionRunnerOf(this, deps.failpoint);
     checkLogReaches(booted, this.cluster.members(), consistentIndex);
-    this.raft = startRaft(deps);
+    this.catchUp = new CatchUp(this, {
+      ...booted,
+      consistentIndex: () => this.#applier.consistentIndex,
+      purge: () => this.#snapshots.purge(),
+      forceSnapshot: () => this.#snapshots.force(),
+    });
+    this.raft = startRaft(deps, this.catchUp);
     this.#commitSteps = new CommitSteps(this.clock, () => this.loop.wake());
     this.authors = this.#openAuthors();
     const machine = new MemberMachine(this, {
@@ -180,7 +190,10 @@ export class EtcdMember implements MemberState {
       clock,
       log,
       heartbeatMs: options.heartbeatMs,
-      onMessage: this.#deps.onMessage,
+      onMessage: (message: Message) => {
+        this.missed.heard(message);
+        this.#deps.onMessage?.(message);
+      },
       electionMs: options.electionMs,
       loop: () => this.loop,
       sendSnapshot: (message: Message) => this.#snapshots.send(message),
@@ -206,7 +219,9 @@ export class EtcdMember implements MemberState {
       endTurn: () => this.#endTurn(),
       leaderChanged: (isLeader) => this.#leaderChanged(isLeader),
       raiseNoSpace: (answer) => {
-        if (this.alarms.isRaised(AlarmType.NOSPACE)) answer();
+        // The others had room for a missed entry, and may have compacted and defragmented since.
+        const isMissed = this.missed.distanceOf(this.loop.appliedIndex + 1) >= 0;
+        if (isMissed || this.alarms.isRaised(AlarmType.NOSPACE)) answer();
         else this.writes.raiseNoSpace(answer);
       },
       termBegan: () => this.#termBegan(),
@@ -214,6 +229,7 @@ export class EtcdMember implements MemberState {
       saveSnapshot: (snapshot, done) => this.#snapshots.receive(snapshot, done),
       installSnapshot: (snapshot) => this.#installSnapshot(snapshot),
       logNeededAfter: () => this.#snapshots.logNeededAfter,
+      releasableIndex: () => this.catchUp.releasableIndex,
     });
   }
 
@@ -244,6 +260,7 @@ export class EtcdMember implements MemberState {
     this.#stopAutoCompaction = compactByRetention(this);
     if (this.store.pendingCompactions > 0) this.compactions.run();
     this.#snapshots.start();
+    this.catchUp.start();
     this.leases.start();
   }
 
@@ -261,6 +278,7 @@ export class EtcdMember implements MemberState {
     this.#stopAutoCompaction();
     this.compactions.stop();
     this.#snapshots.stop();
+    this.catchUp.stop();
     this.leases.stop();
     this.duties.stop();
     this.loop.stop();

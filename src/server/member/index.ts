@@ -20,6 +20,7 @@ export {
   type ReceivedReader,
 } from "./backend-host.ts";
 export type { Booted } from "./booted.ts";
+export type { CatchUpSizes } from "./catch-up/sizes.ts";
 export type { ClusterOrigin, JoinedCluster } from "./cluster/origin.ts";
 export { logDefragmenting, sizeFields } from "../../io/backend/index.ts";
 export { hashAt, hashingAt, hashingBackend } from "./upkeep/hashing.ts";

@@ -6,6 +6,7 @@ import type { Snapshotter } from "../../io/snap/index.ts";
 import type { AuthorsLocation } from "../extensions/authors/index.ts";
 import type { DatabaseFile } from "./backend-host.ts";
 import type { Booted } from "./booted.ts";
+import type { CatchUpSizes } from "./catch-up/sizes.ts";
 import type { Credentials } from "./credentials.ts";
 import type { Sha1 } from "../../io/initial-cluster/index.ts";
 import type { PeerTransport } from "./cluster/peers.ts";
@@ -36,6 +37,8 @@ export interface ServerOptions extends LeaseOptions, CorruptionOptions {
   /** The feature gate PriorityRequest. */
   readonly prioritizesRevokes?: boolean;
   readonly snapshotCatchUpEntries: number;
+  /** The simulator scales these down. */
+  readonly catchUpSizes?: CatchUpSizes | undefined;
   readonly quotaBackendBytes: number;
   readonly snapshotCount: number;
   readonly maxWalFiles: number;

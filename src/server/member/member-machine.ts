@@ -6,6 +6,8 @@ import type { WatchHub } from "../../core/mvcc/watch/index.ts";
 import { type AlarmMember, AlarmType } from "../../core/proto/index.ts";
 import type { Log } from "../../io/host/index.ts";
 import type { AuthorRecord } from "../extensions/authors/index.ts";
+import type { MissedEntries } from "./catch-up/missed-entries.ts";
+import { catchUpSizesOf } from "./catch-up/sizes.ts";
 import { clusterVersionChanged } from "./cluster/cluster-version.ts";
 import { logMemberChange } from "./cluster/membership-log.ts";
 import type { MemberState } from "./member-state.ts";
@@ -15,6 +17,7 @@ interface Owner extends MemberState {
   readonly hub: WatchHub;
   readonly compactions: CompactionRunner;
   readonly authors: AuthorRecord | undefined;
+  readonly missed: MissedEntries;
 }
 
 interface Hooks {
@@ -56,6 +59,12 @@ export class MemberMachine implements Machine {
 
   isOverQuota(bytes: number): boolean {
     return this.#member.isOverQuota(bytes);
+  }
+
+  isLongPast(index: number): boolean {
+    const { missed, options } = this.#member;
+    const entriesMax = Math.max(options.snapshotCatchUpEntries, catchUpSizesOf(options).entriesMin);
+    return missed.distanceOf(index) > entriesMax;
   }
 
   beforeCompaction(revision: number): void {

@@ -1,8 +1,9 @@
 // Turns a member's options into its raft node and the settings of its raft loop.
 import type { Member } from "../../core/membership/index.ts";
 import { decodeInternalRaftRequest, MalformedError } from "../../core/proto/index.ts";
-import { type ConfState, type Entry, RawNode } from "../../core/raft/index.ts";
+import { type ConfState, type Entry, type OlderLog, RawNode } from "../../core/raft/index.ts";
 import { type Id64, seededRandom } from "../../base/index.ts";
+import { catchUpSizesOf } from "./catch-up/sizes.ts";
 import { raftLog } from "./cluster/raft-log.ts";
 import { inflightBytesMin } from "./cluster/round-trips.ts";
 import type { MemberDeps } from "./member-deps.ts";
@@ -38,12 +39,16 @@ function mayPromise({ data }: Entry): boolean {
   }
 }
 
-export function startRaft({ options, booted, random, log }: MemberDeps): RawNode {
+export function startRaft(
+  { options, booted, random, log }: MemberDeps,
+  olderLog: OlderLog,
+): RawNode {
   const raft: RawNode = new RawNode({
     id: booted.id,
     electionTicks: Math.trunc(options.electionMs / options.heartbeatMs),
     heartbeatTicks: 1,
     storage: booted.storage,
+    olderLog,
     random: seededRandom(random.bits32()),
     asyncStorageWrites: true,
     ...replicationLimits,
@@ -65,6 +70,7 @@ export const loopSettings = ({ options, booted }: MemberDeps): MemberSettings =>
   requestTimeoutMs: requestTimeoutMs(options.electionMs),
   maxRequestBytes: options.maxRequestBytes,
   snapshotCatchUpEntries: options.snapshotCatchUpEntries,
+  memoryBytesMax: catchUpSizesOf(options).memoryBytesMax,
   snapshotCount: options.snapshotCount,
   warningApplyMs: options.warningApplyMs,
   applyPauseMs: options.applyPauseMs,

@@ -6,6 +6,7 @@ export {
   addAutopilotMetrics,
   addHandshakeMetrics,
   addHistoryMetrics,
+  addCatchUpMetrics,
   addStorageMetrics,
 } from "./own-metrics.ts";
 export { etcdFamilies } from "./etcd-families.ts";

@@ -1,4 +1,5 @@
-// Metrics that etcd lacks: of repairs, the autopilot, TLS handshakes, compactions and alarms.
+// Metrics that etcd lacks: of repairs, the autopilot, TLS handshakes, compactions, alarms and catching up.
+import { id64Hex } from "../../base/index.ts";
 import { AlarmType } from "../../core/proto/index.ts";
 import type { HandshakeCounts } from "../../io/http/index.ts";
 import type { EtcdMember } from "../member/index.ts";
@@ -106,6 +107,24 @@ export function addStorageMetrics(registry: MetricsRegistry, member: EtcdMember)
       labels: [alarm],
       value: member.alarms.list(AlarmType[alarm]).length,
     })),
+  );
+}
+
+export function addCatchUpMetrics(registry: MetricsRegistry, { catchUp }: EtcdMember): void {
+  const lacking = gauge(
+    "quorate_catch_up_entries",
+    "Entries that a member lacks while this leader catches it up, from the log or with a snapshot.",
+    { labels: ["member", "way"] },
+  );
+  registry.addSamples(lacking, () =>
+    catchUp
+      .status()
+      .map(({ id, way, entries }) => ({ labels: [id64Hex(id), way], value: entries })),
+  );
+  const help =
+    "Times that this leader began to catch a member up, from the log or with a snapshot.";
+  registry.addSamples(counter("quorate_catch_ups_total", help, { labels: ["way"] }), () =>
+    Object.entries(catchUp.counts).map(([way, value]) => ({ labels: [way], value })),
   );
 }
 

@@ -1,6 +1,7 @@
 // The settings of a raft node.
 import { assert, type Id64, type RandomSource, zeroId } from "../../../base/index.ts";
 import { noLimit } from "../log/entry-size.ts";
+import type { OlderLog } from "../log/older-log.ts";
 import type { Storage } from "../log/storage.ts";
 import { type Entry, isLocalTarget } from "../messages.ts";
 import type { RaftObserver } from "./events.ts";
@@ -25,6 +26,8 @@ export interface Config {
   /** Ticks between heartbeats. It must be below `electionTicks`; a tenth works well. */
   readonly heartbeatTicks: number;
   readonly storage: Storage;
+  /** Without it, a follower that needs compacted entries gets a snapshot. Go's raft has no such option. */
+  readonly olderLog?: OlderLog | undefined;
   /** Draws the election timeouts. */
   readonly random: RandomSource;
   /** On a restart, the last entry already applied; entries up to it are not given out again. */
@@ -72,8 +75,8 @@ export interface Config {
 }
 
 /** The settings with every default filled in. */
-export type Settings = Required<Omit<Config, "observer" | "earlyCommit">> &
-  Pick<Config, "observer" | "earlyCommit">;
+export type Settings = Required<Omit<Config, "observer" | "earlyCommit" | "olderLog">> &
+  Pick<Config, "observer" | "earlyCommit" | "olderLog">;
 
 /** Validates the settings, with the error texts of etcd's raft. */
 export function settingsOf(config: Config): Settings {

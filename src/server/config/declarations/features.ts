@@ -81,8 +81,9 @@ export const featureFlags = {
     part("downgrade-check-time", "duration", "5s", "Time between downgrade checks."),
   ),
   /**
-   * How many log entries stay in memory for slow followers. A follower that is further behind gets
-   * the whole database.
+   * How many log entries are kept for slow followers. One that is further behind gets them
+   * [from the log files](../cluster.md#a-member-that-was-away), or gets the whole database. Below the
+   * default, it always gets the database. Any other value than the default keeps them all in memory.
    */
   snapshotCatchUpEntries: field(
     "snapshot-catchup-entries",

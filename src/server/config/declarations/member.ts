@@ -84,7 +84,10 @@ export const memberFlags = {
   ),
   /** How many Raft snapshot files are kept. 0 keeps all. */
   maxSnapshotFiles: field("max-snapshots", "uint", "5", "Snapshot files to keep; 0 keeps all."),
-  /** How many files of the write-ahead log are kept, besides those still needed. 0 keeps all. */
+  /**
+   * How many files of the write-ahead log are kept, besides those that a restart or
+   * [an absent member](../cluster.md#a-member-that-was-away) needs. 0 keeps all.
+   */
   maxWalFiles: field("max-wals", "uint", "5", "Write-ahead log files to keep; 0 keeps all."),
   /**
    * In etcd this keeps the database out of swap. Node cannot lock memory, so the member warns. Use

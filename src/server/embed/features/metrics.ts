@@ -20,6 +20,7 @@ import {
   addProcessMetrics,
   addRepairMetrics,
   addRestartMetrics,
+  addCatchUpMetrics,
   addStorageMetrics,
   DiskMeters,
   etcdFamilies,
@@ -122,6 +123,7 @@ export class ServerMetrics {
     const isMember = (hex: string): boolean =>
       cluster.members().some(({ id }) => id64Hex(id) === hex);
     addStorageMetrics(this.registry, member);
+    addCatchUpMetrics(this.registry, member);
     addFullDisks(this.registry, member, { hasWalDirectory: this.#hasWalDirectory });
     this.network.feed(this.registry, memberId, isMember);
     feedServer(this.registry, {

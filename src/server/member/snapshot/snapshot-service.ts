@@ -18,6 +18,7 @@ import {
   snapshotTerm,
 } from "../../../core/raft/index.ts";
 import { readV2Store, type StoredMembership, type V2Content } from "../../../io/snap/index.ts";
+import type { PurgeLimits } from "../../../io/wal/index.ts";
 import type { AuthorRecord } from "../../extensions/authors/index.ts";
 import type { BackendHost } from "../backend-host.ts";
 import { membersConfState } from "../raft-setup.ts";
@@ -33,6 +34,7 @@ import { Snapshots } from "./snapshots.ts";
 type Owner = Pick<MemberState, "backend" | "cluster" | "loop" | "peers"> & {
   readonly authors: AuthorRecord | undefined;
   readonly restoreFrom: (backend: BackendHost, prepared?: Prepared) => void;
+  readonly catchUp: { purgeLimits(): PurgeLimits };
   readonly restoreMembers: () => void;
 };
 
@@ -112,6 +114,11 @@ export class SnapshotService {
   /** Requests a snapshot at the end of the Raft loop's next pass, even if none is due. */
   force(): void {
     this.#files?.force();
+  }
+
+  /** Removes old files now, instead of at the next interval. */
+  purge(): void {
+    this.#files?.purge();
   }
 
   /**
@@ -223,6 +230,7 @@ export class SnapshotService {
       durable: () => this.#owner.backend.durable,
       confState: () => this.#owner.loop.confState,
       membership: () => this.#membership(),
+      purgeLimits: () => this.#owner.catchUp.purgeLimits(),
     };
     return new Snapshots(deps, booted.snapshotIndex);
   }

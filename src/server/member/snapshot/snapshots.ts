@@ -19,7 +19,7 @@ import {
   type Log,
 } from "../../../io/host/index.ts";
 import { encodeV2Store, type Snapshotter, type StoredMembership } from "../../../io/snap/index.ts";
-import type { Wal } from "../../../io/wal/index.ts";
+import type { PurgeLimits, Wal } from "../../../io/wal/index.ts";
 import type { DurableBackend } from "../backend-host.ts";
 
 export interface SnapshotDeps {
@@ -38,6 +38,7 @@ export interface SnapshotDeps {
   readonly memberId: Id64;
   readonly snapshotCount: number;
   readonly maxWalFiles: number;
+  readonly purgeLimits?: () => PurgeLimits;
   readonly maxSnapshotFiles: number;
 }
 
@@ -73,7 +74,7 @@ export class Snapshots {
    * often.
    */
   start(): void {
-    this.#purge();
+    this.purge();
     this.#cancelPurge = this.#deps.clock.after(purgeIntervalMs, () => this.start());
   }
 
@@ -83,10 +84,10 @@ export class Snapshots {
     this.#cancelPurge();
   }
 
-  #purge(): void {
+  purge(): void {
     const { wal, snapshotter, maxWalFiles, maxSnapshotFiles, log } = this.#deps;
     try {
-      wal.purge(maxWalFiles);
+      wal.purge(maxWalFiles, this.#deps.purgeLimits?.());
       snapshotter.purge(maxSnapshotFiles);
     } catch (error) {
       log.error("failed to purge files", { error });

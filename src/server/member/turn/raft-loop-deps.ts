@@ -22,6 +22,8 @@ export interface MemberSettings {
   readonly requestTimeoutMs: number;
   readonly maxRequestBytes: number;
   readonly snapshotCatchUpEntries: number;
+  /** Applied entries beyond this size leave the memory early. Default: no limit. */
+  readonly memoryBytesMax?: number | undefined;
   readonly snapshotCount: number;
   /** --warning-apply-duration. If it is undefined, slow requests are not logged. */
   readonly warningApplyMs?: number | undefined;
@@ -70,4 +72,6 @@ export interface RaftLoopDeps {
    * snapshot.
    */
   readonly logNeededAfter: () => number;
+  /** Returns the index up to which entries may leave the memory early. Default: none may. */
+  readonly releasableIndex?: () => number;
 }

@@ -52,6 +52,7 @@ export class RaftLoop {
   readonly ids: RequestIds;
   readonly meters: MemberMeters;
   readonly proposer: Proposer;
+  readonly memory: MemoryCompaction;
   readonly freezes: FreezeDetector;
   readonly serializableReads: SerializableReads;
   /** The heartbeat, which also runs the member's periodic checks. */
@@ -81,7 +82,6 @@ export class RaftLoop {
   #committedIndex = 0;
   readonly #applied: AppliedEntries;
   readonly #applying: ApplyThread;
-  readonly #memory: MemoryCompaction;
   readonly #terms: TermGuard;
   readonly #appending: AppendThread;
   readonly #contact: QuorumContact;
@@ -91,7 +91,7 @@ export class RaftLoop {
     this.#terms = new TermGuard(deps.storage.initialState().hardState, deps.send);
     this.settings = deps.settings;
     this.#contact = new QuorumContact(deps.settings.id);
-    this.#memory = new MemoryCompaction(deps);
+    this.memory = new MemoryCompaction(deps);
     this.#flow = new FlowControl({
       ...deps,
       open: this.#open,
@@ -139,7 +139,7 @@ export class RaftLoop {
     this.#applying = new ApplyThread({
       entries: this.#applied,
       reads: this.#reads,
-      memory: this.#memory,
+      memory: this.memory,
       clock: deps.clock,
       pauseMs: deps.settings.applyPauseMs ?? 0,
       answerNow: (responses) => this.#deliver(responses),
@@ -479,7 +479,7 @@ export class RaftLoop {
     const confState = installSnapshot(snapshot);
     raft.installedSnapshot(index, confState);
     this.#applied.installed(snapshot, confState);
-    this.#memory.installed(index);
+    this.memory.installed(index);
     this.#reads.applied(index);
   }
 
