@@ -39,6 +39,7 @@ export const scripts: Readonly<Record<string, readonly [command: string, about: 
     "settings/main.ts",
     "what a renderer and a program cost when idle, and for one change",
   ],
+  return: ["return.ts", "a member that was away, and a new one, with a large database"],
   restarts: ["cluster/restarts.ts", "failed calls and waits in rolling restarts and transfers"],
   "slow-calls": [
     "slow-calls/main.ts",

@@ -147,8 +147,10 @@ export class TestCluster {
     for (const { endpoint } of this.members) await listsPeer(endpoint, advertisedPeerUrl);
     const initialCluster = this.members.map((one) => `${one.name}=${one.advertisedPeerUrl}`);
     initialCluster.push(`${name}=${advertisedPeerUrl}`);
+    const parent = this.#options.parents?.[this.members.length];
     const member = await ServerProcess.start({
       kind,
+      ...(parent !== undefined && { parent }),
       flags: [...flagsOf(this.#options, kind), "--initial-cluster-state=existing"],
       ...readyLimitOf(this.#options),
       address: {
