@@ -9,7 +9,7 @@ import { seedsFrom } from "../support/seed.ts";
 
 const usual = ["set", "import", "promote", "approve", "undo"] as const;
 
-test("the operations do what the model says in many scenarios", async () => {
+test("the operations keep the properties in many scenarios", async () => {
   await using site = await Site.start("memory");
   const seeds = seedsFrom(100, { count: 120 });
   await assertNoViolation({ site, driver: new LibraryDriver(site) }, seeds, {
@@ -17,13 +17,13 @@ test("the operations do what the model says in many scenarios", async () => {
   });
 });
 
-test("the console does what the model says in many scenarios", async () => {
+test("the console keeps the properties in many scenarios", async () => {
   await using site = await Site.start("memory");
   const seeds = seedsFrom(300, { count: 20 });
   await assertNoViolation({ site, driver: new ConsoleDriver(site) }, seeds, { console: usual });
 });
 
-test("the commands do what the model says in many scenarios", async () => {
+test("the commands keep the properties in many scenarios", async () => {
   await using site = await Site.start("memory");
   await assertNoViolation(
     { site, driver: new CommandDriver(site) },

@@ -4,7 +4,11 @@ import { copyFileSync, existsSync, mkdirSync, realpathSync, statSync } from "nod
 import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { connect } from "../../src/client/index.ts";
-import { checkChanges, readApplications } from "../../src/centre/applications/index.ts";
+import {
+  checkChanges,
+  readApplications,
+  readSnapshotOfChanges,
+} from "../../src/centre/applications/index.ts";
 import { Fleet } from "../../src/centre/delivery/index.ts";
 import { decisionsPrefix, parseDecision, requestsPrefix } from "../../src/settings/index.ts";
 import { freePorts, ServerProcess } from "../e2e/server-process.ts";
@@ -28,7 +32,10 @@ for (const release of releasesSince("0.9.0")) {
     ]);
     for (const [value, outcome] of Object.entries({ 50: "passed", 51: "failed" })) {
       const changes = [{ key: pool, wanted: { value: Buffer.from(value) } }];
-      const { keys } = await checkChanges(etcd, known, changes, { at: known.revision });
+      const { keys } = checkChanges(
+        await readSnapshotOfChanges(etcd, known, changes, { at: known.revision }),
+        changes,
+      );
       assert.equal(keys[0]?.outcome, outcome);
     }
     const [decision] = await etcd.list({ prefix: decisionsPrefix }).all();
@@ -96,7 +103,10 @@ for (const release of releasesSince("0.10.0")) {
     assert.equal((await etcd.get("secrets/shop/prod/password"))?.text, "4711");
     const known = await readApplications(etcd);
     const changes = [{ key: Buffer.from("shop/prod/pool"), wanted: { value: Buffer.from("51") } }];
-    const { keys } = await checkChanges(etcd, known, changes, { at: known.revision });
+    const { keys } = checkChanges(
+      await readSnapshotOfChanges(etcd, known, changes, { at: known.revision }),
+      changes,
+    );
     assert.equal(keys[0]?.outcome, "failed");
     const access = await quorate("app", "access", "shop", ...flagsFor(server));
     assert.match(access, /\bann\b/);

@@ -1,7 +1,7 @@
 // Who has access to one application.
 import type { Etcd } from "../../client/index.ts";
 import { declaredApplicationOf, readApplications } from "../applications/index.ts";
-import { unrotatedSecrets } from "../secrets/index.ts";
+import { readUnlistedSecrets, unrotatedSecrets } from "../secrets/index.ts";
 import { escapeBytes } from "../values/index.ts";
 import { holdersOf, readAccountsIfRoot } from "./accounts.ts";
 import type { RoleChoice } from "./choice.ts";
@@ -62,12 +62,19 @@ export async function readAccessOverview(etcd: Etcd, application: string): Promi
   };
 }
 
-/** Returns the made roles that differ from their definitions, for the doctor. */
+/** For the doctor: the made roles that differ from their definitions, and the keys of unlisted secrets. */
 export async function readDifferingRoles(
   etcd: Etcd,
-): Promise<readonly string[] | "none made" | "not root"> {
+): Promise<Record<"roles" | "unlisted", readonly string[]> | "none made" | "not root"> {
   const accounts = await readAccountsIfRoot(etcd);
   if (accounts === undefined) return "not root";
   if (!accounts.roles.some(({ name }) => madeRoleOf(name) !== undefined)) return "none made";
-  return differingRoles({ accounts, ...(await readApplications(etcd)) }).map(({ role }) => role);
+  const known = await readApplications(etcd);
+  const unlisted = await readUnlistedSecrets(etcd, known.applications);
+  return {
+    roles: differingRoles({ accounts, ...known }).map(({ role }) => role),
+    unlisted: unlisted.flatMap(({ environment, names }) =>
+      names.map((name) => environment.secrets + name),
+    ),
+  };
 }

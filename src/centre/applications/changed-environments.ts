@@ -1,14 +1,14 @@
 // Combines an environment's prefixes before and after a set of changes. One change can alter other settings
 // than its own, so nothing short of this shows its effect.
-import { compareBytes, hasPrefix, latin1FromBytes } from "../../base/index.ts";
-import { type Environment, isFolder, isMark } from "../../settings/index.ts";
+import { compareBytes, equalBytes, hasPrefix } from "../../base/index.ts";
+import { type Definition, type Environment, isFolder, isMark } from "../../settings/index.ts";
 import { textOf } from "../values/index.ts";
-import { effectiveOf, type EffectiveSettings, readEffective } from "./effective.ts";
+import { effectiveOf, type EffectiveSettings } from "./effective.ts";
+import { layerPrefixesOf } from "./environment-keys.ts";
 import type { Application } from "./list.ts";
 import { settingNameOf } from "./naming.ts";
-import type { PrefixContent, PrefixKey, PrefixReader } from "./prefixes.ts";
-import { readersOf } from "./readers.ts";
-import { layerPrefixesOf } from "./environment-keys.ts";
+import type { PrefixContent, PrefixKey } from "./prefixes.ts";
+import { type Place, readersOf } from "./readers.ts";
 
 export interface KeyChange {
   readonly key: Uint8Array;
@@ -49,16 +49,18 @@ export function changedEnvironments(
   applications: readonly Application[],
   changes: readonly KeyChange[],
 ): ChangedEnvironment[] {
-  return applications.flatMap((application) => {
-    const { environments } = application.definition;
-    const lists = new Map(environments.map((each) => [each, [] as SettingChange[]]));
-    for (const change of changes)
-      for (const { environment, prefix } of readersOf([application], change.key))
-        lists.get(environment)!.push(settingChangeOf(change, application, prefix));
-    return [...lists]
-      .filter(([, list]) => list.length > 0)
-      .map(([environment, list]) => ({ application, environment, changes: list }));
-  });
+  const changed = new Map<Environment, Place & { changes: SettingChange[] }>();
+  for (const change of changes)
+    for (const { application, environment, prefix } of readersOf(applications, change.key)) {
+      const found = changed.get(environment) ?? { application, environment, changes: [] };
+      found.changes.push(settingChangeOf(change, application, prefix));
+      changed.set(environment, found);
+    }
+  return [...new Set([...changed.values()].map(({ application }) => application))]
+    .sort((a, b) => applications.indexOf(a) - applications.indexOf(b))
+    .flatMap(({ definition }) =>
+      definition.environments.flatMap((each) => changed.get(each) ?? []),
+    );
 }
 
 export function contentAfter(
@@ -68,15 +70,19 @@ export function contentAfter(
 ): PrefixContent {
   const own = changes.filter(({ key }) => hasPrefix(key, prefix));
   if (typeof content === "string" || own.length === 0) return content;
-  const keys = new Map<string, PrefixKey>(content.map((each) => [latin1FromBytes(each.key), each]));
-  for (const { key, wanted } of own) {
-    const id = latin1FromBytes(key);
+  // The renderer gets the keys in order, which decides the wording of a refusal.
+  const sorted = own.toSorted((a, b) => compareBytes(a.key, b.key));
+  const keys: PrefixKey[] = [];
+  let at = 0;
+  for (const { key, wanted } of sorted) {
+    while (at < content.length && compareBytes(content[at]!.key, key) <= 0)
+      keys.push(content[at++]!);
+    if (keys.length > 0 && equalBytes(keys.at(-1)!.key, key)) keys.pop();
     const name = key.subarray(prefix.length);
-    if (wanted === undefined) keys.delete(id);
-    else keys.set(id, { key, name, value: wanted.value, modRevision: 0, lease: 0n });
+    if (wanted !== undefined)
+      keys.push({ key, name, value: wanted.value, modRevision: 0, lease: 0n });
   }
-  // The renderer gets the keys in this order, which decides the wording of a refusal.
-  return [...keys.values()].sort((a, b) => compareBytes(a.key, b.key));
+  return keys.concat(content.slice(at));
 }
 
 export interface Transition {
@@ -84,26 +90,19 @@ export interface Transition {
   readonly after: EffectiveSettings;
 }
 
-export async function readTransition(
-  reader: PrefixReader,
-  {
-    application: { definition },
-    environment,
-    changes,
-  }: {
-    readonly application: Pick<Application, "definition">;
-    readonly environment: Environment;
-    readonly changes: readonly KeyChange[];
-  },
-): Promise<Transition> {
+/** `contents` has one item for each of the environment's prefixes, with that of its secrets. */
+export function transitionOf(
+  definition: Definition,
+  environment: Environment,
+  contents: readonly PrefixContent[],
+  changes: readonly KeyChange[],
+): Transition {
   const prefixes = layerPrefixesOf(environment);
-  const contents = await reader.read(prefixes);
-  const changed = (): PrefixContent[] =>
-    contents.map((content, at) => contentAfter(content, Buffer.from(prefixes[at]!), changes));
-  // Without changes, these are the inputs of `readEffective`, and the result is the same.
-  const inputs = [definition, environment, ...changes.flatMap(({ key, wanted }) => [key, wanted])];
+  const changed = contents.map((content, at) =>
+    contentAfter(content, Buffer.from(prefixes[at]!), changes),
+  );
   return {
-    before: await readEffective(reader, definition, environment),
-    after: reader.derive(inputs, () => effectiveOf(definition, environment, changed())),
+    before: effectiveOf(definition, environment, contents),
+    after: effectiveOf(definition, environment, changed),
   };
 }

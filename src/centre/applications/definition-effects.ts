@@ -1,8 +1,9 @@
 // What a new version of a definition does to the settings of each environment.
 import type { Etcd } from "../../client/index.ts";
 import type { Definition } from "../../settings/index.ts";
-import { type KeyChange, readTransition } from "./changed-environments.ts";
+import { type KeyChange, transitionOf } from "./changed-environments.ts";
 import { type Cell, cellOf, type EffectiveSettings } from "./effective.ts";
+import { layerPrefixesOf } from "./environment-keys.ts";
 import { PrefixReader } from "./prefixes.ts";
 import type { ReadAtOptions } from "./read-options.ts";
 import { hasSameValue } from "./table.ts";
@@ -51,8 +52,8 @@ export async function readDefinitionEffects(
   ): Promise<EffectiveSettings | undefined> => {
     const environment = definition?.environments.find((each) => each.name === name);
     if (definition === undefined || environment === undefined) return undefined;
-    return (await readTransition(reader, { application: { definition }, environment, changes }))
-      .after;
+    const contents = await reader.read(layerPrefixesOf(environment));
+    return transitionOf(definition, environment, contents, changes).after;
   };
   const environments = [versions.after, versions.before].flatMap(
     (each) => each?.environments ?? [],

@@ -2,20 +2,21 @@
 // reasons for a refusal, are those of the renderer.
 import { latin1FromBytes, OperationError } from "../../base/index.ts";
 import {
-  propertyOf,
-  variableNameOf,
   combineLayers,
   type Definition,
   type Environment,
+  hasVariables,
+  pathOf,
+  propertyOf,
   settingKeysOf,
   type ValueType,
-  pathOf,
+  variableNameOf,
 } from "../../settings/index.ts";
-import { textOf } from "../values/index.ts";
 import { renderLayers } from "../render/index.ts";
+import { textOf } from "../values/index.ts";
+import { isOfSecrets, layerPrefixesOf, ownPrefixOf } from "./environment-keys.ts";
 import { isWholeFile, namingOf, settingNameOf } from "./naming.ts";
 import type { PrefixContent, PrefixKey, PrefixReader, WhyUnread } from "./prefixes.ts";
-import { isOfSecrets, layerPrefixesOf, ownPrefixOf } from "./environment-keys.ts";
 
 export interface EffectiveSetting {
   /** Identifies the setting across environments and spellings. */
@@ -55,6 +56,8 @@ export interface EffectiveSettings {
   readonly hasUnreadSecrets: boolean;
   /** Those that are not optional, so that `render` refuses them. */
   readonly emptyPrefixes: readonly string[];
+  /** No prefix that could be read has a setting. */
+  readonly isEmpty: boolean;
   /** Why `render` would write nothing. If a prefix is unread, undefined means unknown. */
   readonly refusal: string | undefined;
 }
@@ -80,7 +83,7 @@ function refusalOf(
       keepsCase: keepCase,
       refusesExpansion: refuseExpansion,
       // Only a machine knows which runtime variables it permits. So only writing one counts against it.
-      allowedRuntime: layers
+      allowedRuntime: (hasVariables(format) ? layers : [])
         .flatMap((layer) => entriesOf(layer, separator))
         .filter(({ modRevision }) => modRevision > 0)
         .map(({ path }) => variableNameOf(propertyOf(path), { keepsCase: keepCase })),
@@ -99,19 +102,13 @@ const entriesOf = (layer: readonly PrefixKey[], separator: string) =>
     return keyName === "" ? [] : [{ ...stored, keyName, path: pathOf(keyName, separator) }];
   });
 
-/** `contents` has one item for each prefix of the environment, and may end with its secrets. */
-export function effectiveOf(
+function settingsOf(
   definition: Definition,
   environment: Environment,
-  contents: readonly PrefixContent[],
-): EffectiveSettings {
-  const { prefixes, optional = [] } = environment;
+  layers: readonly (readonly PrefixKey[])[],
+  lastUnread: number,
+): Map<string, EffectiveSetting> {
   const layerPrefixes = layerPrefixesOf(environment);
-  const settingContents = contents.slice(0, prefixes.length);
-  const layers = contents.map((content) =>
-    typeof content === "string" ? [] : settingKeysOf(content),
-  );
-  const lastUnread = settingContents.findLastIndex((content) => typeof content === "string");
   const entries = layers.map((layer) => entriesOf(layer, definition.separator));
   const isFile = ({ keyName }: { keyName: string }): boolean => isWholeFile(definition, keyName);
   const combined = combineLayers(
@@ -128,11 +125,14 @@ export function effectiveOf(
     const { key, keyName, value, type, modRevision, lease } = entry;
     const name = settingNameOf(definition, keyName);
     const prefix = layerPrefixes[layer]!;
-    const origin = { key, prefix, keyName, modRevision, lease };
     const isStoredAsSecret = isOfSecrets({ environment, prefix });
     const isInherited = prefix !== ownPrefixOf(environment) && !isStoredAsSecret;
     settings.set(name, {
-      ...origin,
+      key,
+      prefix,
+      keyName,
+      modRevision,
+      lease,
       name,
       path: first.path,
       value,
@@ -141,12 +141,35 @@ export function effectiveOf(
       isStoredAsSecret,
     });
   }
+  return settings;
+}
+
+/**
+ * `contents` has one item for each prefix of the environment, and may end with its secrets. The settings
+ * are combined, and rendered, only for a caller that asks for them.
+ */
+export function effectiveOf(
+  definition: Definition,
+  environment: Environment,
+  contents: readonly PrefixContent[],
+): EffectiveSettings {
+  const { prefixes, optional = [] } = environment;
+  const settingContents = contents.slice(0, prefixes.length);
+  const layers = contents.map((content) =>
+    typeof content === "string" ? [] : settingKeysOf(content),
+  );
+  const lastUnread = settingContents.findLastIndex((content) => typeof content === "string");
+  let settings: ReadonlyMap<string, EffectiveSetting> | undefined;
   let rendered: { readonly refusal: string | undefined } | undefined;
   return {
     environment,
-    settings,
+    get settings() {
+      return (settings ??= settingsOf(definition, environment, layers, lastUnread));
+    },
     markedTypes: new Map(
-      layers.flat().flatMap(({ key, type }) => (type ? [[latin1FromBytes(key), type]] : [])),
+      layers
+        .flatMap((layer) => layer.filter(({ type }) => type !== undefined))
+        .map(({ key, type }) => [latin1FromBytes(key), type!]),
     ),
     hasUnreadSecrets: typeof contents[prefixes.length] === "string",
     unread: settingContents.flatMap((why, at) =>
@@ -156,7 +179,7 @@ export function effectiveOf(
       (prefix, at) =>
         typeof contents[at] !== "string" && layers[at]!.length === 0 && !optional.includes(prefix),
     ),
-    // This renders all settings, and few callers ask for it.
+    isEmpty: layers.every((layer) => layer.length === 0),
     get refusal() {
       // An unread prefix may override the key that an earlier one would be refused for.
       rendered ??= { refusal: refusalOf(definition, layers.slice(lastUnread + 1)) };
@@ -165,13 +188,9 @@ export function effectiveOf(
   };
 }
 
-export async function readEffective(
+export const readEffective = async (
   reader: PrefixReader,
   definition: Definition,
   environment: Environment,
-): Promise<EffectiveSettings> {
-  const contents = await reader.read(layerPrefixesOf(environment));
-  return reader.derive([definition, environment], () =>
-    effectiveOf(definition, environment, contents),
-  );
-}
+): Promise<EffectiveSettings> =>
+  effectiveOf(definition, environment, await reader.read(layerPrefixesOf(environment)));

@@ -1,10 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { changesOf, declare, emptyCluster, mayRead, store, text } from "./applications.fixture.ts";
+import type { KeyChange } from "./changed-environments.ts";
 import type { Cell } from "./effective.ts";
-import { type EnvironmentEffect, readEffects } from "./effects.ts";
-import { readApplications } from "./list.ts";
-import type { ReadOptions } from "./read-options.ts";
+import { effectsOf, type EnvironmentEffect } from "./effects.ts";
+import { type KnownApplications, readApplications } from "./list.ts";
+import type { ReadAtOptions, ReadOptions } from "./read-options.ts";
+import { readSnapshotOfChanges } from "./snapshot.ts";
 
 const etcd = await emptyCluster();
 const stored = {
@@ -27,14 +29,22 @@ const linesOf = ({ environment, altered, overridden, refusal }: EnvironmentEffec
   ...(refusal === undefined ? [] : [refusal]),
 ];
 
-async function effectsOf(
+async function readEffects(
+  known: KnownApplications,
+  changes: readonly KeyChange[],
+  options: ReadAtOptions,
+): Promise<EnvironmentEffect[]> {
+  return effectsOf(await readSnapshotOfChanges(etcd, known, changes, options), changes);
+}
+
+async function linesAfter(
   changes: Record<string, string | undefined>,
   options: ReadOptions = {},
 ): Promise<string[][]> {
   await declare(etcd, "shop");
   const at = await store(etcd, stored);
   const known = await readApplications(etcd);
-  return (await readEffects(etcd, known, changesOf(changes), { ...options, at })).map(linesOf);
+  return (await readEffects(known, changesOf(changes), { ...options, at })).map(linesOf);
 }
 
 test("a setting that differs on purpose is named if it gets another environment's value", async () => {
@@ -47,7 +57,7 @@ test("a setting that differs on purpose is named if it gets another environment'
   });
   const known = await readApplications(etcd);
   const equalized = async (changes: Record<string, string>) =>
-    (await readEffects(etcd, known, changesOf(changes), { at })).flatMap((each) => each.equalized);
+    (await readEffects(known, changesOf(changes), { at })).flatMap((each) => each.equalized);
   assert.deepEqual(await equalized({ "prod/host": "s", "prod/pool": "1" }), [
     {
       key: Buffer.from("prod/host"),
@@ -62,26 +72,26 @@ test("a setting that differs on purpose is named if it gets another environment'
 });
 
 test("a change to a shared prefix names every environment, also where it is overridden", async () => {
-  assert.deepEqual(await effectsOf({ "common/db/pool": "6", "other/a": "1" }), [
+  assert.deepEqual(await linesAfter({ "common/db/pool": "6", "other/a": "1" }), [
     ["staging", "db.pool: 5 -> 6"],
     ["prod", "prod/db/pool overrides common/db/pool"],
   ]);
 });
 
 test("an override of a list's first item drops the others", async () => {
-  assert.deepEqual(await effectsOf({ "prod/hosts[0]": "c" }), [
+  assert.deepEqual(await linesAfter({ "prod/hosts[0]": "c" }), [
     ["prod", "hosts[0]: a -> c", "also hosts[1]: b -> absent"],
   ]);
 });
 
 test("deleting an override shows the value that then applies, and that the prefix is empty", async () => {
-  assert.deepEqual(await effectsOf({ "prod/db/pool": undefined }), [
+  assert.deepEqual(await linesAfter({ "prod/db/pool": undefined }), [
     ["prod", "db.pool: 9 -> 5", 'the prefix "prod/" is empty, and is not optional'],
   ]);
 });
 
 test("a second spelling in one prefix makes render refuse", async () => {
-  const [lines] = await effectsOf({ "prod/db.pool": "9" });
+  const [lines] = await linesAfter({ "prod/db.pool": "9" });
   assert.deepEqual(lines, [
     "prod",
     'the key "prod/db/pool" collides with "prod/db.pool": both are named db.pool',
@@ -90,7 +100,7 @@ test("a second spelling in one prefix makes render refuse", async () => {
 
 test("an environment that the user may not read is named, and its values are unknown", async () => {
   const permissions = mayRead("common/", "staging/");
-  assert.deepEqual(await effectsOf({ "common/db/pool": "6" }, { permissions }), [
+  assert.deepEqual(await linesAfter({ "common/db/pool": "6" }, { permissions }), [
     ["staging", "db.pool: 5 -> 6"],
     ["prod", "db.pool: not-readable -> not-readable"],
   ]);
@@ -104,7 +114,7 @@ test("writing a runtime variable is a refusal, but one that is already stored is
   const at = await store(etcd, { "jvm/JAVA_OPTS": "-Xmx1g" });
   const known = await readApplications(etcd);
   const refusalOf = async (key: string) =>
-    (await readEffects(etcd, known, changesOf({ [key]: "x" }), { at }))[0]?.refusal;
+    (await readEffects(known, changesOf({ [key]: "x" }), { at }))[0]?.refusal;
   assert.equal(await refusalOf("jvm/port"), undefined);
   assert.match((await refusalOf("jvm/path"))!, /would set PATH,/);
 });

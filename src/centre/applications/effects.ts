@@ -1,23 +1,25 @@
 // What a set of changes does to each environment that reads one of its keys.
 import { escapeForTerminal } from "../../base/index.ts";
-import type { Etcd } from "../../client/index.ts";
+import type { Environment } from "../../settings/index.ts";
 import {
   type ChangedEnvironment,
   changedEnvironments,
   type KeyChange,
-  readTransition,
   type Transition,
 } from "./changed-environments.ts";
-import type { Environment } from "../../settings/index.ts";
 import { type Cell, cellOf, type EffectiveSetting, type EffectiveSettings } from "./effective.ts";
-import type { Application, KnownApplications } from "./list.ts";
+import { layerPrefixesOf } from "./environment-keys.ts";
 import { newGapsOf } from "./list-gaps.ts";
+import type { Application } from "./list.ts";
 import { markRuleOf } from "./marks.ts";
 import { settingNameOf } from "./naming.ts";
-import { PrefixReader } from "./prefixes.ts";
-import type { ReadAtOptions } from "./read-options.ts";
+import {
+  namesRelatedTo,
+  relatedTransitionOf,
+  type SettingsSnapshot,
+  wholeTransitionOf,
+} from "./snapshot.ts";
 import { hasSameValue } from "./table.ts";
-import { layerPrefixesOf } from "./environment-keys.ts";
 
 export interface AlteredSetting {
   readonly name: string;
@@ -73,11 +75,11 @@ function alteredSettings(
 }
 
 /** A request does not say where its values come from, so this compares them with the other environments. */
-async function equalizedSettings(
+function equalizedSettings(
   { application, environment }: ChangedEnvironment,
   altered: readonly AlteredSetting[],
-  transitionOf: (other: Environment) => Promise<Transition>,
-): Promise<EqualizedSetting[]> {
+  transitionIn: (other: Environment) => Transition,
+): EqualizedSetting[] {
   const isMarked = markRuleOf(application.definition);
   const marked = altered.flatMap(({ name, before, after }) =>
     after.state === "set" && isMarked(after.keyName) ? [{ name, before, after }] : [],
@@ -86,7 +88,7 @@ async function equalizedSettings(
   const equalized = new Map<string, EqualizedSetting>();
   for (const other of application.definition.environments) {
     if (other === environment) continue;
-    const transition = await transitionOf(other);
+    const transition = transitionIn(other);
     for (const { name, before, after } of marked) {
       const wasSame = hasSameValue(before, cellOf(transition.before, name));
       if (wasSame || !hasSameValue(after, cellOf(transition.after, name))) continue;
@@ -142,47 +144,37 @@ export function refusalAfter(
   if (emptied !== undefined)
     return `the prefix "${escapeForTerminal(emptied)}" is empty, and is not optional`;
   const isKnown = after.unread.length === 0 && !after.hasUnreadSecrets;
-  const losesAll = before !== undefined && before.settings.size > 0 && after.settings.size === 0;
+  const losesAll = before !== undefined && !before.isEmpty && after.isEmpty;
   return isKnown && losesAll ? "the environment has no settings" : undefined;
 }
 
 /** Returns an entry for each known environment that reads a changed key, even if nothing is altered there. */
-export async function readEffects(
-  etcd: Etcd,
-  known: KnownApplications,
+export function effectsOf(
+  snapshot: SettingsSnapshot,
   changes: readonly KeyChange[],
-  options: ReadAtOptions,
-  reader = new PrefixReader(etcd, options),
-): Promise<EnvironmentEffect[]> {
-  const effects: EnvironmentEffect[] = [];
-  const reached = changedEnvironments(known.applications, changes);
-  for (const changed of reached) {
-    const transition = await readTransition(reader, changed);
-    const altered = alteredSettings(changed, transition);
-    const transitionOf = (environment: Environment): Promise<Transition> =>
-      readTransition(
-        reader,
-        reached.find((each) => each.environment === environment) ?? {
-          ...changed,
-          environment,
-          changes: [],
-        },
-      );
-    effects.push({
-      application: changed.application,
-      environment: changed.environment,
+): EnvironmentEffect[] {
+  return changedEnvironments(snapshot.known.applications, changes).map((changed) => {
+    const { application, environment } = changed;
+    const names = namesRelatedTo(changed, changed.changes);
+    const transitionIn = (other: Environment): Transition =>
+      relatedTransitionOf(snapshot, { application, environment: other, changes }, names);
+    const related = transitionIn(environment);
+    const whole = wholeTransitionOf(snapshot, changed);
+    const altered = alteredSettings(changed, related);
+    return {
+      application,
+      environment,
       keys: changed.changes.map(({ key }) => key),
       altered,
-      equalized: await equalizedSettings(changed, altered, transitionOf),
-      overridden: overriddenKeys(changed, transition.after),
-      gaps: altered.some(isItem) ? newGapsOf(transition) : [],
-      mixedLists: mixedListsOf(changed, altered, transition.after),
-      refusal: refusalAfter(transition.before, transition.after),
+      equalized: equalizedSettings(changed, altered, transitionIn),
+      overridden: overriddenKeys(changed, related.after),
+      gaps: altered.some(isItem) ? newGapsOf(related) : [],
+      mixedLists: mixedListsOf(changed, altered, related.after),
+      refusal: refusalAfter(whole.before, whole.after),
       get refusalBefore() {
-        return transition.before.refusal;
+        return whole.before.refusal;
       },
-      unread: transition.after.unread,
-    });
-  }
-  return effects;
+      unread: whole.after.unread,
+    };
+  });
 }

@@ -11,11 +11,6 @@ export const secretsFolder = "secrets/";
 export const secretsPrefixOf = (application: string, environment: string): string =>
   `${secretsFolder}${application}/${environment}/`;
 
-const usualSecretsPrefix = new RegExp(`^${secretsPrefixOf("[^/]+", "[^/]+")}`);
-
-export const usualSecretsPrefixOfKey = (key: string): string | undefined =>
-  usualSecretsPrefix.exec(key)?.[0];
-
 export const isOfSecrets = ({
   environment,
   prefix,
@@ -34,3 +29,7 @@ export const schemaPrefixOf = (application: string, environment: string): string
 
 export const environmentSchemaKeyOf = (application: string, environment: string): string =>
   `${schemaPrefixOf(application, environment)}schema`;
+
+/** The names of the environment's secrets. Earlier releases ignore this key. */
+export const secretListKeyOf = (application: string, environment: string): string =>
+  `${schemaPrefixOf(application, environment)}secrets`;

@@ -2,7 +2,7 @@
 // keys on any etcd. Both keys are untrusted input. This module only
 // reads, under the user's own login, and reports what the user may not read as unknown. Its messages never
 // contain a stored value.
-export { contentAfter, type KeyChange, readTransition } from "./changed-environments.ts";
+export { contentAfter, type KeyChange } from "./changed-environments.ts";
 export { type Check, checkChanges } from "./check/changes.ts";
 export type { Verdict } from "./check/verdict.ts";
 export {
@@ -12,7 +12,6 @@ export {
   type Environment,
   type Invalid,
   parseDefinition,
-  prefixesOf,
   schemaKeyOf,
 } from "../../settings/index.ts";
 export {
@@ -26,21 +25,16 @@ export {
   type EffectiveSettings,
   readEffective,
 } from "./effective.ts";
-export {
-  type AlteredSetting,
-  type EnvironmentEffect,
-  readEffects,
-  refusalAfter,
-} from "./effects.ts";
+export { type AlteredSetting, type EnvironmentEffect, effectsOf, refusalAfter } from "./effects.ts";
 export {
   environmentSchemaKeyOf,
   isOfSecrets,
   layerPrefixesOf,
   ownPrefixOf,
   schemaPrefixOf,
+  secretListKeyOf,
   secretsFolder,
   secretsPrefixOf,
-  usualSecretsPrefixOfKey,
 } from "./environment-keys.ts";
 export {
   type Application,
@@ -53,15 +47,26 @@ export {
 } from "./list.ts";
 export { markRuleOf } from "./marks.ts";
 export { checkApplicationsKnown, declaredApplicationOf } from "./named.ts";
-export { isWholeFile, nameOfPath, settingNameOf } from "./naming.ts";
+export { isWholeFile, keyNameIn, settingNameOf, stemNameOf, stemOf } from "./naming.ts";
 export { type PrefixContent, type PrefixKey, PrefixReader } from "./prefixes.ts";
-export type { ReadAtOptions, ReadOptions } from "./read-options.ts";
-export { differsOnPurpose, type Reader, readersOf } from "./readers.ts";
+export { asDenied, type ReadAtOptions, type ReadOptions } from "./read-options.ts";
+export { differsOnPurpose, type Place, placesOf, type Reader, readersOf } from "./readers.ts";
 export { helpOf, isDeclaredPlain, type SettingHelp } from "./schema/help.ts";
 export { type MissingSetting, missingSettings } from "./schema/missing.ts";
 export { parseSchema, type Schema } from "./schema/parse.ts";
 export { readSchema, SchemaReader, type StoredSchema } from "./schema/read.ts";
 export { hasLostMark, type WriteOnlyRule, writeOnlyRuleOf } from "./schema/write-only.ts";
 export { readTable, type Row, rowsOf, type SettingsTable } from "./table.ts";
-export { readAllowedTypes, retypedNotes, withSchemaTypes } from "./typing.ts";
+export { allowedTypesIn, readAllowedTypes, retypedNotes, withSchemaTypes } from "./typing.ts";
 export { hasRelatedNames, RelatedNames } from "./related-names.ts";
+export {
+  contentOf,
+  type EnvironmentSchema,
+  namesRelatedTo,
+  type Extent,
+  readSettingsSnapshot,
+  readSnapshotOfChanges,
+  relatedTransitionOf,
+  type SettingsSnapshot,
+  wholeTransitionOf,
+} from "./snapshot.ts";

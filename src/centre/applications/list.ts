@@ -1,9 +1,6 @@
 // Reads the definitions that the user may read, as they are now.
 import { hexOf, keyAfter, latin1FromBytes } from "../../base/index.ts";
 import type { Etcd, Pair } from "../../client/index.ts";
-import { escapeBytes, textOf } from "../values/index.ts";
-import { intersect, type KeyRange, rangeOf, withPairs } from "../ranges/index.ts";
-import { mayHideKeys } from "../permissions/index.ts";
 import {
   applicationsPrefix,
   type Definition,
@@ -13,10 +10,15 @@ import {
   schemaKeyOf,
   whyInvalidName,
 } from "../../settings/index.ts";
-import { environmentSchemaKeyOf } from "./environment-keys.ts";
+import { mayHideKeys } from "../permissions/index.ts";
+import { intersect, type KeyRange, rangeOf, withPairs } from "../ranges/index.ts";
+import { escapeBytes, textOf } from "../values/index.ts";
+import { environmentSchemaKeyOf, secretListKeyOf } from "./environment-keys.ts";
 import { asDenied, type ReadOptions } from "./read-options.ts";
 
 const pageSize = 100;
+/** Each page lists the keys that follow it again, so all applications are read in few pages. */
+const knownPageSize = 500;
 const applicationsMax = 5000;
 const definitionsBytesMax = 32 * 1024 * 1024;
 
@@ -32,6 +34,8 @@ export interface Application extends StoredDefinition {
   readonly schemaRevision: number;
   /** The modification revisions of that schema and of the environments' own, by their keys. */
   readonly schemaRevisions: ReadonlyMap<string, number>;
+  /** The same for the environments' lists of secrets. */
+  readonly secretListRevisions: ReadonlyMap<string, number>;
 }
 
 export type InvalidApplication = StoredDefinition & Invalid;
@@ -58,7 +62,8 @@ export interface KnownApplications {
 
 interface FoundKeys {
   readonly definitions: { readonly key: Uint8Array }[];
-  readonly schemaRevisions: Map<string, number>;
+  /** Those of the schemas and of the lists of secrets. */
+  readonly revisions: Map<string, number>;
   revision: number;
   hasMore: boolean;
 }
@@ -77,7 +82,7 @@ async function findKeys(
 ): Promise<FoundKeys> {
   const found: FoundKeys = {
     definitions: [],
-    schemaRevisions: new Map(),
+    revisions: new Map(),
     revision: 0,
     hasMore: false,
   };
@@ -86,7 +91,8 @@ async function findKeys(
     for await (const { pairs, revision } of etcd.list(part, { keysOnly: true, signal }).pages()) {
       found.revision = revision;
       for (const { key, keyBytes, modRevision } of pairs) {
-        if (key.endsWith("/schema")) found.schemaRevisions.set(key, modRevision);
+        if (key.endsWith("/schema") || key.endsWith("/secrets"))
+          found.revisions.set(key, modRevision);
         if (!isDefinitionKey(keyBytes)) continue;
         if (found.definitions.length === limit) return { ...found, hasMore: true };
         found.definitions.push({ key: keyBytes });
@@ -98,7 +104,7 @@ async function findKeys(
 
 export function applicationOf(
   pair: Pair,
-  schemaRevisions: ReadonlyMap<string, number>,
+  revisions: ReadonlyMap<string, number>,
 ): Application | InvalidApplication {
   const nameBytes = pair.keyBytes.subarray(applicationsPrefix.length, -definitionEnding.length);
   const name = textOf(nameBytes);
@@ -108,12 +114,20 @@ export function applicationOf(
   const problem = whyInvalidName(name);
   const definition = problem === undefined ? parseDefinition(pair.bytes) : { problem };
   if ("problem" in definition) return { ...stored, name, problem: definition.problem };
-  const schemaRevision = schemaRevisions.get(schemaKeyOf(name)) ?? 0;
-  const keys = definition.environments.map((each) => environmentSchemaKeyOf(name, each.name));
-  const own = [schemaKeyOf(name), ...keys]
-    .filter((key) => schemaRevisions.has(key))
-    .map((key) => [key, schemaRevisions.get(key)!] as const);
-  return { ...stored, name, definition, schemaRevision, schemaRevisions: new Map(own) };
+  const revisionsOf = (keys: readonly string[]): Map<string, number> =>
+    new Map(keys.filter((key) => revisions.has(key)).map((key) => [key, revisions.get(key)!]));
+  const environments = definition.environments.map((each) => each.name);
+  return {
+    ...stored,
+    name,
+    definition,
+    schemaRevision: revisions.get(schemaKeyOf(name)) ?? 0,
+    schemaRevisions: revisionsOf([
+      schemaKeyOf(name),
+      ...environments.map((each) => environmentSchemaKeyOf(name, each)),
+    ]),
+    secretListRevisions: revisionsOf(environments.map((each) => secretListKeyOf(name, each))),
+  };
 }
 
 async function readPage(
@@ -124,7 +138,7 @@ async function readPage(
   const found = await findKeys(etcd, range, options);
   const applications: (Application | InvalidApplication)[] = [];
   for await (const [, pair] of withPairs(etcd, found.definitions, { signal: options.signal }))
-    if (pair !== undefined) applications.push(applicationOf(pair, found.schemaRevisions));
+    if (pair !== undefined) applications.push(applicationOf(pair, found.revisions));
   return {
     applications,
     next: found.hasMore ? hexOf(found.definitions.at(-1)!.key) : undefined,
@@ -160,8 +174,8 @@ export async function readApplication(
     findKeys(etcd, range, { permissions, signal, limit: Infinity }).catch(asDenied),
   ]);
   if (definition === "denied" || definition.pairs[0] === undefined) return undefined;
-  const schemaRevisions = found === "denied" ? new Map<string, number>() : found.schemaRevisions;
-  return { ...applicationOf(definition.pairs[0], schemaRevisions), revision: definition.revision };
+  const revisions = found === "denied" ? new Map<string, number>() : found.revisions;
+  return { ...applicationOf(definition.pairs[0], revisions), revision: definition.revision };
 }
 
 /** etcd refuses a whole range for one forbidden key, so only the roles tell where to look. */
@@ -179,7 +193,7 @@ export async function readApplications(
   let bytes = 0;
   let page: ApplicationPage | undefined;
   do {
-    page = await listApplications(etcd, { ...options, after: page?.next });
+    page = await listApplications(etcd, { ...options, after: page?.next, limit: knownPageSize });
     for (const each of page.applications) {
       bytes += each.bytes.length;
       if ("problem" in each) invalid.push(each);

@@ -23,7 +23,6 @@ export class PrefixReader {
   readonly #etcd: Etcd;
   readonly #options: ReadAtOptions;
   readonly #contents = new Map<string, PrefixContent>();
-  readonly #derived: { readonly inputs: readonly unknown[]; readonly result: unknown }[] = [];
   #load = (prefix: string): Promise<PrefixContent> => this.#list(prefix).catch(asDenied);
   #keysLeft: number;
   #bytesLeft: number;
@@ -46,34 +45,16 @@ export class PrefixReader {
     return contents;
   }
 
-  /**
-   * Returns a reader that has only the related keys of each prefix with at least `keysMin` keys.
-   * `onNarrowed` is called if it leaves out any.
-   */
-  narrowed(
-    names: RelatedNames,
-    { keysMin, onNarrowed }: { keysMin: number; onNarrowed?: () => void },
-  ): PrefixReader {
-    const reader = new PrefixReader(this.#etcd, this.#options);
-    reader.#load = async (prefix) => {
-      const [content = []] = await this.read([prefix]);
-      if (typeof content === "string" || content.length < keysMin) return content;
-      const related = content.filter(({ name }) => names.has(name));
-      if (related.length < content.length) onNarrowed?.();
-      return related;
-    };
-    return reader;
+  /** The revision at which it reads. */
+  get at(): number {
+    return this.#options.at;
   }
 
-  /** Computes something from the contents only once for the same inputs, which are compared by identity. */
-  derive<Result>(inputs: readonly unknown[], compute: () => Result): Result {
-    let found = this.#derived.find(
-      (each) =>
-        each.inputs.length === inputs.length &&
-        each.inputs.every((input, at) => input === inputs[at]),
-    );
-    if (found === undefined) this.#derived.push((found = { inputs, result: compute() }));
-    return found.result as Result;
+  /** Returns a reader that has only the related keys of each prefix. */
+  narrowed(names: RelatedNames): PrefixReader {
+    const reader = new PrefixReader(this.#etcd, this.#options);
+    reader.#load = async (prefix) => names.select((await this.read([prefix]))[0]!);
+    return reader;
   }
 
   async #list(prefix: string): Promise<PrefixContent> {

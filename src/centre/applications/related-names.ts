@@ -2,6 +2,7 @@
 //
 // All spellings of a name have the same letters and digits. Two settings override each other, share a list or
 // collide only if those of one, up to its first index, begin those of the other.
+import type { Definition } from "../../settings/index.ts";
 
 interface Node {
   isEnd: boolean;
@@ -26,6 +27,21 @@ export const hasRelatedNames = ({ separator }: { readonly separator: string }): 
 /** The names are keys without their prefix. */
 export class RelatedNames {
   readonly #root: Node = { isEnd: false, next: new Map() };
+
+  /** Returns the names that are related to these in a definition. */
+  static of(definition: Pick<Definition, "separator">, names: Iterable<Uint8Array>): RelatedNames {
+    const related = new RelatedNames();
+    // The empty name is related to all.
+    for (const name of hasRelatedNames(definition) ? names : [new Uint8Array()]) related.add(name);
+    return related;
+  }
+
+  /** Keeps the related keys. The reason why a prefix is unread stays as it is. */
+  select<Key extends { readonly name: Uint8Array }, Unread extends string>(
+    content: readonly Key[] | Unread,
+  ): readonly Key[] | Unread {
+    return typeof content === "string" ? content : content.filter(({ name }) => this.has(name));
+  }
 
   add(name: Uint8Array): void {
     let node = this.#root;

@@ -14,16 +14,17 @@ import {
   valueTypes,
 } from "../../settings/index.ts";
 import { keyList, textOf } from "../values/index.ts";
+import type { KeyChange } from "./changed-environments.ts";
 import type { Application } from "./list.ts";
 import type { ReadOptions } from "./read-options.ts";
 import { readersOf } from "./readers.ts";
 import type { Schema } from "./schema/parse.ts";
 import { SchemaReader } from "./schema/read.ts";
 import { allowedTypesAt } from "./schema/types.ts";
-import type { KeyChange } from "./changed-environments.ts";
+import type { SettingsSnapshot } from "./snapshot.ts";
 
 /** A key that several environments read must fit them all. */
-function allowedTypesIn(
+function allowedTypesBy(
   applications: readonly Application[],
   schemaOf: (application: Application, environment: Environment) => Schema | undefined,
 ): AllowedTypes {
@@ -39,6 +40,13 @@ function allowedTypesIn(
     return valueTypes.filter((type) => lists.every((allowed) => allowed.includes(type)));
   };
 }
+
+/** An unusable schema allows every type. */
+export const allowedTypesIn = ({ known, schemas }: SettingsSnapshot): AllowedTypes =>
+  allowedTypesBy(known.applications, (_, environment) => {
+    const stored = schemas.get(environment)?.after.stored;
+    return stored?.state === "fine" ? stored.schema : undefined;
+  });
 
 /** Reads the schemas of the applications that read keys below `prefix`. One that is unusable allows every type. */
 export async function readAllowedTypes(
@@ -58,7 +66,7 @@ export async function readAllowedTypes(
       const stored = await reader.read(application, environment);
       if (stored.state === "fine") schemas.set(environment, stored.schema);
     }
-  return allowedTypesIn(reached, (_, environment) => schemas.get(environment));
+  return allowedTypesBy(reached, (_, environment) => schemas.get(environment));
 }
 
 /** A value that the schema has given another type. A review shows it. */

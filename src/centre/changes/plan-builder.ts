@@ -1,31 +1,32 @@
 // Decides for each key whether a plan changes it. Every kind of plan goes through these rules.
 import { equalBytes, humanSize, latin1FromBytes } from "../../base/index.ts";
 import { type Etcd, isPermissionDenied, type Pair, type Target } from "../../client/index.ts";
-import { OperationError } from "../../connection/index.ts";
 import { isClaimKey } from "../../client/primitives/index.ts";
-import { leaseReasonOf } from "./lease-rule.ts";
-import { laterChangesStay } from "./notes.ts";
-import type {
-  Change,
-  KeyState,
-  LeftOut,
-  LeftOutReason,
-  OtherKeys,
-  KeyPlan,
-  PlanOptions,
-  SplitKey,
-  WantedKey,
-} from "./plan.ts";
+import { OperationError } from "../../connection/index.ts";
+import { markOf } from "../../settings/index.ts";
 import {
   contains,
   isAppliedKey,
   isOneKey,
   isOwnTarget,
   isRecordKey,
+  isSecretListKey,
   rangeOf,
 } from "../ranges/index.ts";
-import { markOf } from "../../settings/index.ts";
+import { leaseReasonOf } from "./lease-rule.ts";
+import { laterChangesStay } from "./notes.ts";
 import { withoutOwnedMarks } from "./owned-marks.ts";
+import type {
+  Change,
+  KeyPlan,
+  KeyState,
+  LeftOut,
+  LeftOutReason,
+  OtherKeys,
+  PlanOptions,
+  SplitKey,
+  WantedKey,
+} from "./plan.ts";
 
 export const defaultLimit = { keys: 1_000_000, bytes: 1024 ** 3 };
 
@@ -143,9 +144,10 @@ export class PlanBuilder {
     const { warnings } = this;
     // A key that is left out keeps its type.
     const changes = withoutOwnedMarks(this.changes, this.leftOut);
-    // Nobody expects an undo to change the record of `apply`, which most releases write.
+    // Nobody expects an undo to change the record of `apply` or a list of secrets.
     const leftOut = withoutOwnedMarks(this.leftOut).filter(
-      ({ key, reason }) => reason !== "record" || changes.length === 0 || !isAppliedKey(key),
+      ({ key, reason }) =>
+        reason !== "record" || changes.length === 0 || !(isAppliedKey(key) || isSecretListKey(key)),
     );
     const splitKeys =
       this.#options.partial === true || changes.length === 0 ? [] : withoutOwnedMarks(split);
@@ -182,7 +184,7 @@ export class PlanBuilder {
   }
 
   #isKeptRecord(key: Uint8Array): boolean {
-    return this.#keepsRecords && isRecordKey(key);
+    return (this.#keepsRecords && isRecordKey(key)) || (this.#isRange && isSecretListKey(key));
   }
 
   #isExcluded(key: Uint8Array): boolean {

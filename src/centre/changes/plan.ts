@@ -43,6 +43,8 @@ export type LeftOutReason =
   | "excluded"
   /** It is a change request, a decision or a canary, and the target is not within `_quorate/`. */
   | "record"
+  /** The setting is a secret now, or it is the secret that such a setting has become. */
+  | "secret"
   /** It exists, and only absent keys are written: by `planUndelete`, or with `ifAbsent`. */
   | "exists"
   /** The transaction that deleted it also put a key, and the plan undoes only deletions. */

@@ -1,6 +1,6 @@
 // Revisions and times in flags and in output.
 import { escapeForTerminal } from "../../base/index.ts";
-import type { Etcd, Pair } from "../../client/index.ts";
+import type { Etcd, Pair, Target } from "../../client/index.ts";
 import {
   localTimeZone,
   type Moment,
@@ -50,8 +50,8 @@ export async function* pagesAt(
   call: Call,
   etcd: Etcd,
   revision: number | undefined,
+  target: Target = { prefix: call.arguments[0] ?? "" },
 ): AsyncGenerator<readonly Pair[]> {
-  const target = { prefix: call.arguments[0] ?? "" };
   const onCompacted = (): void => call.err(compactedListing);
   if (revision === undefined) return yield* scan(etcd, target, { onCompacted });
   for await (const { pairs } of etcd.list(target, { revision }).pages()) yield pairs;

@@ -1,9 +1,9 @@
 // The arguments and flags of the commands.
 import { atLeast, between, type CommandSpec, exactly, flags } from "../../io/command-line/index.ts";
 import type { ImportFormat } from "../operations/index.ts";
-import { dryRun, json, overwrite, reasonFlags, reviewFlags, valueFlags } from "./flags.ts";
 import { app } from "./app/commands.ts";
 import { events } from "./events/command.ts";
+import { dryRun, json, overwrite, reasonFlags, reviewFlags, valueFlags } from "./flags.ts";
 import type { BackupStorage } from "./keys/revert.ts";
 import { apply, request, set } from "./pipeline/commands.ts";
 import { render, run } from "./render/commands.ts";
@@ -32,10 +32,22 @@ const undoFlags = [
   bool("partial", "continue even if skipped keys mean that a transaction is only partly reversed"),
 ];
 
+const environmentFlags = [
+  string("app", "with --env: an environment of this application, instead of a key or prefix"),
+  string("env", "the environment"),
+];
+
+/** An environment takes the place of the key. */
+const keyOrEnvironment: NonNullable<CommandSpec["arguments"]> = (command, given) =>
+  command.flags.isChanged("app") || command.flags.isChanged("env")
+    ? undefined
+    : exactly(1)(command, given);
+
 const history: CommandSpec = {
   use: "history [options] <key>",
   short: "Show every version of a key since the last compaction",
   flags: [
+    ...environmentFlags,
     bool("prefix", "all keys with this prefix"),
     bool(
       "reasons",
@@ -46,7 +58,7 @@ const history: CommandSpec = {
     ...valueFlags,
     json,
   ],
-  arguments: exactly(1),
+  arguments: keyOrEnvironment,
   run: async (call) => (await import("./keys/history.ts")).history(call),
 };
 
@@ -93,8 +105,8 @@ const promote: CommandSpec = {
 const show: CommandSpec = {
   use: "show [options] <prefix>",
   short: "Show the keys below a prefix as they were at a revision",
-  flags: [at, ...valueFlags, json],
-  arguments: exactly(1),
+  flags: [...environmentFlags, at, ...valueFlags, json],
+  arguments: keyOrEnvironment,
   run: async (call) => (await import("./keys/revisions.ts")).show(call),
 };
 
@@ -102,12 +114,13 @@ const undelete: CommandSpec = {
   use: "undelete [options] <key or prefix>",
   short: "Restore deleted keys with their last values",
   flags: [
+    ...environmentFlags,
     bool("prefix", "the deleted keys with this prefix"),
     string("since", "restore keys that were deleted at or after this revision or time"),
     string("until", "ignore deletions after this revision or time"),
     ...undoFlags,
   ],
-  arguments: exactly(1),
+  arguments: keyOrEnvironment,
   run: async (call) => (await import("./keys/revert.ts")).undeleteCommand(call),
 };
 
@@ -115,6 +128,7 @@ const revert = (backups: BackupStorage): CommandSpec => ({
   use: "revert [options] <key or prefix>",
   short: "Revert keys to an earlier revision or time",
   flags: [
+    ...environmentFlags,
     string("to", "the revision or time to go back to"),
     bool("prefix", "all keys with this prefix"),
     ...undoFlags,
@@ -122,7 +136,7 @@ const revert = (backups: BackupStorage): CommandSpec => ({
     string("timeline", "the backup's timeline or cluster id"),
     ...backups.flags,
   ],
-  arguments: exactly(1),
+  arguments: keyOrEnvironment,
   run: async (call) => (await import("./keys/revert.ts")).revertCommand(call, backups),
 });
 
@@ -134,7 +148,7 @@ const readable = bool(
 const undo: CommandSpec = {
   use: "undo [options] <revision> [prefix]",
   short: "Undo one transaction, or only its changes under a prefix",
-  flags: [readable, ...undoFlags],
+  flags: [...environmentFlags, readable, ...undoFlags],
   arguments: between(1, 2),
   run: async (call) => (await import("./keys/revert.ts")).undoCommand(call),
 };

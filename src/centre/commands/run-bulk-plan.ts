@@ -112,6 +112,8 @@ const remedyTexts = (plan: BulkPlan): Record<Obstacle["remedy"], string> => ({
   force: "add --force to discard the later changes",
   forceOrExclude:
     "add --force to discard the later changes, or --exclude KEY to leave a key unchanged",
+  wholeTransaction:
+    "`quorate undo REVISION` takes both back. To leave those keys as they are, add --partial",
   chooseDeletion: "choose one of the commands above",
   fixExclusion: String.raw`specify a whole key, or 'PREFIX*'. An import also takes a setting's name. Commas separate keys; write \x2c for a comma in a key`,
 });

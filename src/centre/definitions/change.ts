@@ -10,12 +10,18 @@ import {
   type Environment,
   parseDefinition,
 } from "../../settings/index.ts";
-import { textOf } from "../values/index.ts";
 import { type AccessStep, runAccessStep } from "../access/index.ts";
-import type { ReadAtOptions } from "../applications/index.ts";
+import type { Application, ReadAtOptions } from "../applications/index.ts";
 import { type Change, currentOf, deletionOf } from "../changes/index.ts";
-import { commit, writeOf } from "../writes/index.ts";
-import { type DefinitionReview, type ReviewContext, reviewDefinition } from "../review/index.ts";
+import { isSecretListKey } from "../ranges/index.ts";
+import {
+  type DefinitionReview,
+  listWritesOf,
+  type ReviewContext,
+  reviewDefinition,
+} from "../review/index.ts";
+import { textOf } from "../values/index.ts";
+import { commit, type RecordWrite, writeOf } from "../writes/index.ts";
 import { summaryOf } from "./summary.ts";
 
 export interface WantedDefinition {
@@ -30,6 +36,8 @@ export interface WantedDefinition {
 
 export interface DefinitionPlan extends Pick<DefinitionReview, "effects" | "findings"> {
   readonly changes: readonly Change[];
+  /** The lists of the secrets that move. */
+  readonly records: readonly RecordWrite[];
   /** Says how the definition changes, and which other keys do. */
   readonly summary: readonly string[];
   /** Made before the transaction, so that machines may read a new prefix when they learn of it. */
@@ -70,7 +78,21 @@ async function ownChanges(
 ): Promise<Change[]> {
   if (value !== undefined) return definitionChanges(name, stored, value);
   const prefix = `${applicationsPrefix}${name}/`;
-  return (await etcd.list({ prefix }, { revision: at, signal }).all()).map(deletionOf);
+  const pairs = await etcd.list({ prefix }, { revision: at, signal }).all();
+  // The secrets stay, and so do their lists.
+  return pairs.filter(({ keyBytes }) => !isSecretListKey(keyBytes)).map(deletionOf);
+}
+
+function listWritesAfter(
+  context: ReviewContext,
+  defined: Pick<Application, "name" | "definition">,
+  moves: readonly Change[],
+): RecordWrite[] {
+  const { known } = context;
+  const applications = known.applications
+    .filter(({ name }) => name === defined.name)
+    .map((each) => ({ ...each, ...defined }));
+  return listWritesOf({ ...context, known: { ...known, applications } }, moves);
 }
 
 /** @throws OperationError if the wanted definition is invalid. */
@@ -88,6 +110,8 @@ export async function planDefinition(
   const changes = [...(await ownChanges(context.etcd, wanted, options)), ...moves];
   return {
     changes,
+    records:
+      parsed === undefined ? [] : listWritesAfter(context, { name, definition: parsed }, moves),
     summary: summaryOf(versions.before, parsed, parsed === undefined ? changes : moves),
     effects,
     findings,
@@ -99,11 +123,13 @@ export async function planDefinition(
 /** Returns the revision, unless only roles change. If it fails part of the way, planning again gives the rest. */
 export async function applyDefinition(
   etcd: Etcd,
-  { changes, additions, removals }: DefinitionPlan,
+  { changes, records, additions, removals }: DefinitionPlan,
 ): Promise<number | undefined> {
   for (const step of additions) await runAccessStep(etcd, step);
   const revision =
-    changes.length === 0 ? undefined : await commit(etcd, { writes: changes.map(writeOf) });
+    changes.length === 0
+      ? undefined
+      : await commit(etcd, { writes: changes.map(writeOf), records });
   for (const step of removals) await runAccessStep(etcd, step);
   return revision;
 }

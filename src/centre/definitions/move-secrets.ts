@@ -19,8 +19,8 @@ import {
   type SettingsTable,
 } from "../applications/index.ts";
 import { type Change, deletionOf } from "../changes/index.ts";
-import { withMarkChanges } from "../type-marks/index.ts";
 import { secretsAmongSettings } from "../secrets/index.ts";
+import { readMarks, withMarkChanges } from "../type-marks/index.ts";
 
 /** Keys without their prefix, in any spelling. "*" stands for the other names that look like secrets. */
 export interface SecretChoice {
@@ -152,6 +152,8 @@ export async function planSecretMove(
   return {
     state: "planned",
     value: encodeDefinition({ environments }, application.bytes),
-    moves: await withMarkChanges(etcd, [...distinct.values()], { revision: at }),
+    moves: withMarkChanges(await readMarks(etcd, changes, { revision: at }), [
+      ...distinct.values(),
+    ]),
   };
 }

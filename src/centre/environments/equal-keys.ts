@@ -56,5 +56,5 @@ export async function withoutEqualKeys(
       related.add(name);
     }
   }
-  return reader.narrowed(related, { keysMin: 0 });
+  return reader.narrowed(related);
 }

@@ -1,13 +1,7 @@
 // Reads the history that compactions have left.
-import {
-  type Etcd,
-  isCompacted,
-  type Pair,
-  type Target,
-  type WatchEvent,
-} from "../../client/index.ts";
+import { type Etcd, isCompacted, type Pair, type WatchEvent } from "../../client/index.ts";
+import { historyOf, type RangeSet, scan } from "../ranges/index.ts";
 import { kubernetesMetadata } from "../values/index.ts";
-import { historyOf, rangeOf, type RangeSet, scan } from "../ranges/index.ts";
 
 interface EventOptions {
   /** The first revision of interest. Default: the oldest that is left. */
@@ -48,17 +42,18 @@ export async function* storedEvents(
  */
 export async function* storedVersions(
   etcd: Etcd,
-  target: Target,
+  ranges: RangeSet,
   options: EventOptions,
 ): AsyncGenerator<Pair | WatchEvent, void, undefined> {
   const { since = 0, signal, onCompacted } = options;
-  const oldest = await etcd.maintenance.oldestRevision(rangeOf(target).from);
+  const oldest = await etcd.maintenance.oldestRevision(ranges[0]!.from);
   if (oldest > Math.max(1, since)) {
     onCompacted(oldest);
-    for await (const pairs of scan(etcd, target, { revision: oldest, signal }))
-      yield* pairs.filter(({ modRevision }) => since <= modRevision && modRevision < oldest);
+    for (const range of ranges)
+      for await (const pairs of scan(etcd, range, { revision: oldest, signal }))
+        yield* pairs.filter(({ modRevision }) => since <= modRevision && modRevision < oldest);
   }
-  yield* storedEvents(etcd, [rangeOf(target)], { ...options, since: Math.max(since, oldest) });
+  yield* storedEvents(etcd, ranges, { ...options, since: Math.max(since, oldest) });
 }
 
 /** Steps back to the last version that Kubernetes has not marked for deletion. Undefined if none is left. */

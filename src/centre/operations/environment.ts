@@ -1,4 +1,5 @@
 // The one value that knows all parts of an environment. A caller that lists prefixes itself forgets one.
+import { OperationError } from "../../base/index.ts";
 import {
   canaryKeyOf,
   definitionKeyOf,
@@ -16,6 +17,7 @@ import {
   ownPrefixOf,
 } from "../applications/index.ts";
 import { environmentOf } from "../environments/index.ts";
+import { grantedParts, mayHideKeys } from "../permissions/index.ts";
 import { rangeOf, type RangeSet, unionOf } from "../ranges/index.ts";
 import type { Centre } from "./centre.ts";
 
@@ -82,4 +84,21 @@ export async function readEnvironments(
 ): Promise<EnvironmentParts[]> {
   if (env !== undefined) return [await readEnvironment(centre, { app, env })];
   return environmentsOf(declaredApplicationOf((await centre.knowledge()).known, app));
+}
+
+/** The environment's own prefix, and the parts of all its prefixes that the user may read. */
+export async function readVisibleParts(
+  centre: Centre,
+  name: EnvironmentName,
+): Promise<{ readonly own: string; readonly ranges: RangeSet; readonly mayHideKeys: boolean }> {
+  const { own, layers } = await readEnvironment(centre, name);
+  const { permissions } = await centre.identify();
+  const ranges = unionOf(layers.flatMap((prefix) => grantedParts({ prefix }, permissions)));
+  if (ranges.length === 0)
+    throw new OperationError("your roles do not let you read any of these keys");
+  return {
+    own,
+    ranges,
+    mayHideKeys: layers.some((prefix) => mayHideKeys({ prefix }, permissions)),
+  };
 }

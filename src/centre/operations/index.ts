@@ -9,7 +9,7 @@
 export * from "./presentation.ts";
 export { type Permissions, readPermissions } from "../permissions/index.ts";
 export { type Centre, openCentre } from "./centre.ts";
-export { readEnvironment } from "./environment.ts";
+export { readEnvironment, readVisibleParts } from "./environment.ts";
 export {
   BlockedWrite,
   checkShownWrites,

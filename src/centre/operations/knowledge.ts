@@ -6,7 +6,7 @@ import { applicationsPrefix, readApplications } from "../applications/index.ts";
 import type { Permissions } from "../permissions/index.ts";
 import { intersect, listRanges, rangeOf } from "../ranges/index.ts";
 import type { ReviewContext } from "../review/index.ts";
-import { readRules } from "../secrets/index.ts";
+import { Secrets } from "../secrets/index.ts";
 import { fingerprintOf } from "./fingerprint.ts";
 
 export type Knowledge = ReviewContext;
@@ -17,7 +17,7 @@ interface Reader {
   readonly signal?: AbortSignal | undefined;
 }
 
-interface Cached extends Pick<Knowledge, "known" | "rules"> {
+interface Cached extends Pick<Knowledge, "known" | "secrets"> {
   /** Undefined after a client's first read, so that a command, which reads once, pays nothing for the cache. */
   readonly versions: string | undefined;
   readonly sinceMs: number;
@@ -28,7 +28,7 @@ const trustedMs = 300_000;
 
 const byClient = new WeakMap<Etcd, Cached>();
 
-/** Changes whenever a definition or schema is written, or becomes readable or unreadable. */
+/** Changes whenever a definition, schema or list of secrets is written, or becomes readable or unreadable. */
 async function readVersions({ etcd, signal }: Reader, permissions: Permissions): Promise<string> {
   const range = rangeOf({ prefix: applicationsPrefix });
   const ranges = permissions.kind === "limited" ? intersect(permissions.readable, range) : [range];
@@ -51,9 +51,9 @@ export async function readKnowledge(reader: Reader, permissions: Permissions): P
   const versions = cached && (await readVersions(reader, permissions));
   const last = cached && clock.nowMs() - cached.sinceMs < trustedMs ? cached : undefined;
   if (last !== undefined && last.versions === versions)
-    return { etcd, signal, permissions, known: last.known, rules: last.rules };
+    return { etcd, signal, permissions, known: last.known, secrets: last.secrets };
   const known = await readApplications(etcd, { permissions, signal });
-  const rules = await readRules(etcd, known.applications, { known: last?.rules, signal });
-  byClient.set(etcd, { known, rules, versions, sinceMs: last?.sinceMs ?? clock.nowMs() });
-  return { etcd, signal, permissions, known, rules };
+  const secrets = await Secrets.read(etcd, known.applications, { earlier: last?.secrets, signal });
+  byClient.set(etcd, { known, secrets, versions, sinceMs: last?.sinceMs ?? clock.nowMs() });
+  return { etcd, signal, permissions, known, secrets };
 }

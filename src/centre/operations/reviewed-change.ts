@@ -1,10 +1,10 @@
-// Gives a proposal to the review, together with what the user has said about it.
+// Gives an intent to the review, together with what the user has said about it.
 import { escapeForTerminal } from "../../base/index.ts";
-import { readersOf } from "../applications/index.ts";
+import { type PrefixReader, readersOf } from "../applications/index.ts";
 import {
   type ChangeReview,
   type Finding,
-  missingSchemaFindings,
+  noOverwrites,
   type Overwrites,
   type Proposal,
   reviewChanges,
@@ -40,13 +40,14 @@ const isCovered = (patterns: readonly string[], name: string): boolean =>
 /** An exact name counts before a pattern, and only an exact name overrules more than a guess. */
 export function answersOf({ secret = [], notSecret = [], answers }: Choices): SecretAnswers {
   const folders = secret.filter((each) => each !== "*");
-  return (name, question) => {
+  return (name, about) => {
+    const question = about?.question;
     if (secret.includes(name)) return "secret";
     if (notSecret.includes(name)) return "plain";
     if (isCovered(folders, name)) return "secret";
     if (question !== undefined && isCovered(secret, name)) return "secret";
     if (question?.isGuess === true && isCovered(notSecret, name)) return "plain";
-    return answers?.(name, question);
+    return answers?.(name, about);
   };
 }
 
@@ -69,7 +70,7 @@ function unplacedSecretFindings(
   { changes, known }: Pick<ChangeReview, "changes"> & Pick<Knowledge, "known">,
 ): Finding[] {
   if (secret.length === 0) return [];
-  const blocker = (text: string): Finding => ({ kind: "unplaced-secret", blocks: true, text });
+  const blocker = (text: string): Finding => ({ kind: "misplaced-secret", blocks: true, text });
   const isRead = (key: Uint8Array): boolean => readersOf(known.applications, key).length > 0;
   if (keys.length > 0 && !keys.some(isRead))
     return [
@@ -98,29 +99,40 @@ function unplacedSecretFindings(
     );
 }
 
-interface Subject {
+interface Scope {
   /** The keys or prefixes that the operation is about, whether or not they change. */
   readonly targets?: readonly Uint8Array[];
   readonly isOneTransaction?: boolean;
+  /** The reader with which the changes were made. */
+  readonly reader?: PrefixReader | undefined;
 }
 
 export async function reviewChange(
   centre: Centre,
   proposal: Proposal,
-  { targets = [], isOneTransaction, ...choices }: Choices & Subject = {},
+  { targets = [], isOneTransaction = false, reader, ...choices }: Choices & Scope = {},
 ): Promise<ChangeReview> {
   const knowledge = await centre.knowledge();
-  const { secret = [], isRequest = false, overwrites } = choices;
-  const review = await reviewChanges(knowledge, proposal, {
+  const {
+    secret = [],
+    isRequest = false,
+    overwrites = noOverwrites,
+    requiresSchema = false,
+  } = choices;
+  const answers = answersOf(choices);
+  const intent = {
+    proposal,
     isRequest,
+    answers,
+    overwrites,
     isOneTransaction,
-    answers: answersOf(choices),
-    ...(overwrites && { overwrites }),
-  });
+    targets,
+    requiresSchema,
+  };
+  const review = await reviewChanges(knowledge, intent, reader);
   const { changes } = review;
   const findings = [
     ...unplacedSecretFindings(secret, keysOf(proposal, targets), { changes, ...knowledge }),
-    ...(choices.requiresSchema ? await missingSchemaFindings(knowledge, review, targets) : []),
     ...review.findings,
   ];
   const isNamed = (key: Uint8Array): boolean =>

@@ -1,17 +1,16 @@
 // The one place where stored values become data for a page or a terminal, and so where secrets are hidden.
-import type { Application } from "../applications/index.ts";
+import { type Application, readersOf } from "../applications/index.ts";
+import { intersect, rangeOf, type RangeSet } from "../ranges/index.ts";
 import {
-  combinedRule,
+  findSecrets,
   mask,
   maskedDifference,
   maskedDocument,
-  readMovedRule,
   secrecyAmong,
   type WriteOnlyRule,
 } from "../secrets/index.ts";
 import { difference, type DiffLine, type DiffSize } from "../values/index.ts";
 import type { Centre } from "./centre.ts";
-import { applicationsOf, type Earlier, pastOf } from "./earlier-values.ts";
 
 /** Two versions of a value. An undefined one is absent. */
 interface Versions {
@@ -100,12 +99,24 @@ export class ShownVersions {
 
 export type Show = (versions: Versions) => ShownVersions;
 
+/** The keys or the ranges whose values are shown. */
+type Shown = readonly { readonly key: Uint8Array }[] | { readonly ranges: RangeSet };
+
+function applicationsOf(all: readonly Application[], shown: Shown): Application[] {
+  if (!("ranges" in shown))
+    return [
+      ...new Set(shown.flatMap(({ key }) => readersOf(all, key)).map((each) => each.application)),
+    ];
+  const isShown = (prefix: string): boolean =>
+    intersect(shown.ranges, rangeOf({ prefix })).length > 0;
+  return all.filter(({ definition }) =>
+    definition.environments.some(({ prefixes }) => prefixes.some(isShown)),
+  );
+}
+
 interface ShowOptions {
-  /**
-   * Set if earlier values are shown. Such a setting may have moved to the secrets since, and that secret may
-   * have been deleted again. Finding that out takes a read for each environment.
-   */
-  readonly earlier?: Earlier;
+  /** Set if earlier values are shown. Their names may have become secrets that are not listed yet. */
+  readonly earlier?: Shown;
   /** Hides more, as a change does that publishes a schema. */
   readonly alsoHides?: WriteOnlyRule | undefined;
 }
@@ -114,16 +125,17 @@ export async function readShow(
   centre: Centre,
   { earlier = [], alsoHides }: ShowOptions = {},
 ): Promise<Show> {
-  const { etcd, known, rules, permissions, signal } = await centre.knowledge();
+  const { etcd, known, secrets, permissions, signal } = await centre.knowledge();
   const { applications } = known;
   // Without the definitions and schemas, any value may be a secret.
   if (known.whyUnknown !== undefined)
     return (versions) => new ShownVersions(versions, () => true, centre);
-  const readers = applicationsOf(applications, earlier);
-  const past = await pastOf(centre, readers, earlier);
-  const isDeclared = combinedRule(rules);
-  const isMoved = await readMovedRule(etcd, readers, permissions, past && { ...past, signal });
+  const found = await findSecrets(etcd, applicationsOf(applications, earlier), {
+    permissions,
+    signal,
+  });
+  const { hides } = secrets.with({ found });
   const isWriteOnly: WriteOnlyRule = (key, value) =>
-    isDeclared(key, value) || isMoved(key, value) || alsoHides?.(key, value) === true;
+    hides(key, value) || alsoHides?.(key, value) === true;
   return (versions) => new ShownVersions(versions, isWriteOnly, centre, applications);
 }

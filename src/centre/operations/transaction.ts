@@ -1,7 +1,6 @@
 // Plans a reviewed change as one transaction, with or without a reason, or as a request.
 import { commonTarget, type Statement } from "../../settings/index.ts";
 import type { Change } from "../changes/index.ts";
-import { keyList } from "../values/index.ts";
 import { type Permissions, unwritable } from "../permissions/index.ts";
 import {
   type Applied,
@@ -12,16 +11,17 @@ import {
   whyUnrecordable,
 } from "../requests/index.ts";
 import { type ChangeReview, filingOf, isOverridable } from "../review/index.ts";
+import { keyList } from "../values/index.ts";
 import {
   changedKeysError,
   commit,
+  type RecordWrite,
   RefusedWrite,
   type Transaction,
   whyTooLarge,
   type Write,
   writeOf,
 } from "../writes/index.ts";
-import type { Recording } from "./apply/recording.ts";
 import { type Centre, statementOf } from "./centre.ts";
 import type { Knowledge } from "./knowledge.ts";
 import { type Decided, type Outcome, type Plan, planOf, type Refusal } from "./plan.ts";
@@ -43,7 +43,7 @@ interface Parts extends Omit<Decided<Outcome>, "write" | "review"> {
   readonly guards?: Transaction["guards"];
   readonly applied?: Applied | undefined;
   /** Set if the record of `apply` changes too, now or at the approval. */
-  readonly recording?: Recording | undefined;
+  readonly recording?: RecordWrite | undefined;
 }
 
 type Step = "request" | "reason";
@@ -102,7 +102,7 @@ type Send = () => Promise<Outcome>;
 /** @throws RefusedWrite if the request or the decision cannot be stored. */
 function prepareWrite(
   { etcd }: Centre,
-  { review: { changes, named }, guards = [], applied, recording }: Parts,
+  { review: { changes, named, records }, guards = [], applied, recording }: Parts,
   record: { step: Step; id: Uint8Array; statement: Statement } | undefined,
 ): Send {
   if (record?.step === "request") {
@@ -112,7 +112,7 @@ function prepareWrite(
       statement,
       changes,
       applied,
-      recordBytes: recording?.bytes,
+      recordBytes: recording?.value?.length,
     });
     return async () => {
       const { wasOpen, ...opened } = await open(etcd);
@@ -123,8 +123,8 @@ function prepareWrite(
     record === undefined
       ? { writes: changes.map(writeKeepingLease) }
       : planReasonedChange(record.id, changes, record.statement);
-  const send = recording?.commit ?? ((whole: Transaction) => commit(etcd, whole));
-  return async () => ({ kind: "written", revision: await send({ ...transaction, guards }) });
+  const whole = { ...transaction, guards, records: recording ? [...records, recording] : records };
+  return async () => ({ kind: "written", revision: await commit(etcd, whole) });
 }
 
 export async function planTransaction(
@@ -150,7 +150,7 @@ export async function planTransaction(
 
   function refusalOf(): Refusal | undefined {
     if (isEmpty) return undefined;
-    const tooLarge = whyTooLarge(changes, parts.recording?.bytes);
+    const tooLarge = whyTooLarge(changes, parts.recording?.value?.length);
     if (tooLarge !== undefined) return { kind: "impossible", reason: `one change ${tooLarge}` };
     if (!isRequest && forbidden !== undefined) return forbidden;
     if (isRecorded && unrecordable !== undefined) return unrecordable;

@@ -37,6 +37,7 @@ export {
   isAppliedKey,
   isOwnTarget,
   isRecordKey,
+  isSecretListKey,
   ownRange,
   requestsPrefix,
 } from "./record-keys.ts";

@@ -4,6 +4,7 @@
 import { latin1FromBytes } from "../../base/index.ts";
 import type { Target } from "../../client/index.ts";
 import {
+  applicationsPrefix,
   canariesPrefix,
   decisionsPrefix,
   ownPrefix,
@@ -19,8 +20,17 @@ const recordRanges = [requestsPrefix, decisionsPrefix, canariesPrefix].map((pref
 );
 export const ownRange = rangeOf({ prefix: ownPrefix });
 
+const applicationsRange = rangeOf({ prefix: applicationsPrefix });
+
+/** An environment's list of secrets. Undoing a change of it would unmask the values in the history. */
+export const isSecretListKey = (key: Uint8Array): boolean =>
+  contains(applicationsRange, key) &&
+  /^[^/]+\/environments\/[^/]+\/secrets$/.test(
+    latin1FromBytes(key).slice(applicationsPrefix.length),
+  );
+
 export const isRecordKey = (key: Uint8Array): boolean =>
-  recordRanges.some((range) => contains(range, key));
+  recordRanges.some((range) => contains(range, key)) || isSecretListKey(key);
 
 const appliedEnding = "~applied";
 

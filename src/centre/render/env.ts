@@ -59,7 +59,8 @@ export function renderEnv(layers: readonly Layer[], options: EnvOptions): Render
   if (expandable.length > 0 && options.refusesExpansion !== false)
     throw new OperationError(
       `some .env readers would expand or run a $ in ${quotedKeys(expandable)}. If yours does not, or should, ` +
-        `pass --refuse-expansion=false, or set the application's refuseExpansion to false. See ${expansionSection}`,
+        `set "refuseExpansion": false with quorate app edit --definition. Without an application, give quorate render ` +
+        `--refuse-expansion=false. See ${expansionSection}`,
     );
   const ordered = orderedByReferences(variables);
   const lines = ordered.map((variable) => lineOf(variable));

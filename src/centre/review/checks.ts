@@ -1,26 +1,24 @@
 // The findings about what a change does to the environments that read it.
 import { escapeForTerminal, latin1FromBytes } from "../../base/index.ts";
 import { applicationsPrefix } from "../../settings/index.ts";
-import { escapeBytes, escapeText } from "../values/index.ts";
 import {
   type Application,
   type Check,
   checkChanges,
   differsOnPurpose,
-  type EnvironmentEffect,
   type EffectiveSettings,
+  type EnvironmentEffect,
+  type EnvironmentSchema,
   type KeyChange,
   type KnownApplications,
   missingSettings,
-  type PrefixReader,
-  type ReadAtOptions,
   type Reader,
   readersOf,
-  readTransition,
-  SchemaReader,
+  wholeTransitionOf,
 } from "../applications/index.ts";
-import type { ReviewContext } from "./context.ts";
+import { escapeBytes, escapeText } from "../values/index.ts";
 import type { Finding } from "./finding.ts";
+import type { Snapshot } from "./snapshot.ts";
 
 const unchecked = (text: string, key?: Uint8Array): Finding => ({
   kind: "unchecked",
@@ -111,8 +109,8 @@ export function effectFindings(effect: EnvironmentEffect, isNamed: NamedRule): F
   }));
   const mixed = effect.mixedLists.map((name): Finding => ({
     kind: "mixed-list",
-    blocks: false,
-    text: `${place} would have ${escapeText(name)} both as one value and as items, which programs get as separate settings. Set the list in one form, and delete the other`,
+    blocks: true,
+    text: `${place} would have ${escapeText(name)} both as one value and as items, which programs get as separate settings. Set the list in one form, and delete the other. A list that contains a secret is one secret`,
   }));
   return [...findings, ...gaps, ...mixed, ...deliveryFindings(place, effect)];
 }
@@ -134,55 +132,41 @@ export function unknownReaderFindings(
   return [unchecked(`the change was not checked for any application, because ${cause}`)];
 }
 
-async function missingNames(
-  schemas: SchemaReader,
-  application: Application,
+function missingNames(
+  { stored }: EnvironmentSchema,
+  { definition }: Application,
   settings: EffectiveSettings,
-): Promise<string[]> {
-  const stored = await schemas.read(application, settings.environment);
+): string[] {
   if (stored.state !== "fine") return [];
-  const missing = missingSettings(stored.schema, application.definition, settings);
-  return (missing ?? []).map(({ keyName }) => keyName);
+  return (missingSettings(stored.schema, definition, settings) ?? []).map(({ keyName }) => keyName);
 }
 
 /** Publishing a schema changes no value, so what does not fit it or is missing is only listed. */
-export async function storedMisfits(
-  { etcd, known }: ReviewContext,
-  reader: PrefixReader,
-  changes: readonly KeyChange[],
-  options: ReadAtOptions,
-): Promise<Finding[]> {
+export function storedMisfits(snapshot: Snapshot, changes: readonly KeyChange[]): Finding[] {
   const changed = new Set(changes.map(({ key }) => latin1FromBytes(key)));
-  const idOf = (key: string): string => latin1FromBytes(Buffer.from(key));
-  if (![...changed].some((id) => id.startsWith(applicationsPrefix))) return [];
-  const before = new SchemaReader(etcd, options);
-  const after = new SchemaReader(etcd, options, changes);
   const findings: Finding[] = [];
-  for (const application of known.applications)
-    for (const environment of application.definition.environments) {
-      const keys = [before, after].map((schemas) => schemas.keyOf(application, environment));
-      if (!keys.some((key) => changed.has(idOf(key)))) continue;
-      const transition = await readTransition(reader, { application, environment, changes });
-      // The check of the changes reports those that they remove.
-      const absent = new Set(await missingNames(after, application, transition.before));
-      const earlier = new Set(await missingNames(before, application, transition.before));
-      const doubt = transition.before.hasUnreadSecrets ? ", unless it is among the secrets" : "";
-      for (const name of await missingNames(after, application, transition.after)) {
-        if (!absent.has(name) || earlier.has(name)) continue;
-        const text = `the new schema requires ${escapeForTerminal(name)}, which is missing in ${environment.name}${doubt}`;
-        findings.push({ kind: "missing", blocks: false, text });
-      }
-      const stored = [...transition.before.settings.values()]
-        .filter(({ key }) => !changed.has(latin1FromBytes(key)))
-        .map(({ key, value }) => ({ key, wanted: { value } }));
-      const check = await checkChanges(etcd, known, [...stored, ...changes], options, reader);
-      for (const each of check.keys) {
-        const isOwn =
-          each.application === application.name && each.environments.includes(environment.name);
-        if (each.outcome !== "failed" || !isOwn || changed.has(latin1FromBytes(each.key))) continue;
-        const text = `in ${environment.name}, the stored value of ${escapeBytes(each.key)} does not fit the new schema: it ${each.reason}`;
-        findings.push({ kind: "stored-misfit", key: each.key, blocks: false, text });
-      }
+  for (const { application, environment } of snapshot.places) {
+    const { before, after } = snapshot.schemas.get(environment)!;
+    if (![before, after].some(({ key }) => changed.has(latin1FromBytes(Buffer.from(key)))))
+      continue;
+    const transition = wholeTransitionOf(snapshot, { application, environment, changes });
+    // The check of the changes reports those that they remove.
+    const absent = new Set(missingNames(after, application, transition.before));
+    const earlier = new Set(missingNames(before, application, transition.before));
+    const doubt = transition.before.hasUnreadSecrets ? ", unless it is among the secrets" : "";
+    for (const name of missingNames(after, application, transition.after)) {
+      if (!absent.has(name) || earlier.has(name)) continue;
+      const text = `the new schema requires ${escapeForTerminal(name)}, which is missing in ${environment.name}${doubt}`;
+      findings.push({ kind: "missing", blocks: false, text });
     }
+    const stored = [...transition.before.settings.values()]
+      .filter(({ key }) => !changed.has(latin1FromBytes(key)))
+      .map(({ key, value }) => ({ key, wanted: { value } }));
+    for (const each of checkChanges(snapshot, [...stored, ...changes], environment).keys) {
+      if (each.outcome !== "failed" || changed.has(latin1FromBytes(each.key))) continue;
+      const text = `in ${environment.name}, the stored value of ${escapeBytes(each.key)} does not fit the new schema: it ${each.reason}`;
+      findings.push({ kind: "stored-misfit", key: each.key, blocks: false, text });
+    }
+  }
   return findings;
 }

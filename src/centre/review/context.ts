@@ -2,12 +2,12 @@
 import type { Etcd } from "../../client/index.ts";
 import type { KnownApplications } from "../applications/index.ts";
 import type { Permissions } from "../permissions/index.ts";
-import type { Rules } from "../secrets/index.ts";
+import type { Secrets } from "../secrets/index.ts";
 
 export interface ReviewContext {
   readonly etcd: Etcd;
   readonly known: KnownApplications;
-  readonly rules: Rules;
+  readonly secrets: Secrets;
   readonly permissions: Permissions;
   readonly signal?: AbortSignal | undefined;
 }

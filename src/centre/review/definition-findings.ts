@@ -23,6 +23,7 @@ import {
   environmentSchemaKeyOf,
   type KnownApplications,
   layerPrefixesOf,
+  markRuleOf,
   ownPrefixOf,
   type ReadAtOptions,
   readersOf,
@@ -32,7 +33,7 @@ import { Fleet } from "../delivery/index.ts";
 import { keyList, namedKeysMax } from "../values/index.ts";
 import { deliveryFindings } from "./checks.ts";
 import { definitionSchemaFindings } from "./definition-schemas.ts";
-import { currentSecretsOf, readLeftSecrets, type StoredSecrets } from "./definition-secrets.ts";
+import { type GainedSecrets, readGainedSecrets, sharingsOf } from "./definition-secrets.ts";
 import type { Finding } from "./finding.ts";
 
 interface Facts {
@@ -148,68 +149,41 @@ function gainingUsersOf({ access }: Facts, prefix: string): string[] {
     .map(({ user }) => user);
 }
 
-/** The environment has these secrets already, or is their removed owner under a new name. */
-function ownsSecrets({ before, after }: DefinitionVersions, environment: Environment): boolean {
-  const owners =
-    before?.environments.filter(({ secrets }) => secrets === environment.secrets) ?? [];
-  const isIn = (definition: Definition | undefined, { name }: Environment): boolean =>
-    definition?.environments.some((each) => each.name === name) === true;
-  return isIn(before, environment)
-    ? owners.some(({ name }) => name === environment.name)
-    : owners.some(
-        (owner) => !isIn(after, owner) && ownPrefixOf(owner) === ownPrefixOf(environment),
-      );
-}
-
-/**
- * Secrets belong to one environment. The verdict does not depend on who holds which role, because a role can be
- * granted afterwards.
- */
-function* exposureFindings(
+function gainFinding(
   facts: Facts,
-  { prefix: secrets, keys }: StoredSecrets,
-): Generator<Finding> {
-  const exposes = (prefix: string): boolean =>
-    keys?.some((key) => key.startsWith(prefix)) ?? prefixesOverlap(prefix, secrets);
-  const environments = facts.versions.after?.environments ?? [];
-  const exposing = environments.filter(({ prefixes }) => prefixes.some(exposes));
-  const taking = environments.filter(
-    (each) =>
-      each.secrets !== undefined && exposes(each.secrets) && !ownsSecrets(facts.versions, each),
-  );
-  if (exposing.length + taking.length === 0) return;
-  const gaining = gainingUsersOf(facts, secrets);
+  { environment, prefix, isAsSettings, isKnown }: GainedSecrets,
+): Finding {
+  const gaining = gainingUsersOf(facts, prefix);
   const users = gaining.length > 0 ? `. These users would gain access: ${listOf(gaining)}` : "";
-  const namesOf = (all: readonly Environment[]): string => listOf(all.map(({ name }) => name));
-  const fate =
-    exposing.length > 0
-      ? `settings of ${namesOf(exposing)}, which developers and viewers can read`
-      : `secrets of ${namesOf(taking)}`;
-  yield blocking(`the secrets in ${listOf([secrets])} would become ${fate}${users}`);
+  const fate = isAsSettings
+    ? `settings of ${listOf([environment])}, which developers and viewers can read`
+    : `secrets of ${listOf([environment])}`;
+  const subject = isKnown
+    ? `the secrets in ${listOf([prefix])}`
+    : `any secrets in ${listOf([prefix])}, which you may not read,`;
+  return blocking(`${subject} would become ${fate}${users}`);
 }
 
-/** Two environments that would read the same secrets, even if none is stored yet. */
-function sharingsOf(definition: Definition | undefined): string[] {
-  const environments = definition?.environments ?? [];
-  return environments.flatMap(({ name, secrets }) =>
-    environments
-      .filter(
-        (other) =>
-          name < other.name && secrets && other.secrets && prefixesOverlap(secrets, other.secrets),
-      )
-      .map((other) => `${name} and ${other.name} would share a prefix for secrets`),
-  );
-}
-
-function secretFindings(facts: Facts, left: readonly StoredSecrets[]): Finding[] {
-  const stored = [...facts.effects.flatMap(currentSecretsOf), ...left];
-  const exposures = stored.flatMap((each) => [...exposureFindings(facts, each)]);
-  if (exposures.length > 0) return exposures;
+function secretFindings(facts: Facts, gained: readonly GainedSecrets[]): Finding[] {
+  if (gained.length > 0) return gained.map((each) => gainFinding(facts, each));
   const earlier = sharingsOf(facts.versions.before);
   return sharingsOf(facts.versions.after)
     .filter((text) => !earlier.includes(text))
     .slice(0, namedKeysMax)
     .map((text) => blocking(escapeForTerminal(text)));
+}
+
+/** Without its mark, the next `promote --all` would copy the setting. */
+function markFindings({ before, after }: DefinitionVersions): Finding[] {
+  if (before === undefined || after === undefined) return [];
+  const isMarked = markRuleOf(after);
+  const lost = before.differ.filter((mark) => !after.differ.includes(mark) && !isMarked(mark));
+  if (lost.length === 0) return [];
+  return [
+    blocking(
+      `${listOf(lost)} would no longer differ on purpose, so promote --all would copy ${lost.length === 1 ? "it" : "them"}. To keep a mark, list it too`,
+    ),
+  ];
 }
 
 /** A reader of the outer prefix would get the other environment's keys, and so would its roles. */
@@ -338,7 +312,8 @@ export async function findingsOf(
       ...environmentFindings(facts, effect),
       ...lossFindings(facts, effect),
     ]),
-    ...secretFindings(facts, await readLeftSecrets(etcd, facts, options)),
+    ...secretFindings(facts, await readGainedSecrets(etcd, known, versions, options)),
+    ...markFindings(versions),
     ...(after ? await definitionSchemaFindings(etcd, { known, after }, effects, options) : []),
     ...shapeFindings(facts),
     ...(await machineFindings(etcd, facts, options)),

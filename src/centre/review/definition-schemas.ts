@@ -8,6 +8,7 @@ import {
   type KnownApplications,
   missingSettings,
   type ReadAtOptions,
+  readSnapshotOfChanges,
   SchemaReader,
 } from "../applications/index.ts";
 import { schemaFindings } from "./checks.ts";
@@ -46,7 +47,10 @@ export async function definitionSchemaFindings(
     const arriving = altered.flatMap(({ after: cell }) =>
       cell.state === "set" && cell.modRevision > 0 ? [{ key: cell.key, wanted: cell }] : [],
     );
-    const check = await checkChanges(etcd, knownAfter, arriving, options);
+    const check = checkChanges(
+      await readSnapshotOfChanges(etcd, knownAfter, arriving, options),
+      arriving,
+    );
     const keys = check.keys.filter(
       (each) => each.application === application && each.environments.includes(environment),
     );

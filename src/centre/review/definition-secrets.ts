@@ -1,89 +1,85 @@
-// Finds the secrets that a new version of a definition could give to other users.
-import { groupBy } from "../../base/index.ts";
+// Rule 7 of docs/reference/review.md: a definition must not give an environment secrets that are stored
+// already, and no prefix for secrets may overlap another prefix. Roles do not count, because they can be
+// granted afterwards.
 import type { Etcd } from "../../client/index.ts";
+import { type Definition, type Environment, prefixesOverlap } from "../../settings/index.ts";
 import {
-  type DefinitionEffect,
+  asDenied,
   type DefinitionVersions,
   type KnownApplications,
   layerPrefixesOf,
-  PrefixReader,
   type ReadAtOptions,
-  readersOf,
   secretsFolder,
-  secretsPrefixOf,
-  usualSecretsPrefixOfKey,
 } from "../applications/index.ts";
 
-export interface StoredSecrets {
+/** Stored keys that an environment would newly read, or would read as settings instead of as secrets. */
+export interface GainedSecrets {
+  readonly environment: string;
+  /** They are below this prefix. */
   readonly prefix: string;
-  /** Undefined if they could not be read. */
-  readonly keys: readonly string[] | undefined;
+  readonly isAsSettings: boolean;
+  /** False if the user may not read the prefix, so that it may as well be empty. */
+  readonly isKnown: boolean;
 }
 
-/** The secrets that an environment has before the change. */
-export function currentSecretsOf({ before }: DefinitionEffect): StoredSecrets[] {
-  const prefix = before?.environment.secrets;
-  if (before === undefined || prefix === undefined) return [];
-  const keys = [...before.settings.values()]
-    .filter(({ isStoredAsSecret }) => isStoredAsSecret)
-    .map(({ keyName }) => prefix + keyName);
-  return [{ prefix, keys: before.hasUnreadSecrets ? undefined : keys }];
+const secretPrefixesOf = (definition: Definition | undefined): string[] =>
+  definition?.environments.flatMap(({ secrets }) => secrets ?? []) ?? [];
+
+/** Returns the parts of the environment's new prefixes that lie in a place for secrets. */
+function gainedPrefixesOf(
+  before: Environment | undefined,
+  after: Environment,
+  places: readonly string[],
+) {
+  return layerPrefixesOf(after).flatMap((prefix) => {
+    const isAsSettings = prefix !== after.secrets;
+    const earlier = isAsSettings ? before?.prefixes : before && layerPrefixesOf(before);
+    const parts = places
+      .filter((place) => prefixesOverlap(place, prefix))
+      .map((place) => (place.length > prefix.length ? place : prefix))
+      .filter((part) => earlier?.some((each) => part.startsWith(each)) !== true);
+    return [...new Set(parts)].map((part) => ({
+      environment: after.name,
+      prefix: part,
+      isAsSettings,
+    }));
+  });
 }
 
-interface Subject {
-  readonly name: string;
-  readonly versions: DefinitionVersions;
-  readonly effects: readonly DefinitionEffect[];
-  readonly known: KnownApplications;
-}
-
-const isInSecretsFolder = (prefix: string): boolean => prefix.startsWith(secretsFolder);
-
-/** The prefixes that an environment gets, apart from those whose keys are known to be its own. */
-function addedPrefixesOf(subject: Subject, effect: DefinitionEffect): string[] {
-  const { name, before, after, altered } = effect;
-  if (after === undefined) return [];
-  // An application that is declared over existing prefixes may have them anywhere, and so may its new environments.
-  const hasOwnLayout =
-    subject.versions.before?.environments.some((each) => each.prefixes.some(isInSecretsFolder)) ??
-    true;
-  if (before === undefined && hasOwnLayout) return [];
-  const { prefixes, secrets } = after.environment;
-  const isCopy =
-    before !== undefined &&
-    !after.hasUnreadSecrets &&
-    !altered.some((each) => after.settings.get(each.name)?.isStoredAsSecret);
-  const isOwn = secrets === undefined || secrets === secretsPrefixOf(subject.name, name) || isCopy;
-  const earlier = before === undefined ? [] : layerPrefixesOf(before.environment);
-  return (isOwn ? prefixes : [...prefixes, secrets]).filter((each) => !earlier.includes(each));
-}
-
-/**
- * Reads the secrets of removed environments that the new version would reach. No definition names them any
- * more, so they are known only by their usual prefix.
- */
-export async function readLeftSecrets(
+export async function readGainedSecrets(
   etcd: Etcd,
-  subject: Subject,
-  options: ReadAtOptions,
-): Promise<StoredSecrets[]> {
-  const { effects, known } = subject;
-  const added = [...new Set(effects.flatMap((effect) => addedPrefixesOf(subject, effect)))].filter(
-    isInSecretsFolder,
+  { applications }: KnownApplications,
+  { before, after }: DefinitionVersions,
+  { at, signal }: ReadAtOptions,
+): Promise<GainedSecrets[]> {
+  const definitions = [before, after, ...applications.map(({ definition }) => definition)];
+  const places = [...new Set([secretsFolder, ...definitions.flatMap(secretPrefixesOf)])];
+  const gained: GainedSecrets[] = [];
+  for (const environment of after?.environments ?? []) {
+    const earlier = before?.environments.find(({ name }) => name === environment.name);
+    const parts = gainedPrefixesOf(earlier, environment, places);
+    for (const part of parts) {
+      // The widest part stands for those inside it.
+      if (parts.some(({ prefix }) => prefix !== part.prefix && part.prefix.startsWith(prefix)))
+        continue;
+      const count = await etcd
+        .count({ prefix: part.prefix }, { revision: at, signal })
+        .catch(asDenied);
+      if (count !== 0) gained.push({ ...part, isKnown: count !== "denied" });
+    }
+  }
+  return gained;
+}
+
+/** Two environments that would read the same secrets, even if none is stored yet. */
+export function sharingsOf(definition: Definition | undefined): string[] {
+  const environments = definition?.environments ?? [];
+  return environments.flatMap(({ name, secrets }) =>
+    environments
+      .filter(
+        (other) =>
+          name < other.name && secrets && other.secrets && prefixesOverlap(secrets, other.secrets),
+      )
+      .map((other) => `${name} and ${other.name} would share a prefix for secrets`),
   );
-  const contents = await new PrefixReader(etcd, options).read(added);
-  const isLeft = (key: Uint8Array): boolean => readersOf(known.applications, key).length === 0;
-  const unread = added.filter(
-    (prefix, at) => typeof contents[at] === "string" && isLeft(Buffer.from(prefix)),
-  );
-  const left = contents
-    .flatMap((content) => (typeof content === "string" ? [] : content))
-    .filter(({ key }) => isLeft(key))
-    .map(({ key }) => Buffer.from(key).toString());
-  return [
-    ...unread.map((prefix) => ({ prefix, keys: undefined })),
-    ...[...groupBy(left, usualSecretsPrefixOfKey)].flatMap(([prefix, keys]) =>
-      prefix === undefined ? [] : [{ prefix, keys }],
-    ),
-  ];
 }

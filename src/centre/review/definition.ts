@@ -7,7 +7,6 @@ import {
   type Invalid,
   parseDefinition,
 } from "../../settings/index.ts";
-import { escapeBytes } from "../values/index.ts";
 import {
   type Accounts,
   accountsAfter,
@@ -20,16 +19,18 @@ import {
   withoutRevived,
 } from "../access/index.ts";
 import {
+  checkApplicationsKnown,
   type DefinitionEffect,
   type DefinitionVersions,
   type KnownApplications,
   type ReadAtOptions,
-  checkApplicationsKnown,
   readDefinitionEffects,
 } from "../applications/index.ts";
 import type { Change } from "../changes/index.ts";
+import { escapeBytes } from "../values/index.ts";
 import type { ReviewContext } from "./context.ts";
 import { findingsOf } from "./definition-findings.ts";
+import { readGainedSecrets } from "./definition-secrets.ts";
 import type { Finding } from "./finding.ts";
 
 /** Each needs several reads, and an import may bring those of a whole cluster. */
@@ -117,10 +118,16 @@ export async function writtenDefinitionFindings(
   if (written.length === 0) return [];
   if (written.length > writtenDefinitionsMax) {
     const text = `the definitions were not reviewed, because more than ${writtenDefinitionsMax} change. Write fewer at a time, or check who gets which secrets yourself`;
-    // Nobody holds the roles of a new application yet, so a whole cluster's can be imported.
-    const blocks = written.some(({ name }) =>
+    // New applications can gain no secret where none is stored, so a whole cluster's can be imported.
+    const isAnyKnown = written.some(({ name }) =>
       known.applications.some((each) => each.name === name),
     );
+    let blocks = isAnyKnown;
+    for (const { wanted: after } of written) {
+      if (blocks || after === undefined || "problem" in after) continue;
+      const versions = { before: undefined, after, changes: [] };
+      blocks = (await readGainedSecrets(etcd, known, versions, options)).length > 0;
+    }
     return [{ kind: "definition", blocks, text }];
   }
   const accounts = await readAccountsIfRoot(etcd);

@@ -1,81 +1,43 @@
 // Makes an environment's own settings equal to files. Files in git lack the secrets, so those are never pruned.
-import { groupBy, latin1FromBytes } from "../../base/index.ts";
-import { type Environment, pathOf, settingKeysOf, surplusItems } from "../../settings/index.ts";
-import { escapeBytes, escapeText, textOf } from "../values/index.ts";
+import { equalBytes, latin1FromBytes } from "../../base/index.ts";
 import {
-  type Application,
+  type Environment,
+  pathOf,
+  settingKeysOf,
+  storedTypeOf,
+  surplusItems,
+} from "../../settings/index.ts";
+import {
+  allowedTypesIn,
+  contentOf,
   isWholeFile,
   type KnownApplications,
   type PrefixKey,
-  type PrefixReader,
   type Reader,
   readersOf,
+  RelatedNames,
   settingNameOf,
+  stemNameOf,
+  withSchemaTypes,
 } from "../applications/index.ts";
+import type { Change } from "../changes/index.ts";
 import { unreadError } from "../environments/index.ts";
-import type { Change, WantedKey } from "../changes/index.ts";
-import { declarationOf, looksSecret, type Rules, type WriteOnlyRule } from "../secrets/index.ts";
-import type { ReviewDraft, Finding } from "./finding.ts";
-import { currentOf, deletionOf, stemNameOf, stemOf, surplusItemFinding } from "./lists.ts";
-import { choiceFor, type Overwrites } from "./overwrites.ts";
-import { isBlank, type SecretAnswers } from "./secret-verdict.ts";
-import { keyNameIn } from "./written-environments.ts";
+import { escapeBytes, escapeText, textOf } from "../values/index.ts";
+import type { Finding, ReviewDraft } from "./finding.ts";
+import type { FileKey, Files, FilesPlace, Intent } from "./intent.ts";
+import { currentOf, deletionOf, surplusItemFinding } from "./lists.ts";
+import { choiceFor } from "./overwrites.ts";
+import { isBlank } from "./secret-verdict.ts";
+import type { Snapshot } from "./snapshot.ts";
 
-export interface FilesPlace {
-  readonly application: Application;
-  /** The environment whose own prefix it is. Undefined for a shared prefix. */
-  readonly environment: Environment | undefined;
-  readonly prefix: string;
-}
-
-export interface FileKey extends WantedKey {
-  readonly value: Uint8Array;
-  /** The name of the file that gives it. */
-  readonly file: string;
-}
-
-export interface Files extends FilesPlace {
-  /** All settings of the files, below the prefix. */
-  readonly keys: readonly FileKey[];
-  readonly prunes: boolean;
-  /** Only the differences are wanted. */
-  readonly isCheck: boolean;
-  /** Without a record of what `apply` wrote, only a guess can protect a secret that lies among the settings. */
-  readonly hasRecord: boolean;
-  /** Says whether that record has another value for a name, which is given as a key without the prefix. */
-  readonly differsFromRecord: (
-    keyName: string,
-    stored: readonly PrefixKey[] | undefined,
-  ) => boolean;
-  /** The user sees the definition of every application that reads the prefix. */
-  readonly knowsAllReaders: boolean;
-}
-
-interface Knowledge {
-  readonly known: KnownApplications;
-  readonly rules: Rules;
-  readonly isWriteOnly: WriteOnlyRule;
-  readonly answers?: SecretAnswers | undefined;
-  readonly overwrites: Overwrites;
-}
-
-async function readStored(reader: PrefixReader, { environment, prefix: own }: Files) {
-  const [settings = []] = await reader.read([own]);
-  if (typeof settings === "string") throw unreadError({ prefix: own, why: settings });
-  const secrets = await reader.read(
-    environment?.secrets === undefined ? [] : [environment.secrets],
-  );
-  return { settings: settingKeysOf(settings), hasUnreadSecrets: typeof secrets[0] === "string" };
-}
-
-/** The schema of an environment that reads the stored setting marks it as a secret. */
-export const isMarkedSecret = (
-  { known, rules }: Pick<Knowledge, "known" | "rules">,
+/** The stored setting is a secret in an environment that reads it. */
+export const isStoredSecret = (
+  { known, secrets }: Pick<Snapshot, "known" | "secrets">,
   stored: PrefixKey,
 ): boolean =>
   !isBlank(stored) &&
   readersOf(known.applications, stored.key).some((reader) =>
-    ["secret", "file"].includes(declarationOf(rules, reader, stored.key, stored.value) ?? ""),
+    secrets.isSecret(reader, stored.key, stored.value),
   );
 
 /** Another environment that reads the key, which is therefore never pruned. */
@@ -90,77 +52,17 @@ export const otherReaderOf = (
 
 function whyProtected(
   stored: PrefixKey,
-  { application, environment, prefix, hasRecord }: Files,
-  knowledge: Knowledge,
-): string | undefined {
-  const { key, name, value } = stored;
-  if (application.definition.files.includes(textOf(name) ?? ""))
-    return "the definition lists it as a file";
-  const place = { application, prefix };
-  if (choiceFor(knowledge.overwrites, place, textOf(name) ?? "") === "exclude")
-    return "it is excluded";
-  if (isMarkedSecret(knowledge, stored)) return "it is a secret";
-  // Only an exact name answers here, because a pattern was written with the files' names in mind.
-  const isPlain = knowledge.answers?.(textOf(name) ?? "") === "plain";
-  if (!hasRecord && !isPlain && looksSecret(key, value, knowledge.isWriteOnly))
-    return "it may be a secret. Later runs count it as added by somebody else, so name it in --exclude. If it is none, name it in --not-secret";
-  const other = otherReaderOf(knowledge.known, { application, environment, prefix }, key);
-  return other && `${other.application.name} in ${other.environment.name} reads it too`;
-}
-
-/**
- * A user who may not read the secrets cannot know whether a name without a value among the settings is one.
- * If they overwrite it by name, it counts as one. If it has left the settings since `apply` wrote it, they
- * must say what it is. Otherwise its value would be shown and requested.
- */
-export async function presumedSecrets(
-  reader: PrefixReader,
   files: Files,
-  { answers = () => undefined, overwrites }: Knowledge,
-): Promise<{ readonly answers: SecretAnswers; readonly findings: readonly Finding[] }> {
-  const { settings, hasUnreadSecrets } = await readStored(reader, files);
-  if (!hasUnreadSecrets) return { answers, findings: [] };
-  const nameOf = (keyName: string): string => stemNameOf(files.application.definition, keyName);
-  const stored = groupBy(settings, ({ name }) => nameOf(textOf(name) ?? ""));
-  const given = files.keys.map((each) => ({
-    ...each,
-    keyName: keyNameIn(files.prefix, each.key) ?? "",
-  }));
-  const exact = {
-    ...overwrites,
-    overwrite: overwrites.overwrite.filter((each) => !each.endsWith("*")),
-  };
-  const secrets = new Set<string>();
-  const findings: Finding[] = [];
-  for (const [name, all] of groupBy(given, ({ keyName }) => nameOf(keyName))) {
-    const keys = all.filter(({ keyName }) =>
-      [keyName, keyName.split("[", 1)[0]!].every((each) => answers(each) !== "plain"),
-    );
-    if (keys.length === 0) continue;
-    const { keyName } = keys[0]!;
-    const own = stored.get(name);
-    const choice = choiceFor(exact, files, keyName);
-    if (choice === "exclude" || own?.every(isBlank) === false) continue;
-    const isChanged = files.differsFromRecord(keyName, own);
-    // Somebody has emptied it in place, whereas making it a secret would have deleted it.
-    if (own !== undefined && isChanged) continue;
-    // A new blank can be requested, because it reveals nothing, and a secret overrides it.
-    const isPlaceholder = own === undefined && all.every(isBlank) && (isChanged || files.isCheck);
-    if (choice === "overwrite" || isPlaceholder) secrets.add(name);
-    else if (isChanged)
-      for (const each of keys)
-        if (answers(each.keyName) === undefined) findings.push(goneFinding(each));
-  }
-  return {
-    answers: (keyName, question) =>
-      answers(keyName) ?? (secrets.has(nameOf(keyName)) ? "secret" : answers(keyName, question)),
-    findings,
-  };
-}
-
-function goneFinding({ key }: FileKey): Finding {
-  const text = `${escapeBytes(key)} may have become a secret, which you may not read. To bring it back as a setting, name it in both --overwrite and --not-secret`;
-  return { kind: "secret-elsewhere", key, blocks: true, text };
+  snapshot: Snapshot,
+  { overwrites }: Intent,
+): string | undefined {
+  const keyName = textOf(stored.name) ?? "";
+  if (files.application.definition.files.includes(keyName))
+    return "the definition lists it as a file";
+  if (choiceFor(overwrites, files, keyName) === "exclude") return "it is excluded";
+  if (isStoredSecret(snapshot, stored)) return "it is a secret";
+  const other = otherReaderOf(snapshot.known, files, stored.key);
+  return other && `${other.application.name} in ${other.environment.name} reads it too`;
 }
 
 function unreadSecretsFinding({ secrets }: Environment): Finding {
@@ -178,55 +80,130 @@ function unknownReaderFinding({ invalid: [invalid] }: KnownApplications): Findin
   return { kind: "unchecked", blocks: invalid !== undefined, text };
 }
 
-export async function draftOfFiles(
-  reader: PrefixReader,
+function storedSettingsOf(snapshot: Snapshot, { prefix }: Files): PrefixKey[] {
+  const content = contentOf(snapshot, prefix);
+  if (typeof content === "string") throw unreadError({ prefix, why: content });
+  return settingKeysOf(content);
+}
+
+/** The key is stored as the files have it, and nothing else in this run concerns it. */
+function isSettled(
+  given: FileKey,
+  stored: PrefixKey | undefined,
+  snapshot: Snapshot,
+  { answers }: Intent,
+): boolean {
+  const { key, value, type } = given;
+  if (stored === undefined || stored.lease !== 0n || !equalBytes(stored.value, value)) return false;
+  if (type !== undefined && type !== storedTypeOf(stored)) return false;
+  const keyName = textOf(stored.name) ?? "";
+  // The items of a list are decided together.
+  if (keyName.includes("[") || answers(keyName, { key }) === "secret") return false;
+  return readersOf(snapshot.known.applications, key).every(
+    (reader) => !snapshot.secrets.isSecret(reader, key, value),
+  );
+}
+
+/** Returns the changes of the keys that the files give, and the stored keys that they do not give. */
+function compared(
+  snapshot: Snapshot,
   files: Files,
-  knowledge: Knowledge,
-): Promise<ReviewDraft> {
+  intent: Intent,
+): { changes: Change[]; others: PrefixKey[] } {
+  const others = new Map(
+    storedSettingsOf(snapshot, files).map((each) => [latin1FromBytes(each.key), each]),
+  );
+  const hasSchema = [...snapshot.schemas.values()].some(
+    ({ after }) => after.stored.state === "fine",
+  );
+  const retyped = hasSchema
+    ? withSchemaTypes(files.keys, allowedTypesIn(snapshot)).writes
+    : files.keys;
+  const changes: Change[] = [];
+  for (const [at, { key, value, type, origin }] of files.keys.entries()) {
+    const id = latin1FromBytes(key);
+    const now = others.get(id);
+    others.delete(id);
+    if (isSettled(retyped[at]!, now, snapshot, intent)) continue;
+    changes.push({
+      key,
+      current: now && currentOf(now),
+      wanted: { value, type, lease: 0n },
+      origin,
+    });
+  }
+  return { changes, others: [...others.values()] };
+}
+
+interface OtherKey {
+  readonly item: PrefixKey;
+  /** The files give its name in another spelling, or its list in the other form. */
+  readonly isReplaced: boolean;
+  /** It lies past the end of a list that the files give. */
+  readonly isSurplus: boolean;
+}
+
+/** Relates the stored keys that the files do not give to those that they do. */
+function related(others: readonly PrefixKey[], snapshot: Snapshot, files: Files): OtherKey[] {
   const { definition } = files.application;
-  const namedBy = <Item>(item: Item, nameBytes: Uint8Array) => {
-    const keyName = textOf(nameBytes) ?? latin1FromBytes(nameBytes);
-    return {
-      item,
-      name: settingNameOf(definition, keyName),
-      path: pathOf(keyName, definition.separator),
-    };
-  };
+  const names = RelatedNames.of(
+    definition,
+    others.map(({ name }) => name),
+  );
   const prefixBytes = Buffer.byteLength(files.prefix);
-  const wanted = files.keys.map((each) => namedBy(each, each.key.subarray(prefixBytes)));
-  const { settings, hasUnreadSecrets } = await readStored(reader, files);
-  const stored = settings.map((each) => namedBy(each, each.name));
-  const byKey = new Map(settings.map((each) => [latin1FromBytes(each.key), each]));
-  const changes = files.keys.map(({ key, value, type, origin }): Change => {
-    const now = byKey.get(latin1FromBytes(key));
-    return { key, current: now && currentOf(now), wanted: { value, type, lease: 0n }, origin };
-  });
+  const named = <Item extends { readonly key: Uint8Array }>(items: readonly Item[]) =>
+    items
+      .filter(({ key }) => names.has(key.subarray(prefixBytes)))
+      .map((item) => {
+        const bytes = item.key.subarray(prefixBytes);
+        const keyName = textOf(bytes) ?? latin1FromBytes(bytes);
+        const path = pathOf(keyName, definition.separator);
+        return {
+          item,
+          name: settingNameOf(definition, keyName),
+          stem: stemNameOf(definition, keyName),
+          path,
+        };
+      });
+  const wanted = named(files.keys);
   const givenNames = new Set(wanted.map(({ name }) => name));
+  const givenStems = new Set(wanted.map(({ stem }) => stem));
+  const isSetting = ({ name }: { name: string }): boolean => !isWholeFile(definition, name);
+  const stored = named(storedSettingsOf(snapshot, files));
+  const surplus = new Set(
+    surplusItems(stored.filter(isSetting), wanted.filter(isSetting)).map(({ item }) =>
+      latin1FromBytes(item.key),
+    ),
+  );
+  return named(others).map(({ item, name, stem }) => ({
+    item,
+    isReplaced: givenNames.has(name) || (name === stem ? givenStems : givenNames).has(stem),
+    isSurplus: surplus.has(latin1FromBytes(item.key)),
+  }));
+}
+
+/** Decides about the stored keys that the files do not give. */
+function draftOfOthers(
+  others: readonly PrefixKey[],
+  snapshot: Snapshot,
+  files: Files,
+  intent: Intent,
+): ReviewDraft {
+  const changes: Change[] = [];
   const findings: Finding[] = [];
   const note = (kind: Finding["kind"], { key }: PrefixKey, rest: string): void =>
     void findings.push({ kind, key, blocks: false, text: `${escapeBytes(key)} ${rest}` });
-  const isSetting = ({ name }: { name: string }): boolean => !isWholeFile(definition, name);
-  const surplus = new Set(surplusItems(stored.filter(isSetting), wanted.filter(isSetting)));
-  const secretStems = new Set(
-    (surplus.size === 0 ? [] : wanted)
-      .filter(({ item: { key, value } }) => looksSecret(key, value, knowledge.isWriteOnly))
-      .map(({ path }) => stemOf(path)),
-  );
-  const written = new Set(changes.map(({ key }) => latin1FromBytes(key)));
   let hasPruned = false;
-  for (const each of stored) {
-    const { item, path } = each;
-    if (written.has(latin1FromBytes(item.key))) continue;
-    // `db.host` and `db/host` are one name, but have different shapes in JSON, so the files' spelling stays.
-    if (givenNames.has(each.name)) {
+  for (const { item, isReplaced, isSurplus } of related(others, snapshot, files)) {
+    if (isReplaced) {
       changes.push(deletionOf(item));
       continue;
     }
     // A key with a lease belongs to a running process.
     if (item.lease !== 0n) continue;
-    const protection = whyProtected(item, files, knowledge);
-    // Files that have a list's secrets also say where it ends.
-    if (surplus.has(each) && (protection === undefined || secretStems.has(stemOf(path)))) {
+    const protection = whyProtected(item, files, snapshot, intent);
+    // The rule for stored secrets decides whether a list of them may become shorter.
+    if (isSurplus && (protection === undefined || isStoredSecret(snapshot, item))) {
       changes.push(deletionOf(item));
       findings.push(surplusItemFinding(item.key));
     } else if (protection !== undefined)
@@ -236,9 +213,25 @@ export async function draftOfFiles(
       hasPruned = true;
     } else note("surplus", item, "is not in the files");
   }
-  const { isComplete, invalid } = knowledge.known;
+  const { isComplete, invalid } = snapshot.known;
   if (hasPruned && !isComplete && (!files.knowsAllReaders || invalid.length > 0))
-    findings.push(unknownReaderFinding(knowledge.known));
-  if (hasUnreadSecrets) findings.push(unreadSecretsFinding(files.environment!));
+    findings.push(unknownReaderFinding(snapshot.known));
   return { changes, findings };
+}
+
+/** Its cost follows the keys that differ, apart from one comparison for each of the others. */
+export function draftOfFiles(snapshot: Snapshot, files: Files, intent: Intent): ReviewDraft {
+  const { changes, others } = compared(snapshot, files, intent);
+  const rest =
+    others.length === 0
+      ? { changes: [], findings: [] }
+      : draftOfOthers(others, snapshot, files, intent);
+  const { environment } = files;
+  const isUncompared =
+    environment?.secrets !== undefined &&
+    typeof contentOf(snapshot, environment.secrets) === "string";
+  return {
+    changes: [...changes, ...rest.changes],
+    findings: [...rest.findings, ...(isUncompared ? [unreadSecretsFinding(environment)] : [])],
+  };
 }

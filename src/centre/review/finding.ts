@@ -55,16 +55,10 @@ export type FindingKind =
   | "copied-item"
   | "retyped"
   | "stored-as-secret"
-  /** A changed value looks like a secret, and the user must say whether it is one. */
+  /** A changed value looks like a secret, or is one in another environment. The user must say whether it is one. */
   | "looks-secret"
-  /** The same, but it is a secret in another environment or at its source. */
-  | "secret-elsewhere"
-  /** A secret would be written among the settings. */
+  /** A secret would be written among the settings or into a request, or `--secret` has no place for it. */
   | "misplaced-secret"
-  /** A name that the user calls a secret matches no setting. */
-  | "unplaced-secret"
-  /** A request would carry a secret, or the user may not read the secrets. */
-  | "forbidden-secret"
   /** A file would change a stored secret, or cannot be compared with it. */
   | "secret-conflict"
   /** A file's value is left out, because it is a blank for a secret, or the user excludes it. */
@@ -81,6 +75,10 @@ export interface Finding {
   readonly text: string;
   /** Stands for the text in a fingerprint, if the text has details that keep changing. */
   readonly identity?: string;
+  /** Set for a question about a secret. If it is false, only the exact name answers it. */
+  readonly isGuess?: boolean;
+  /** The key is a whole file. Excluding it would skip all of its later changes too. */
+  readonly isAboutWholeFile?: boolean;
 }
 
 /** A change while the review completes it. Each setting is one change, whose states have their types. */
@@ -93,6 +91,7 @@ const failedChecks: ReadonlySet<FindingKind> = new Set([
   "undeliverable",
   "misfit",
   "missing",
+  "mixed-list",
   "unchecked",
   "definition",
   "failed-canary",

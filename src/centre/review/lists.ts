@@ -1,37 +1,23 @@
 // A list whose items are keys, such as `hosts[0]`, is replaced as a whole by a later prefix. So its items are
 // written to one prefix together.
 import { groupBy, latin1FromBytes } from "../../base/index.ts";
-import {
-  type Definition,
-  indexesOf,
-  pathOf,
-  propertyOf,
-  storedTypeOf,
-} from "../../settings/index.ts";
-import { escapeBytes, escapeText } from "../values/index.ts";
+import { indexesOf, pathOf, propertyOf, storedTypeOf } from "../../settings/index.ts";
 import {
   type EffectiveSetting,
-  isWholeFile,
-  nameOfPath,
+  keyNameIn,
   ownPrefixOf,
+  type Place,
   type PrefixKey,
+  relatedTransitionOf,
   settingNameOf,
+  type SettingsSnapshot,
+  stemNameOf,
 } from "../applications/index.ts";
 import type { Change } from "../changes/index.ts";
-import type { ReviewDraft, Finding } from "./finding.ts";
-import { keyNameIn, type WrittenEnvironment } from "./written-environments.ts";
+import { escapeBytes, escapeText } from "../values/index.ts";
+import type { Finding, ReviewDraft } from "./finding.ts";
 
 const firstIndexOf = (path: readonly string[]) => indexesOf(propertyOf(path))[0];
-
-/** Returns the name of the outermost list that contains the setting, or else the setting's own. */
-export const stemOf = (path: readonly string[]): string =>
-  firstIndexOf(path)?.stem ?? propertyOf(path);
-
-/** Like `stemOf`, but all spellings of a name give the same result. A whole file is alone in its group. */
-export const stemNameOf = (definition: Definition, keyName: string): string =>
-  isWholeFile(definition, keyName)
-    ? `\0${keyName}`
-    : nameOfPath(definition, [stemOf(pathOf(keyName, definition.separator))]);
 
 /** Numbers with a gap are the names of a map, to which a later prefix adds. */
 function isInheritedList(members: readonly EffectiveSetting[]): boolean {
@@ -77,16 +63,33 @@ const copyOf = (setting: EffectiveSetting, prefix: string): Change => ({
 /** Copies the other items of each inherited list that the draft edits, except those in `dropped`. */
 export function withCopiedItems(
   draft: ReviewDraft,
-  { definition, before }: WrittenEnvironment,
+  snapshot: SettingsSnapshot,
   dropped: ReadonlySet<string>,
 ): ReviewDraft {
-  const own = ownPrefixOf(before.environment);
+  // A prefix with which several environments end is nobody's own.
+  const owners = [
+    ...groupBy(snapshot.places, ({ environment }) => ownPrefixOf(environment)).values(),
+  ]
+    .filter((places) => places.length === 1)
+    .flat();
+  return owners.reduce((copied, owner) => withItemsOf(copied, snapshot, owner, dropped), draft);
+}
+
+function withItemsOf(
+  draft: ReviewDraft,
+  snapshot: SettingsSnapshot,
+  place: Place,
+  dropped: ReadonlySet<string>,
+): ReviewDraft {
+  const { definition } = place.application;
+  const own = ownPrefixOf(place.environment);
   const keyNames = draft.changes.flatMap(
     ({ key, wanted }) => (wanted && keyNameIn(own, key)) ?? [],
   );
   const names = new Set(keyNames.map((keyName) => settingNameOf(definition, keyName)));
   const items = keyNames.filter((keyName) => firstIndexOf(pathOf(keyName, definition.separator)));
   if (items.length === 0) return draft;
+  const { before } = relatedTransitionOf(snapshot, { ...place, changes: draft.changes });
   const lists = groupBy([...before.settings.values()], ({ keyName }) =>
     stemNameOf(definition, keyName),
   );

@@ -1,7 +1,6 @@
 // What the user says about single names of a file: they overwrite what is stored, or they are left out.
-import { isWholeFile, type Reader, settingNameOf } from "../applications/index.ts";
+import { isWholeFile, type Reader, settingNameOf, stemNameOf } from "../applications/index.ts";
 import { isPattern, matchesName } from "../values/index.ts";
-import { stemNameOf } from "./lists.ts";
 
 /** Each entry is a key, with or without its prefix. A trailing `*` matches all that begin alike. */
 export interface Overwrites {

@@ -3,7 +3,6 @@ import { groupBy, latin1FromBytes } from "../../base/index.ts";
 import { type Etcd, isCompacted } from "../../client/index.ts";
 import { OperationError } from "../../connection/index.ts";
 import { storedTypeOf, surplusItems } from "../../settings/index.ts";
-import { escapeBytes } from "../values/index.ts";
 import {
   differsOnPurpose,
   isOfSecrets,
@@ -12,7 +11,9 @@ import {
   type ReadAtOptions,
   readersOf,
   settingNameOf,
+  stemOf,
 } from "../applications/index.ts";
+import type { Change } from "../changes/index.ts";
 import {
   compare,
   compareSettingsIn,
@@ -20,10 +21,10 @@ import {
   type Route,
   withoutEqualKeys,
 } from "../environments/index.ts";
-import type { Change } from "../changes/index.ts";
 import { secrecyAmong, type WriteOnlyRule } from "../secrets/index.ts";
-import type { ReviewDraft, Finding, FindingKind } from "./finding.ts";
-import { stemOf, surplusItemFinding } from "./lists.ts";
+import { escapeBytes } from "../values/index.ts";
+import type { Finding, FindingKind, ReviewDraft } from "./finding.ts";
+import { surplusItemFinding } from "./lists.ts";
 
 export interface Promotion {
   /** The revision of the comparison. */
@@ -35,6 +36,8 @@ export interface Promotion {
   readonly isBulk: boolean;
   readonly isSourceEmpty: boolean;
   readonly leasedCount: number;
+  /** The items of lists that the target may have added since the source last wrote its list. */
+  readonly addedItems: ReadonlySet<Comparison>;
   /** It has the compared prefixes at that revision, for the review to use again. */
   readonly reader: PrefixReader | undefined;
 }
@@ -113,7 +116,21 @@ export async function readPromotion(
     );
   // The review has its own limit.
   const shared = options.limit === undefined ? reader : undefined;
-  return { at: options.at, comparisons, named, isBulk, isSourceEmpty, leasedCount, reader: shared };
+  const addedItems = new Set<Comparison>();
+  for (const list of isBulk ? listsOf(comparisons.filter(isListItem)) : [])
+    for (const item of surplusOf(list, new Set(list)))
+      if (item.target!.isInherited !== true && (await mayBeAdded(etcd, item, list)))
+        addedItems.add(item);
+  return {
+    at: options.at,
+    comparisons,
+    named,
+    isBulk,
+    isSourceEmpty,
+    leasedCount,
+    addedItems,
+    reader: shared,
+  };
 }
 
 /** Returns a function that gives the key from which a changed key gets its value. */
@@ -124,7 +141,7 @@ export function sourceKeysOf({ comparisons }: Promotion): (key: Uint8Array) => U
   return (key) => sources.get(latin1FromBytes(key)) ?? key;
 }
 
-interface Knowledge {
+interface Secrecy {
   readonly known: KnownApplications;
   readonly isWriteOnly: WriteOnlyRule;
 }
@@ -141,20 +158,20 @@ const isTargetNewer = ({ source, target }: Comparison): boolean =>
   target.isShared !== true &&
   target.modRevision > source.modRevision;
 
-const isOnPurpose = ({ sourceKey, targetKey }: Comparison, { known }: Knowledge): boolean =>
+const isOnPurpose = ({ sourceKey, targetKey }: Comparison, { known }: Secrecy): boolean =>
   [sourceKey, targetKey].some((key) => differsOnPurpose(known.applications, key));
 
 /** Says why a difference is promoted only if the user names it. */
-export function obstacleOf(compared: Comparison, knowledge: Knowledge): Obstacle | undefined {
+export function obstacleOf(compared: Comparison, secrecy: Secrecy): Obstacle | undefined {
   const { source, target, sourceKey, targetKey } = compared;
-  if (isOnPurpose(compared, knowledge)) return "on-purpose";
+  if (isOnPurpose(compared, secrecy)) return "on-purpose";
   if (source === undefined) return "target-only";
   const values = [source.bytes, target?.bytes];
-  const { applications } = knowledge.known;
+  const { applications } = secrecy.known;
   const keys = [sourceKey, targetKey];
   // An empty secret has nothing to hide, but it must not pass for the target's own.
   const isAmongSecrets = keys.flatMap((key) => readersOf(applications, key)).some(isOfSecrets);
-  if (isAmongSecrets || secrecyAmong(applications, keys, values, knowledge.isWriteOnly) !== "none")
+  if (isAmongSecrets || secrecyAmong(applications, keys, values, secrecy.isWriteOnly) !== "none")
     return "secret";
   if (source.isInherited === true) return "inherited";
   return isTargetNewer(compared) ? "newer-target" : undefined;
@@ -220,11 +237,10 @@ export interface PromotionDraft extends ReviewDraft {
   readonly dropped: ReadonlySet<string>;
 }
 
-export async function draftOfPromotion(
-  etcd: Etcd,
-  { comparisons, named, isBulk }: Promotion,
-  knowledge: Knowledge,
-): Promise<PromotionDraft> {
+export function draftOfPromotion(
+  { comparisons, named, isBulk, addedItems }: Promotion,
+  secrecy: Secrecy,
+): PromotionDraft {
   const chosen = new Set<Comparison>();
   const findings = new Map<Comparison, Finding>();
   for (const compared of comparisons.filter(({ result }) => result === "different")) {
@@ -232,7 +248,7 @@ export async function draftOfPromotion(
       chosen.add(compared);
       if (isTargetNewer(compared)) findings.set(compared, findingOf("newer-target", compared));
     } else if (isBulk) {
-      const obstacle = obstacleOf(compared, knowledge);
+      const obstacle = obstacleOf(compared, secrecy);
       if (obstacle === undefined || obstacle === "newer-target") chosen.add(compared);
       if (obstacle !== undefined)
         findings.set(compared, findingOf(obstacle, compared, obstacle === "newer-target"));
@@ -242,7 +258,7 @@ export async function draftOfPromotion(
   const blockers: Finding[] = [];
   for (const list of listsOf(comparisons)) {
     const isOwn = list.some(({ source }) => source !== undefined && source.isInherited !== true);
-    const isInBulk = isBulk && isOwn && !list.some((each) => isOnPurpose(each, knowledge));
+    const isInBulk = isBulk && isOwn && !list.some((each) => isOnPurpose(each, secrecy));
     const namedEnd = list.find((each) => named.has(each) && isOnlyInherited(each));
     const hasChosen = list.some((each) => chosen.has(each) && each.source !== undefined);
     if (!isInBulk && !hasChosen && namedEnd === undefined) continue;
@@ -259,7 +275,7 @@ export async function draftOfPromotion(
         continue;
       }
       chosen.add(item);
-      if (isBulk && !named.has(item) && (await mayBeAdded(etcd, item, list)))
+      if (!named.has(item) && addedItems.has(item))
         blockers.push(findingOf("newer-target", item, true));
     }
   }

@@ -1,16 +1,11 @@
 // For a pipeline that must notice if its changes are no longer checked.
 import { escapeForTerminal } from "../../base/index.ts";
 import { applicationsPrefix, prefixesOverlap } from "../../settings/index.ts";
-import {
-  type Check,
-  type KnownApplications,
-  layerPrefixesOf,
-  SchemaReader,
-} from "../applications/index.ts";
+import { type Check, type KnownApplications, layerPrefixesOf } from "../applications/index.ts";
+import type { Change } from "../changes/index.ts";
 import { keyList } from "../values/index.ts";
-import type { ReviewContext } from "./context.ts";
 import type { Finding } from "./finding.ts";
-import type { ChangeReview } from "./review-changes.ts";
+import type { Snapshot } from "./snapshot.ts";
 
 function noSchemaText(subject: string, { invalid, isComplete }: KnownApplications): string {
   const text = `--validate found no schema for ${subject}`;
@@ -30,23 +25,21 @@ function whyUnusable({ schemas, keys }: Check): string | undefined {
 }
 
 /** Every changed key needs a schema. If nothing changes, one of the command's `targets` does. */
-export async function missingSchemaFindings(
-  { etcd, known, permissions }: ReviewContext,
-  { changes, check }: ChangeReview,
+export function missingSchemaFindings(
+  { known, places, schemas }: Snapshot,
+  { changes, check }: { readonly changes: readonly Change[]; readonly check: Check },
   targets: readonly Uint8Array[],
-): Promise<Finding[]> {
-  const schemas = new SchemaReader(etcd, { permissions }, changes);
+): Finding[] {
   const prefixes: string[] = [];
   const texts = (changes.length > 0 ? changes.map(({ key }) => key) : targets).map((key) =>
     Buffer.from(key).toString(),
   );
   const overlaps = (prefix: string): boolean => texts.some((text) => prefixesOverlap(text, prefix));
-  for (const application of known.applications)
-    for (const environment of application.definition.environments) {
-      const reached = layerPrefixesOf(environment).filter(overlaps);
-      if (reached.length > 0 && (await schemas.read(application, environment)).state === "fine")
-        prefixes.push(...reached, schemas.keyOf(application, environment));
-    }
+  for (const { environment } of places) {
+    const { key, stored } = schemas.get(environment)!.after;
+    const reached = layerPrefixesOf(environment).filter(overlaps);
+    if (reached.length > 0 && stored.state === "fine") prefixes.push(...reached, key);
+  }
   const uncovered = changes.filter(
     (_, at) => !prefixes.some((prefix) => texts[at]!.startsWith(prefix)),
   );

@@ -17,6 +17,7 @@ import {
   type EnvironmentEffect,
   type KeyChange,
   layerPrefixesOf,
+  type Place,
   type PrefixContent,
   type PrefixReader,
 } from "../applications/index.ts";
@@ -40,7 +41,7 @@ const plainRange = {
   from: Buffer.from(`${reportsPrefix},`),
 };
 
-const folderOf = ({ application, environment }: EnvironmentEffect): string =>
+const folderOf = ({ application, environment }: Place): string =>
   statusesPrefixOf({ app: application.name, env: environment.name });
 
 const unchecked = (cause: string): Finding => ({
@@ -85,7 +86,7 @@ const optionsOf = ({ status }: Process): string =>
   ]);
 
 /** The review has already rendered in this way. */
-function isAsDefined(reading: Reading, { application, environment }: EnvironmentEffect): boolean {
+function isAsDefined(reading: Reading, { application, environment }: Place): boolean {
   const { format, separator, keepCase } = application.definition;
   return (
     !hasVariables(reading.format) &&
@@ -139,47 +140,73 @@ function findingsOf({ names, reading, before, after, isFullyRead }: Rendering) {
 }
 
 /** A machine with plain prefixes counts for the first changed environment with which it shares one. */
-function effectOn(
+function placeOf<Reached extends Place>(
   { folder, environment, status }: Process,
-  effects: readonly EnvironmentEffect[],
-): EnvironmentEffect | undefined {
-  if (environment !== undefined) return effects.find((each) => folderOf(each) === folder);
-  return effects.find((each) =>
+  places: readonly Reached[],
+): Reached | undefined {
+  if (environment !== undefined) return places.find((each) => folderOf(each) === folder);
+  return places.find((each) =>
     layerPrefixesOf(each.environment).some((prefix) => status.prefixes.includes(prefix)),
   );
 }
 
-export async function runningMachineFindings(
+/** The running machines of some environments. */
+export interface Machines {
+  /** Those that render alike are one group. */
+  readonly groups: readonly {
+    readonly processes: readonly Process[];
+    readonly contents: readonly PrefixContent[];
+  }[];
+  /** What the machines read whose statuses cannot be parsed. */
+  readonly unknown: ReturnType<typeof processesOf>["unknown"];
+  /** Why there may be more. */
+  readonly doubts: readonly string[];
+}
+
+export async function readMachines(
   context: ReviewContext,
+  places: readonly Place[],
   reader: PrefixReader,
-  { changes, effects }: { changes: readonly KeyChange[]; effects: readonly EnvironmentEffect[] },
-): Promise<Finding[]> {
-  if (effects.length === 0) return [];
-  const { pairs, doubt } = await readStatuses(context, effects.map(folderOf));
+): Promise<Machines> {
+  if (places.length === 0) return { groups: [], unknown: [], doubts: [] };
+  const { pairs, doubt } = await readStatuses(context, places.map(folderOf));
   const { processes, unknown } = processesOf(pairs);
-  const findings = doubt === undefined ? [] : [unchecked(doubt)];
-  if (unknown.some(({ sources }) => sources !== undefined && readsPatch(sources, changes)))
-    findings.push(unchecked("a status cannot be read"));
+  const doubts = doubt === undefined ? [] : [doubt];
   // The format raw reads single keys, and accepts any bytes.
   const running = processes.filter(
     (each) =>
-      each.life === "running" && each.status.keyHashes.length === 0 && effectOn(each, effects),
+      each.life === "running" && each.status.keyHashes.length === 0 && placeOf(each, places),
   );
-  const groups = [...groupBy(running, optionsOf).values()];
-  if (groups.length > readingsMax) findings.push(unchecked("they have too many different options"));
-  for (const group of groups.slice(0, readingsMax)) {
-    const { status: reading } = group[0]!;
-    const effect = effectOn(group[0]!, effects)!;
+  const alike = [...groupBy(running, optionsOf).values()];
+  if (alike.length > readingsMax) doubts.push("they have too many different options");
+  const groups: Machines["groups"][number][] = [];
+  for (const group of alike.slice(0, readingsMax))
+    groups.push({ processes: group, contents: await reader.read(group[0]!.status.prefixes) });
+  return { groups, unknown, doubts };
+}
+
+export function runningMachineFindings(
+  { groups, unknown, doubts }: Machines,
+  { changes, effects }: { changes: readonly KeyChange[]; effects: readonly EnvironmentEffect[] },
+): Finding[] {
+  if (effects.length === 0) return [];
+  const findings = doubts.map(unchecked);
+  if (unknown.some(({ sources }) => sources !== undefined && readsPatch(sources, changes)))
+    findings.push(unchecked("a status cannot be read"));
+  for (const { processes, contents } of groups) {
+    const reached = processes.filter((each) => placeOf(each, effects));
+    if (reached[0] === undefined) continue;
+    const { status: reading } = reached[0];
+    const effect = placeOf(reached[0], effects)!;
     const isBlocked = effect.refusal !== undefined && effect.refusalBefore === undefined;
     if (isBlocked || isAsDefined(reading, effect) || !readsPatch(reading, changes)) continue;
-    const contents = await reader.read(reading.prefixes);
     const changed = contents.map((content, at) =>
       contentAfter(content, Buffer.from(reading.prefixes[at]!), changes),
     );
     const secretsAt = reading.prefixes.indexOf(effect.environment.secrets ?? "");
     findings.push(
       ...findingsOf({
-        names: namesOf(group.map(({ status }) => status.name)),
+        names: namesOf(reached.map(({ status }) => status.name)),
         reading,
         before: layersOf(contents, secretsAt),
         after: layersOf(changed, secretsAt),

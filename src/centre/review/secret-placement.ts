@@ -1,131 +1,238 @@
-// Keeps secrets out of the settings, which developers can read. Each value that a change writes there is
-// judged: a secret goes to the environment's prefix for secrets or is refused, and a doubt stops the change.
-import { groupBy, latin1FromBytes } from "../../base/index.ts";
+// Decides where each name goes that a change writes among the settings. A list is one name, because a later
+// prefix replaces it as a whole. The numbers are those of the rules in docs/reference/review.md.
+//
+//   the name is         and the change              result
+//   a setting                                       it is written
+//   in doubt                                        the user is asked (6)
+//   a secret            cannot move it              it is refused (3)
+//                       is a file's, with a blank   the stored secret stays (4)
+//                       is a file's, and differs    a conflict, unless the user overwrites it (4)
+//                       is any other                it goes to the prefix for secrets (3)
+import { equalBytes, groupBy, latin1FromBytes } from "../../base/index.ts";
 import {
-  isFolder,
+  isSameValue,
   pathOf,
-  settingKeysOf,
   storedTypeOf,
   surplusItems,
+  type TypedBytes,
 } from "../../settings/index.ts";
-import { escapeBytes, escapeText } from "../values/index.ts";
 import {
   isOfSecrets,
   isWholeFile,
   type KnownApplications,
-  ownPrefixOf,
-  type PrefixReader,
+  type Place,
   type Reader,
   readersOf,
   settingNameOf,
+  stemNameOf,
 } from "../applications/index.ts";
 import type { Change } from "../changes/index.ts";
 import { foldMarkChanges } from "../type-marks/index.ts";
-import { declarationOf } from "../secrets/index.ts";
-import type { ReviewDraft, Finding, FindingKind } from "./finding.ts";
-import { currentOf, deletionOf, stemNameOf, surplusItemFinding } from "./lists.ts";
+import { escapeBytes, escapeText } from "../values/index.ts";
+import type { Finding, FindingKind, ReviewDraft } from "./finding.ts";
+import type { Question } from "./intent.ts";
+import { currentOf, deletionOf, surplusItemFinding } from "./lists.ts";
 import { type Choice, choiceFor, type Overwrites } from "./overwrites.ts";
+import { mayWriteList } from "./secret-lists.ts";
 import {
+  hasPrefixForSecrets,
   isBlank,
-  isUnchanged,
-  type Knowledge,
-  looksSo,
+  type Judging,
+  keepsValue,
   type Put,
-  type Question,
-  type StoredAsSecret,
-  verdictRuleOf,
+  putOf,
+  revealsNothing,
+  type Verdict,
+  verdictOf,
 } from "./secret-verdict.ts";
-import { comparedWithSecret, type Stored } from "./stored-secret.ts";
-import { keyNameIn } from "./written-environments.ts";
+import { StoredNames, type StoredSetting } from "./stored-names.ts";
 
-export interface Placement extends Knowledge {
+export interface Placement extends Judging {
   /** False if the change must write exactly the keys that it has, as a copy or an approval does. */
   readonly mayMove: boolean;
-  /** A request never leaves out a whole file, because its other settings may have changed. */
-  readonly isRequest?: boolean | undefined;
-  /** Set if a file replaces stored values. The draft then has all items of each list that it gives. */
-  readonly file?:
-    | { readonly command: "apply" | "import"; readonly overwrites: Overwrites }
-    | undefined;
+  readonly isRequest: boolean;
+  readonly overwrites: Overwrites;
+  /** The files are all that the prefix is to have. Their spellings count, and they name their secrets in every run. */
+  readonly isComplete: boolean;
 }
 
-/** Returns undefined unless the change writes a value among the settings of an environment. */
-function putOf(change: Change, { applications }: KnownApplications): Put | undefined {
-  const { key, wanted } = change;
-  if (wanted === undefined || isFolder({ key, ...wanted })) return undefined;
-  const isOwn = ({ environment, prefix }: Reader): boolean => prefix === ownPrefixOf(environment);
-  const readers = readersOf(applications, key)
-    .filter((reader) => !isOfSecrets(reader))
-    .sort((a, b) => Number(isOwn(b)) - Number(isOwn(a)) || b.prefix.length - a.prefix.length);
-  const [first, second] = readers;
-  if (first === undefined) return undefined;
-  // A key without a usable name is no setting, but developers can read it all the same.
-  const keyName = keyNameIn(first.prefix, key) ?? "";
-  const isShared = second?.prefix === first.prefix && isOwn(second);
-  return {
-    change,
-    keyName,
-    readers,
-    owner: isOwn(first) && !isShared && keyName !== "" ? first : undefined,
-  };
+interface Placing extends Placement {
+  readonly stored: StoredNames;
+  /** The Latin-1 text of the draft's keys. */
+  readonly changed: ReadonlySet<string>;
 }
 
-class StoredSettings {
-  readonly #reader: PrefixReader;
-  readonly #byStem = new Map<string, ReadonlyMap<string, Stored[]> | undefined>();
+/** The puts of one name. There is at least one. */
+type Group = readonly [Put, ...Put[]];
 
-  constructor(reader: PrefixReader) {
-    this.#reader = reader;
-  }
+const changesOf = (puts: readonly Put[]): Change[] => puts.map(({ change }) => change);
 
-  /** Returns all spellings of the name and the other items of its list, or undefined if the prefix is unread. */
-  async like({ application }: Reader, prefix: string, keyName: string) {
-    const { name, definition } = application;
-    const id = `${name}/${prefix}`;
-    if (!this.#byStem.has(id)) {
-      const [content = []] = await this.#reader.read([prefix]);
-      const named = (typeof content === "string" ? undefined : settingKeysOf(content))?.map(
-        (each) => ({ ...each, keyName: keyNameIn(prefix, each.key) ?? "" }),
-      );
-      this.#byStem.set(id, named && groupBy(named, (each) => stemNameOf(definition, each.keyName)));
-    }
-    const stems = this.#byStem.get(id);
-    return stems && (stems.get(stemNameOf(definition, keyName)) ?? []);
-  }
+const findingsOf = (
+  puts: readonly Put[],
+  kind: FindingKind,
+  blocks: boolean,
+  rest: string,
+): Finding[] =>
+  puts.map(({ change: { key } }) => ({ kind, key, blocks, text: `${escapeBytes(key)} ${rest}` }));
 
-  async asSecret({ change, keyName, readers, owner }: Put): Promise<StoredAsSecret> {
-    const own = owner?.environment.secrets;
-    if (own !== undefined && (await this.like(owner!, own, keyName))?.length) return "owner";
-    for (const reader of new Map(readers.map((each) => [each.application, each])).values()) {
-      const name = keyNameIn(reader.prefix, change.key) ?? "";
-      for (const { secrets } of reader.application.definition.environments)
-        if (secrets !== undefined && (await this.like(reader, secrets, name))?.length)
-          return "other";
-    }
-    return "nobody";
-  }
+const skipped = ([first]: Group, kind: FindingKind, rest: string): ReviewDraft => ({
+  changes: [],
+  findings: findingsOf([first], kind, false, rest),
+});
+
+const areBlank = (puts: readonly Put[]): boolean =>
+  puts.every(({ change }) => isBlank(change.wanted));
+
+function choiceOf(puts: readonly Put[], { overwrites }: Placement): Choice {
+  const choices = puts.map((put) => choiceFor(overwrites, put.readers[0]!, put.keyName));
+  return choices.includes("exclude") ? "exclude" : choices.find((each) => each !== undefined);
+}
+
+const whoCanSet = ({ application, environment: { name, secrets } }: Place): string =>
+  `A releaser of ${application.name} in ${name} can set it, or anybody else who may read and write ${escapeText(secrets!)}`;
+
+/** Rule 3: returns why this change cannot store the secret where it belongs. */
+function whyUnmovable(puts: Group, { mayMove }: Placement): string | undefined {
+  const { owner, readers } = puts[0];
+  const { application, environment, prefix } = readers[0]!;
+  if (!readers.some(hasPrefixForSecrets))
+    return `${application.name} has no prefix for secrets in ${environment.name}. quorate app move-secrets gives it one`;
+  // Moving a stored key would take it from the other environments that read it.
+  const isInherited = readers.length > 1 && puts.some(({ change }) => change.current !== undefined);
+  if (owner === undefined || environment.secrets === undefined || isInherited)
+    return `developers can read ${escapeText(prefix)}. Set a secret in each environment instead`;
+  if (mayMove) return undefined;
+  return `developers can read ${escapeText(prefix)}. Write a secret to ${escapeText(environment.secrets)} instead`;
+}
+
+const idOf = ({ application }: Place, { keyName }: { readonly keyName: string }): string =>
+  settingNameOf(application.definition, keyName);
+
+/** Returns the stored secrets past the end of a list that the puts give. */
+function surplusOf(
+  place: Place,
+  puts: readonly Put[],
+  secret: readonly StoredSetting[],
+): StoredSetting[] {
+  const named = <Item extends { keyName: string }>(item: Item) => ({
+    item,
+    path: pathOf(item.keyName, place.application.definition.separator),
+  });
+  return surplusItems(secret.map(named), puts.map(named)).map(({ item }) => item);
+}
+
+/** A value without a type keeps the stored type. */
+const isSame = (wanted: TypedBytes, stored: TypedBytes): boolean =>
+  wanted.type === undefined ? equalBytes(wanted.value, stored.value) : isSameValue(wanted, stored);
+
+function conflictOf([first]: Group, rest: string): Finding {
+  const isFile = isWholeFile(first.readers[0]!.application.definition, first.keyName);
+  return { ...findingsOf([first], "secret-conflict", true, rest)[0]!, isAboutWholeFile: isFile };
+}
+
+/**
+ * Rule 4. Files in git often keep a secret's name with a blank or a placeholder, and nothing tells a
+ * placeholder from a new secret. In the returned puts, a blank item has the stored item's value.
+ */
+function overStored(
+  given: Group,
+  secret: readonly StoredSetting[],
+  placement: Placement,
+): { readonly puts: readonly Put[]; readonly conflicts: readonly Finding[] } {
+  if (!placement.isFromFile || secret.length === 0) return { puts: given, conflicts: [] };
+  const place = given[0].readers[0]!;
+  const items = new Map(secret.map((each) => [idOf(place, each), each]));
+  const puts = given.map((put): Put => {
+    const item = items.get(idOf(place, put));
+    if (item === undefined || !isBlank(put.change.wanted)) return put;
+    const wanted = { value: item.value, lease: item.lease, type: storedTypeOf(item) };
+    return { ...put, change: { ...put.change, wanted } };
+  });
+  const differs = puts.some((put) => {
+    const item = items.get(idOf(place, put));
+    return item === undefined || !isSame(put.change.wanted, item);
+  });
+  const isEqual = !differs && surplusOf(place, puts, secret).length === 0;
+  if (isEqual || choiceOf(puts, placement) === "overwrite") return { puts, conflicts: [] };
+  const rest = `is a stored secret, which the file would ${differs ? "change" : "shorten"}`;
+  return { puts, conflicts: [conflictOf(given, rest)] };
+}
+
+const keptForBlank = (puts: Group): ReviewDraft =>
+  skipped(
+    puts,
+    "left-out",
+    "is left as it is, because it is a secret, and the file has no value for it",
+  );
+
+/** Returns what the name has among the settings, if that is a secret which has not moved yet. */
+function secretAmong(
+  settings: readonly StoredSetting[],
+  reader: Reader,
+  { snapshot }: Placement,
+): readonly StoredSetting[] {
+  const isSecret = (each: StoredSetting): boolean =>
+    !isBlank(each) && snapshot.secrets.isSecret(reader, each.key, each.value);
+  return settings.some(isSecret) ? settings : [];
+}
+
+/** An environment without a prefix for secrets keeps those of its schema among its settings. */
+function keptInPlace(given: Group, placing: Placing): ReviewDraft {
+  const reader = given[0].readers[0]!;
+  const secret = secretAmong(
+    placing.stored.knownIn(reader, reader.prefix, given[0].keyName),
+    reader,
+    placing,
+  );
+  if (placing.isFromFile && secret.length > 0 && areBlank(given)) return keptForBlank(given);
+  const { puts, conflicts } = overStored(given, secret, placing);
+  return { changes: changesOf(puts), findings: conflicts };
+}
+
+/** The user may not read the secrets. A run must not pass here if it could stop for somebody who may. */
+function uncompared(puts: Group, owner: Reader, placement: Placement): ReviewDraft {
+  if (placement.isFromFile && areBlank(puts))
+    return skipped(
+      puts,
+      "not-compared",
+      "was not compared, because it is a secret, and the file has no value for it",
+    );
+  // A request never leaves out a whole file, because its other settings may have changed.
+  const isRequestedFile =
+    placement.isRequest && isWholeFile(owner.application.definition, puts[0].keyName);
+  if (!placement.isComplete || isRequestedFile)
+    return {
+      changes: changesOf(puts),
+      findings: findingsOf(puts, "misplaced-secret", true, `is a secret. ${whoCanSet(owner)}`),
+    };
+  if (choiceOf(puts, placement) === "overwrite")
+    return skipped(
+      puts,
+      "not-compared",
+      `counts as a secret, and was neither compared nor written. ${whoCanSet(owner)}`,
+    );
+  const rest = `is a secret, which the file may change. It was not compared, because you may not read ${escapeText(owner.environment.secrets!)}`;
+  return { changes: [], findings: [conflictOf(puts, rest)] };
 }
 
 interface Move {
   readonly owner: Reader;
   readonly puts: readonly Put[];
-  /** What the two prefixes have of the group. `settings` lacks the keys that the draft changes. */
-  readonly settings: readonly Stored[];
-  readonly secrets: readonly Stored[];
+  /** What the two prefixes have of the name. `settings` lacks the keys that the draft changes. */
+  readonly settings: readonly StoredSetting[];
+  readonly secrets: readonly StoredSetting[];
   /** A stored secret gets the spelling of its put. */
   readonly respells: boolean;
 }
 
-/** Writes the group to the prefix for secrets, and deletes what the own prefix has of it. */
+/** Writes the name to the prefix for secrets, and deletes what the own prefix has of it. */
 function movedChanges({ owner, puts, settings, secrets, respells }: Move): Change[] {
-  const idOf = ({ keyName }: { keyName: string }): string =>
-    settingNameOf(owner.application.definition, keyName);
-  const stored = new Map(secrets.map((each) => [idOf(each), each]));
-  const keyOf = (keyName: string) => Buffer.from(owner.environment.secrets! + keyName);
-  const given = new Set(puts.map(idOf));
+  const stored = new Map(secrets.map((each) => [idOf(owner, each), each]));
+  const keyOf = (keyName: string): Uint8Array => Buffer.from(owner.environment.secrets! + keyName);
+  const given = new Set(puts.map((put) => idOf(owner, put)));
   const moved = puts.flatMap((put): Change[] => {
     const { change } = put;
-    const secret = stored.get(idOf(put));
+    const secret = stored.get(idOf(owner, put));
     const isReplaced = respells && secret !== undefined && secret.keyName !== put.keyName;
     const kept = isReplaced ? undefined : secret;
     return [
@@ -135,7 +242,7 @@ function movedChanges({ owner, puts, settings, secrets, respells }: Move): Chang
     ];
   });
   const others = settings.flatMap((each): Change[] => {
-    if (given.has(idOf(each))) return [deletionOf(each)];
+    if (given.has(idOf(owner, each))) return [deletionOf(each)];
     // The secrets override these, so they are not in use.
     if (secrets.length > 0) return [];
     const wanted = { value: each.value, lease: each.lease, type: storedTypeOf(each) };
@@ -144,149 +251,29 @@ function movedChanges({ owner, puts, settings, secrets, respells }: Move): Chang
   return [...moved, ...others];
 }
 
-/** Deletes the stored secrets past the end of a list that the group gives. */
-function surplusDeletions(
-  owner: Reader,
-  puts: readonly Put[],
-  secrets: readonly Stored[],
-): Change[] {
-  const named = <Item extends { keyName: string }>(item: Item) => ({
-    item,
-    path: pathOf(item.keyName, owner.application.definition.separator),
-  });
-  return surplusItems(secrets.map(named), puts.map(named)).map(({ item }) => deletionOf(item));
-}
-
-const whoCanSet = ({ application, environment: { name, secrets } }: Reader): string =>
-  `A releaser of ${application.name} in ${name} can set it, or anybody else who may read and write ${escapeText(secrets!)}`;
-
-const findingsOf = (puts: readonly Put[], kind: FindingKind, blocks: boolean, rest: string) =>
-  puts.map(({ change: { key } }) => ({ kind, key, blocks, text: `${escapeBytes(key)} ${rest}` }));
-
-/** Returns what to do with a secret that this change cannot move. */
-function whyUnmovable(puts: readonly Put[], { mayMove }: Placement): string | undefined {
-  const { owner, readers } = puts[0]!;
-  const { application, environment, prefix } = readers[0]!;
-  if (readers.every((each) => each.environment.secrets === undefined))
-    return `${application.name} has no prefix for secrets in ${environment.name}. quorate app move-secrets gives it one`;
-  // Moving a stored key would take it from the other environments that read it.
-  const isInherited = readers.length > 1 && puts.some(({ change }) => change.current !== undefined);
-  if (owner === undefined || environment.secrets === undefined || isInherited)
-    return `developers can read ${escapeText(prefix)}. Set a secret in each environment instead`;
-  return mayMove
-    ? undefined
-    : `developers can read ${escapeText(prefix)}. Write a secret to ${escapeText(environment.secrets)} instead`;
-}
-
-function questionFinding({ key, isGuess, reason }: Question, obstacle = ""): Finding {
-  const text = `${escapeBytes(key)} may be a secret, because ${reason}${obstacle && `, and ${obstacle}`}`;
-  return { kind: isGuess ? "looks-secret" : "secret-elsewhere", key, blocks: true, text };
-}
-
-interface Placing extends Placement {
-  readonly stored: StoredSettings;
-  /** The Latin-1 text of the draft's keys. */
-  readonly changed: ReadonlySet<string>;
-  readonly judge: ReturnType<typeof verdictRuleOf>;
-}
-
-const changesOf = (puts: readonly Put[]): Change[] => puts.map(({ change }) => change);
-
-const areBlank = (puts: readonly Put[]): boolean =>
-  puts.every(({ change }) => isBlank(change.wanted!));
-
-const leftOut = (puts: readonly Put[], why: string): ReviewDraft => ({
-  changes: [],
-  findings: findingsOf(puts.slice(0, 1), "left-out", false, `is left as it is, because ${why}`),
-});
-
-const blankSecret = "it is a secret, and the file has no value for it";
-
-function choiceOf(puts: readonly Put[], { file }: Placement): Choice {
-  if (file === undefined) return undefined;
-  const choices = puts.map((put) => choiceFor(file.overwrites, put.readers[0]!, put.keyName));
-  return choices.includes("exclude") ? "exclude" : choices.find((each) => each !== undefined);
-}
-
-/** Returns what the group has among the settings, if a schema marks a value there as a secret. */
-function markedAmong(own: readonly Stored[], owner: Reader, { rules }: Placement) {
-  const isMarked = (each: Stored): boolean =>
-    !isBlank(each) &&
-    ["secret", "file"].includes(declarationOf(rules, owner, each.key, each.value) ?? "");
-  return own.some(isMarked) ? own : [];
-}
-
-/** Returns the puts that a file may make over this secret, and the conflict if the user must decide. */
-function overSecret(given: readonly Put[], secret: readonly Stored[], placement: Placement) {
-  if (placement.file === undefined || secret.length === 0) return { puts: given, conflicts: [] };
-  const { puts, differs } = comparedWithSecret(given, secret);
-  const isShorter = surplusDeletions(puts[0]!.owner!, puts, secret).length > 0;
-  if ((!differs && !isShorter) || choiceOf(puts, placement) === "overwrite")
-    return { puts, conflicts: [] };
-  const rest = `is a stored secret, which the file would ${differs ? "change" : "shorten"}`;
-  return { puts, conflicts: findingsOf(puts.slice(0, 1), "secret-conflict", true, rest) };
-}
-
-/** An environment without a prefix for secrets keeps its secrets among its settings. */
-async function keptAmongSettings(given: readonly Put[], placement: Placing): Promise<ReviewDraft> {
-  const { owner, keyName } = given[0]!;
-  if (placement.file?.command !== "apply" || !owner || owner.environment.secrets !== undefined)
-    return { changes: changesOf(given), findings: [] };
-  const own = (await placement.stored.like(owner, owner.prefix, keyName)) ?? [];
-  const secret = markedAmong(own, owner, placement);
-  if (secret.length > 0 && areBlank(given)) return leftOut(given, blankSecret);
-  const { puts, conflicts } = overSecret(given, secret, placement);
-  return { changes: changesOf(puts), findings: conflicts };
-}
-
-/** The user may not read the secrets. A run must not pass here if it could stop for somebody who may. */
-function uncompared(puts: readonly Put[], owner: Reader, placement: Placement): ReviewDraft {
-  if (placement.file !== undefined && areBlank(puts)) {
-    if (placement.file.command === "import") return leftOut(puts, blankSecret);
-    const blank =
-      "was not compared, because it counts as a secret, and the file has no value for it. If it is a setting, name it in --not-secret";
-    return { changes: [], findings: findingsOf(puts.slice(0, 1), "not-compared", false, blank) };
-  }
-  const isRequestedFile =
-    placement.isRequest === true && isWholeFile(owner.application.definition, puts[0]!.keyName);
-  if (placement.file?.command !== "apply" || isRequestedFile) {
-    const refused = `is a secret. ${whoCanSet(owner)}`;
-    return {
-      changes: changesOf(puts),
-      findings: findingsOf(puts, "forbidden-secret", true, refused),
-    };
-  }
-  if (choiceOf(puts, placement) === "overwrite") {
-    const skipped = `counts as a secret, and was neither compared nor written. ${whoCanSet(owner)}. If it is a setting, name it in --not-secret`;
-    return { changes: [], findings: findingsOf(puts, "not-compared", false, skipped) };
-  }
-  const unknown = `is a secret, which the file may change. It was not compared, because you may not read ${escapeText(owner.environment.secrets!)}`;
-  return { changes: [], findings: findingsOf(puts.slice(0, 1), "secret-conflict", true, unknown) };
-}
-
-async function redirected(given: readonly Put[], placement: Placing): Promise<ReviewDraft> {
-  const { stored, changed, file } = placement;
-  const { keyName } = given[0]!;
-  const owner = given[0]!.owner!;
-  const secrets = await stored.like(owner, owner.environment.secrets!, keyName);
-  if (secrets === undefined) return uncompared(given, owner, placement);
-  const own = (await stored.like(owner, owner.prefix, keyName)) ?? [];
+function moved(given: Group, owner: Reader, placing: Placing): ReviewDraft {
+  const { stored, changed, isFromFile, isComplete } = placing;
+  const prefix = owner.environment.secrets!;
+  const secrets = stored.in(owner, prefix, given[0].keyName);
+  if (secrets === "unread") return uncompared(given, owner, placing);
+  const own = stored.knownIn(owner, owner.prefix, given[0].keyName);
   const hasValue = secrets.length > 0 || !own.every(isBlank);
-  if (file !== undefined && hasValue && areBlank(given)) return leftOut(given, blankSecret);
-  const secret = secrets.length > 0 ? secrets : markedAmong(own, owner, placement);
-  const { puts, conflicts } = overSecret(given, secret, placement);
+  if (isFromFile && hasValue && areBlank(given)) return keptForBlank(given);
+  const secret = secrets.length > 0 ? secrets : secretAmong(own, owner, placing);
+  const { puts, conflicts } = overStored(given, secret, placing);
   const settings = own.filter(({ key }) => !changed.has(latin1FromBytes(key)));
-  const surplus = file === undefined ? [] : surplusDeletions(owner, puts, secrets);
-  const respells = file?.command === "apply";
-  const changes = [...movedChanges({ owner, puts, settings, secrets, respells }), ...surplus];
+  const surplus = isFromFile ? surplusOf(owner, puts, secrets) : [];
+  const changes = [
+    ...movedChanges({ owner, puts, settings, secrets, respells: isComplete }),
+    ...surplus.map(deletionOf),
+  ];
   if (conflicts.length > 0) return { changes, findings: conflicts };
   const exposure =
     own.length > 0
       ? ". Developers can still read its earlier values, so make sure that it has a new one"
       : "";
-  const rest = `is a secret, so it is stored in ${escapeText(owner.environment.secrets!)}${exposure}`;
-  // Files name their secrets in every run, so only a new one is mentioned for them.
-  const isRoutine = file?.command === "apply" && secrets.length > 0 && own.length === 0;
+  const rest = `is a secret, so it is stored in ${escapeText(prefix)}${exposure}`;
+  const isRoutine = isComplete && secrets.length > 0 && own.length === 0;
   return {
     changes,
     findings: [
@@ -296,77 +283,97 @@ async function redirected(given: readonly Put[], placement: Placing): Promise<Re
   };
 }
 
-/** An import has no record that tells a password which was set by hand from one that its file wrote. */
-const blanksPossibleSecret = (puts: readonly Put[], { file, answers }: Placement): boolean =>
-  file?.command === "import" &&
-  areBlank(puts) &&
-  puts.some(
-    ({ change: { current }, keyName }) =>
-      current !== undefined && looksSo(keyName, current.value) && answers(keyName) !== "plain",
+/** Rule 2: only the exact name takes a secret off its list, and only after the secret was deleted. */
+function unlists(
+  [put]: Group,
+  { snapshot, answers, stored, mayMove, isRequest }: Placing,
+): boolean {
+  const {
+    owner,
+    keyName,
+    change: { key },
+  } = put;
+  if (owner === undefined || !mayMove || isRequest || !snapshot.secrets.isListed(owner, key))
+    return false;
+  if (answers(keyName) !== "plain") return false;
+  const secret = stored.in(owner, owner.environment.secrets!, keyName);
+  return (
+    secret !== "unread" &&
+    secret.length === 0 &&
+    snapshot.secrets.sharersOf(owner).every((place) => mayWriteList(place, snapshot.permissions))
   );
+}
 
-/** Returns the changes that replace those of the group, and what is to be said about them. */
-async function placed(puts: readonly Put[], placement: Placing): Promise<ReviewDraft> {
-  const { stored, judge, file } = placement;
-  const verdicts: ReturnType<typeof judge>[] = [];
-  for (const put of puts) verdicts.push(judge(put, await stored.asSecret(put)));
-  // An import's plan has already left out what is excluded.
-  if (file?.command === "apply" && choiceOf(puts, placement) === "exclude")
-    return leftOut(puts, "it is excluded");
-  const obstacle = whyUnmovable(puts, placement);
-  if (!verdicts.includes("secret")) {
-    if (blanksPossibleSecret(puts, placement))
-      return leftOut(
-        puts,
-        "it may be a secret, and the file has no value for it. If it is none, name it in --not-secret",
-      );
-    const { changes, findings } = await keptAmongSettings(puts, placement);
-    const questions = verdicts.filter((each) => typeof each !== "string");
+function questionFinding({ key, isGuess, reason }: Question, obstacle = ""): Finding {
+  const text = `${escapeBytes(key)} may be a secret, because ${reason}${obstacle && `, and ${obstacle}`}`;
+  return { kind: "looks-secret", key, blocks: true, text, isGuess };
+}
+
+/** Returns the changes that replace those of the name, and what is to be said about them. */
+function placed(puts: Group, verdicts: readonly Verdict[], placing: Placing): ReviewDraft {
+  const { owner, readers } = puts[0];
+  const secret = verdicts.filter((each) => each.kind === "secret");
+  const obstacle = whyUnmovable(puts, placing);
+  if (secret.length === 0) {
+    const questions = verdicts.filter((each) => each.kind === "question");
+    const { changes, findings } = keptInPlace(puts, placing);
     return {
       changes,
-      findings: [...findings, ...questions.map((each) => questionFinding(each, obstacle))],
+      findings: [
+        ...findings,
+        ...questions.map(({ question }) => questionFinding(question, obstacle)),
+      ],
     };
   }
-  if (obstacle === undefined) return redirected(puts, placement);
-  // A developer cannot see that a name is a secret, so their request may add its blank to the settings.
-  // That reveals nothing, and the secret still overrides it.
-  const addsBlank = ({ current, wanted }: Change): boolean =>
-    current === undefined && isBlank(wanted!);
-  const refused = puts.filter(
-    ({ change, keyName }) =>
-      !(isUnchanged(change) || addsBlank(change)) || placement.answers(keyName) === "secret",
-  );
-  const rest = `is a secret, but ${obstacle}`;
+  if (obstacle === undefined) return moved(puts, owner!, placing);
+  const isDemanded = secret.some(({ isByName }) => !isByName);
+  if (!isDemanded && !readers.some(hasPrefixForSecrets)) return keptInPlace(puts, placing);
+  const refused = puts.filter((put) => isDemanded || !isHarmless(put));
   return {
     changes: changesOf(puts),
-    findings: findingsOf(refused, "misplaced-secret", true, rest),
+    findings: findingsOf(refused, "misplaced-secret", true, `is a secret, but ${obstacle}`),
   };
 }
 
+/** The put shows developers nothing new, and erases nothing. */
+const isHarmless = (put: Put): boolean =>
+  keepsValue(put) ||
+  (revealsNothing(put.change.wanted) &&
+    (put.change.current === undefined || revealsNothing(put.change.current)));
+
+export interface PlacedDraft extends ReviewDraft {
+  /** The puts whose names leave their lists. */
+  readonly unlisted: readonly Put[];
+}
+
 /** Every reviewed change passes through here, unless it only brings back earlier values. */
-export async function withSecretsPlaced(
-  draft: ReviewDraft,
-  reader: PrefixReader,
-  placement: Placement,
-): Promise<ReviewDraft> {
-  const puts = draft.changes.flatMap((change) => putOf(change, placement.known) ?? []);
-  // The items of a list stay together, because a later prefix replaces a list as a whole.
+export function withSecretsPlaced(draft: ReviewDraft, placement: Placement): PlacedDraft {
+  const { snapshot } = placement;
+  const puts = draft.changes.flatMap((change) => putOf(change, snapshot.known) ?? []);
   const groups = groupBy(puts, ({ readers: [first], keyName }) =>
     JSON.stringify([first!.prefix, stemNameOf(first!.application.definition, keyName)]),
   );
   const changed = new Set(draft.changes.map(({ key }) => latin1FromBytes(key)));
-  const judge = verdictRuleOf(placement);
-  const placing = { ...placement, changed, judge, stored: new StoredSettings(reader) };
+  const placing = { ...placement, changed, stored: new StoredNames(snapshot, changesOf(puts)) };
   const changes = new Set(draft.changes);
   const findings: Finding[] = [];
+  const unlisted: Put[] = [];
   // A list that is left out does not become shorter either.
   const untouched = new Set<string>();
-  for (const group of groups.values()) {
-    const result = await placed(group, placing);
+  for (const [head, ...rest] of groups.values()) {
+    const first = head!;
+    const group: Group = [first, ...rest];
+    const isExcluded = placement.isComplete && choiceOf(group, placement) === "exclude";
+    const isUnlisted = !isExcluded && unlists(group, placing);
+    const verdicts = group.map((put) => verdictOf(put, placement, { isUnlisted }));
+    const result = isExcluded
+      ? skipped(group, "left-out", "is left as it is, because it is excluded")
+      : placed(group, verdicts, placing);
+    if (isUnlisted && verdicts.every(({ kind }) => kind !== "secret")) unlisted.push(first);
     if (result.changes.length === 0) {
-      const { readers, keyName } = group[0]!;
-      const items = await placing.stored.like(readers[0]!, readers[0]!.prefix, keyName);
-      for (const { key } of items ?? []) untouched.add(latin1FromBytes(key));
+      const reader = first.readers[0]!;
+      for (const { key } of placing.stored.knownIn(reader, reader.prefix, first.keyName))
+        untouched.add(latin1FromBytes(key));
     }
     const kept = new Set(result.changes);
     for (const { change } of group) if (!kept.has(change)) changes.delete(change);
@@ -378,15 +385,16 @@ export async function withSecretsPlaced(
   return {
     changes: [...changes].filter(isTouched),
     findings: [...draft.findings.filter(isTouched), ...findings],
+    unlisted,
   };
 }
 
-/** Developers may read requests, so none carries a secret. */
+/** Rule 3: developers may read requests, so none carries a secret. */
 export function requestedSecrets(changes: readonly Change[], known: KnownApplications): Finding[] {
   return foldMarkChanges(changes).flatMap(({ key }): Finding[] => {
     const reader = readersOf(known.applications, key).find(isOfSecrets);
     if (reader === undefined) return [];
     const text = `${escapeBytes(key)} is a secret, which a request cannot carry. ${whoCanSet(reader)}`;
-    return [{ kind: "forbidden-secret", key, blocks: true, text }];
+    return [{ kind: "misplaced-secret", key, blocks: true, text }];
   });
 }

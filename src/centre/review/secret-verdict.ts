@@ -1,40 +1,24 @@
-// Judges one value that is written where developers can read it: it is a secret, may be one, or is none.
-// No answer is stored, and a stored key counts as none, because its value may be a placeholder.
+// Judges one value that a change writes among the settings, where developers can read it.
+// The numbers are those of the rules in docs/reference/review.md.
 import { equalBytes } from "../../base/index.ts";
-import type { TypedBytes } from "../../settings/index.ts";
+import { isFolder, type TypedBytes } from "../../settings/index.ts";
 import {
   isOfSecrets,
+  keyNameIn,
   type KnownApplications,
+  ownPrefixOf,
+  type Place,
   type Reader,
   readersOf,
 } from "../applications/index.ts";
-import type { Change } from "../changes/index.ts";
-import {
-  combinedRule,
-  declarationOf,
-  declaredRule,
-  endsInSecretWord,
-  looksSecret,
-  noWriteOnlyRule,
-  type Rules,
-} from "../secrets/index.ts";
-import { keyNameIn } from "./written-environments.ts";
+import type { Change, KeyState } from "../changes/index.ts";
+import { endsInSecretWord, looksSecret, noWriteOnlyRule } from "../secrets/index.ts";
+import type { Question, SecretAnswers } from "./intent.ts";
+import type { Snapshot } from "./snapshot.ts";
 
-export interface Question {
-  readonly key: Uint8Array;
-  /** Only its name or its form suggests a secret. Otherwise no answer for all names makes it a setting. */
-  readonly isGuess: boolean;
-  readonly reason: string;
-}
-
-/** Returns what the user says about a key without its prefix. Without a question, only a name counts. */
-export type SecretAnswers = (
-  keyName: string,
-  question?: Question,
-) => "secret" | "plain" | undefined;
-
+/** A change that writes a value among the settings of an environment. */
 export interface Put {
-  readonly change: Change;
+  readonly change: Change & { readonly wanted: KeyState };
   readonly keyName: string;
   /** The environments that have the key among their settings. The first one's prefix gives `keyName`. */
   readonly readers: readonly Reader[];
@@ -42,86 +26,124 @@ export interface Put {
   readonly owner: Reader | undefined;
 }
 
-export interface Knowledge {
-  readonly known: KnownApplications;
-  readonly rules: Rules;
+export interface Judging {
+  readonly snapshot: Snapshot;
   readonly answers: SecretAnswers;
+  /** The values are a file's, so the user has not named their keys. */
+  readonly isFromFile: boolean;
+  readonly asks: boolean;
   /** Returns the key from which a changed key gets its value. */
   readonly sourceOf?: ((key: Uint8Array) => Uint8Array) | undefined;
 }
 
-/** Who has the name among their secrets, as far as the user may read those. */
-export type StoredAsSecret = "owner" | "other" | "nobody";
+export type Verdict =
+  | { readonly kind: "setting" }
+  /** `isByName` is false if only the user, or the source of the value, makes it one. */
+  | { readonly kind: "secret"; readonly isByName: boolean }
+  | { readonly kind: "question"; readonly question: Question };
 
-export const isUnchanged = ({ current, wanted }: Change): boolean =>
-  current !== undefined && equalBytes(current.value, wanted!.value);
+/** Returns undefined unless the change writes a value among the settings of an environment. */
+export function putOf(change: Change, { applications }: KnownApplications): Put | undefined {
+  const { key, wanted } = change;
+  if (wanted === undefined || isFolder({ key, value: wanted.value })) return undefined;
+  const isOwn = ({ environment, prefix }: Reader): boolean => prefix === ownPrefixOf(environment);
+  const readers = readersOf(applications, key)
+    .filter((reader) => !isOfSecrets(reader))
+    .sort((a, b) => Number(isOwn(b)) - Number(isOwn(a)) || b.prefix.length - a.prefix.length);
+  const [first, second] = readers;
+  if (first === undefined) return undefined;
+  // A key without a usable name is not a setting, but developers can read it all the same.
+  const keyName = keyNameIn(first.prefix, key) ?? "";
+  const isShared = second?.prefix === first.prefix && isOwn(second);
+  const owner = isOwn(first) && !isShared && keyName !== "" ? first : undefined;
+  return { change: change as Put["change"], keyName, readers, owner };
+}
 
-const isNumber = (value: Uint8Array | undefined): boolean =>
-  value !== undefined && /^-?\d{1,20}(?:\.\d{1,20})?$/.test(Buffer.from(value).toString());
+export const keepsValue = ({ change: { current, wanted } }: Put): boolean =>
+  current !== undefined && equalBytes(current.value, wanted.value);
 
 /** The value is empty or null. */
 export const isBlank = (state: TypedBytes): boolean =>
   state.value.length === 0 || state.type === "null";
 
-const holdsNothing = (value: Uint8Array): boolean =>
-  value.length <= 5 && /^(?:|\{\}|true|false)$/.test(Buffer.from(value).toString());
+/** Whoever reads this value learns no secret from it. */
+export const revealsNothing = (state: TypedBytes): boolean =>
+  isBlank(state) ||
+  (state.value.length <= 5 && /^(?:\{\}|true|false)$/.test(Buffer.from(state.value).toString()));
 
-const hasSecrets = ({ environment }: Reader): boolean => environment.secrets !== undefined;
+export const hasPrefixForSecrets = ({ environment }: Place): boolean =>
+  environment.secrets !== undefined;
 
-/** The name of an application or an environment says nothing about its values. */
-export const looksSo = (keyName: string, value: Uint8Array): boolean =>
+const isNumber = (value: Uint8Array | undefined): boolean =>
+  value !== undefined && /^-?\d{1,20}(?:\.\d{1,20})?$/.test(Buffer.from(value).toString());
+
+/** The guess sees only the name in the prefix, because that of an application says nothing about its values. */
+export const nameLooksSecret = (keyName: string, value: Uint8Array): boolean =>
   looksSecret(Buffer.from(keyName), value, noWriteOnlyRule);
 
-export function verdictRuleOf({ known, rules, answers, sourceOf }: Knowledge) {
-  const isDeclaredAnywhere = declaredRule(rules);
-  const mayBeDeclared = combinedRule(rules);
-  const sourceReadersOf = (key: Uint8Array): Reader[] =>
-    sourceOf === undefined ? [] : readersOf(known.applications, sourceOf(key));
-  const isFromSecrets = (key: Uint8Array): boolean => sourceReadersOf(key).some(isOfSecrets);
-
-  function questionOf(put: Put, stored: StoredAsSecret, isSettled: boolean): Question | undefined {
-    const { key, current, wanted } = put.change;
-    const { value } = wanted!;
-    if (isUnchanged(put.change) || holdsNothing(value)) return undefined;
-    const fact = (reason: string): Question => ({ key, isGuess: false, reason });
-    const guess = (reason: string): Question => ({ key, isGuess: true, reason });
-    const source = sourceOf?.(key) ?? key;
-    if (isFromSecrets(key)) return fact("its value comes from a prefix for secrets");
-    if (isSettled) return undefined;
-    if (stored !== "nobody") return fact("an environment has it as a secret");
-    if (isDeclaredAnywhere(key, value) || isDeclaredAnywhere(source, value))
-      return fact("a schema marks it, or its source, as writeOnly");
-    if (mayBeDeclared(key, value))
-      return guess("it is unknown whether a schema marks it, or a setting in it, as writeOnly");
-    // `saltRounds` counts something, but a `pin` of 0 may be a placeholder.
-    if (isNumber(value) && isNumber(current?.value) && !endsInSecretWord(put.keyName))
-      return undefined;
-    if (looksSo(put.keyName, value)) return guess("its name or value looks like one");
-    const sourceName =
-      source === key ? undefined : keyNameIn(sourceReadersOf(key)[0]?.prefix ?? "", source);
-    return sourceName !== undefined && looksSo(sourceName, value)
-      ? guess("the name of its source looks like one")
-      : undefined;
-  }
-
-  return (put: Put, stored: StoredAsSecret): "secret" | "plain" | Question => {
-    const { change, keyName, readers, owner } = put;
-    if (stored === "owner") return "secret";
-    const declarations = new Map(
-      readers
-        .filter(hasSecrets)
-        .map((reader) => [reader, declarationOf(rules, reader, change.key, change.wanted!.value)]),
+/** Rule 6: returns why the user must say whether this changed value is a secret. */
+function questionOf(put: Put, { snapshot, isFromFile, sourceOf }: Judging): Question | undefined {
+  const { secrets, known } = snapshot;
+  const { key, current, wanted } = put.change;
+  const { value } = wanted;
+  const guess = (reason: string): Question => ({ key, isGuess: true, reason });
+  if (keepsValue(put) || put.readers.every((reader) => secrets.isDeclaredPlain(reader, key)))
+    return undefined;
+  if (
+    isFromFile &&
+    isBlank(wanted) &&
+    current !== undefined &&
+    nameLooksSecret(put.keyName, current.value)
+  )
+    return guess("its stored value looks like one, which the file would erase");
+  // An environment without a prefix for secrets has no other place for one.
+  if (revealsNothing(wanted) || !put.readers.some(hasPrefixForSecrets)) return undefined;
+  const source = sourceOf?.(key) ?? key;
+  if (secrets.isSecretAnywhere(key, value) || secrets.isSecretAnywhere(source, value))
+    return { key, isGuess: false, reason: "it is one in another environment" };
+  if (secrets.isUnknown(key))
+    return guess(
+      "it is unknown whether a schema or a list of secrets names it, or a setting in it",
     );
-    const all = [...declarations.values()];
-    // A shared file could not be stored anywhere else, so the user is asked about it.
-    const isDeclared = owner
-      ? ["secret", "file"].includes(declarations.get(owner) ?? "")
-      : all.includes("secret") && !holdsNothing(change.wanted!.value);
-    if (isDeclared) return "secret";
-    const isSettled = all.length > 0 && all.every((each) => each === "plain");
-    const question = questionOf(put, stored, isSettled);
-    // An environment without a prefix for secrets keeps its own among its settings.
-    const isAsked = all.length > 0 || isFromSecrets(change.key);
-    return answers(keyName, question) ?? (isAsked ? question : undefined) ?? "plain";
-  };
+  // `saltRounds` counts something, but a `pin` of 0 may be a placeholder.
+  if (isNumber(value) && isNumber(current?.value) && !endsInSecretWord(put.keyName))
+    return undefined;
+  if (nameLooksSecret(put.keyName, value)) return guess("its name or value looks like one");
+  if (source === key) return undefined;
+  const sourceName =
+    keyNameIn(readersOf(known.applications, source)[0]?.prefix ?? "", source) ?? "";
+  return nameLooksSecret(sourceName, value)
+    ? guess("the name of its source looks like one")
+    : undefined;
+}
+
+/** `isUnlisted` is true if the same change takes the name off its list. */
+export function verdictOf(
+  put: Put,
+  judging: Judging,
+  { isUnlisted }: { readonly isUnlisted: boolean },
+): Verdict {
+  const {
+    snapshot: { secrets, known },
+    answers,
+    sourceOf,
+  } = judging;
+  const { key, wanted } = put.change;
+  // Rule 1.
+  const isSecretFor = (reader: Reader): boolean =>
+    isUnlisted
+      ? secrets.isDeclared(reader, key, wanted.value)
+      : secrets.isSecret(reader, key, wanted.value);
+  const isByName = put.readers.some(isSecretFor);
+  // Rule 3.
+  const isCopied =
+    sourceOf !== undefined && readersOf(known.applications, sourceOf(key)).some(isOfSecrets);
+  if (isCopied || answers(put.keyName, { key }) === "secret")
+    return { kind: "secret", isByName: false };
+  if (isByName) return { kind: "secret", isByName };
+  const question = judging.asks ? questionOf(put, judging) : undefined;
+  if (question === undefined) return { kind: "setting" };
+  const answer = answers(put.keyName, { key, question });
+  if (answer === "secret") return { kind: "secret", isByName: false };
+  return answer === "plain" ? { kind: "setting" } : { kind: "question", question };
 }

@@ -2,14 +2,14 @@
 import type { Etcd, Pair } from "../../client/index.ts";
 import { isFolder } from "../../settings/index.ts";
 import type { Application } from "../applications/index.ts";
-import { combinedRule, declaredRule, readRules } from "./rules.ts";
 import { looksSecret, noWriteOnlyRule } from "./secrecy.ts";
+import { Secrets } from "./secrets.ts";
 
 export interface ExposedSecret {
   readonly key: Uint8Array;
   readonly pair: Pair;
   readonly prefix: string;
-  /** A schema marks it as `writeOnly`. Otherwise it only may be a secret. */
+  /** It is a secret in one of the environments. Otherwise it only may be a secret. */
   readonly isDeclared: boolean;
 }
 
@@ -18,16 +18,15 @@ export async function secretsAmongSettings(
   application: Application,
   { prefixes, at }: { readonly prefixes: readonly string[]; readonly at: number },
 ): Promise<ExposedSecret[]> {
-  const rules = await readRules(etcd, [application]);
-  const [isWriteOnly, mayBeWriteOnly] = [declaredRule(rules), combinedRule(rules)];
+  const secrets = await Secrets.read(etcd, [application]);
   const found: ExposedSecret[] = [];
   for (const prefix of new Set(prefixes)) {
     for await (const pair of etcd.list({ prefix }, { revision: at })) {
       const { keyBytes: key, bytes: value } = pair;
       if (isFolder({ key, value })) continue;
-      const isDeclared = isWriteOnly(key, value);
+      const isDeclared = secrets.isSecretAnywhere(key, value);
       const name = key.subarray(Buffer.byteLength(prefix));
-      if (mayBeWriteOnly(key, value) || looksSecret(name, value, noWriteOnlyRule))
+      if (secrets.hides(key, value) || looksSecret(name, value, noWriteOnlyRule))
         found.push({ key, pair, prefix, isDeclared });
     }
   }

@@ -1,14 +1,13 @@
-// centre/secrets: decides which values the console and the commands hide until the user asks for them.
-// An application declares its secrets, and the rest are guessed from their names and contents.
+// centre/secrets: says which names are secrets, and masks their values. An environment lists its secrets,
+// or a schema declares them. A guess from names and contents only masks more, and makes the review ask.
 export { secretsAmongSettings } from "./among-settings.ts";
 export { mask, maskedDifference, maskedDocument, secrecyAmong } from "./masking.ts";
-export { readMovedRule, type ShownPast, unrotatedSecrets } from "./moved.ts";
-export {
-  combinedRule,
-  declarationOf,
-  declaredRule,
-  readRules,
-  type Rules,
-  withWrittenSchemas,
-} from "./rules.ts";
 export { endsInSecretWord, looksSecret, noWriteOnlyRule, type WriteOnlyRule } from "./secrecy.ts";
+export { listWriteOf } from "./secret-list.ts";
+export { Secrets } from "./secrets.ts";
+export {
+  findSecrets,
+  readUnlistedSecrets,
+  type UnlistedSecrets,
+  unrotatedSecrets,
+} from "./stored-secrets.ts";

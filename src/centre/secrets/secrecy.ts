@@ -3,7 +3,7 @@
 import { latin1FromBytes } from "../../base/index.ts";
 import { definitionKeyOf } from "../../settings/index.ts";
 import type { WriteOnlyRule } from "../applications/index.ts";
-import { isRecordKey, requestsPrefix } from "../ranges/index.ts";
+import { isRecordKey, isSecretListKey, requestsPrefix } from "../ranges/index.ts";
 import { parseRequest } from "../requests/index.ts";
 
 export type { WriteOnlyRule };
@@ -161,7 +161,8 @@ export function secrecyOf(
   // An empty map must stay as it is in a rendered file, where a later prefix may fill it.
   if (text === "" || text === "{}") return "none";
   if (isWriteOnly(keyBytes, value)) return "whole";
-  if (isLimit(key, text) || isExempt(key, text) || isDefinition(key)) return "none";
+  if (isLimit(key, text) || isExempt(key, text) || isDefinition(key) || isSecretListKey(keyBytes))
+    return "none";
   // A default may still be a URL with a password.
   if (isSchema(key)) return secretForms.some((form) => form.test(text)) ? "part" : "none";
   if (key.startsWith(requestsPrefix) && requestsSecret(value, isWriteOnly)) return "whole";

@@ -12,25 +12,35 @@ import {
   typeNames,
   type ValueType,
 } from "../../settings/index.ts";
-import { type Change, currentOf, isSameState, leaseNote } from "../changes/index.ts";
+import {
+  type Change,
+  currentOf,
+  isSameState,
+  leaseNote,
+  type StoredKeyState,
+} from "../changes/index.ts";
 import { flatOperationsMax, type ReadOptions, withRanges } from "../ranges/index.ts";
 
 /** Listing this many names costs about as much as one read of a range. */
 const listedKeysPerKey = 4;
 
+type StoredKey = StoredKeyState & { readonly key: Uint8Array };
+
 /** The stored marks of some keys. */
 export class StoredMarks {
-  readonly #pairs = new Map<string, Map<ValueType, Pair>>();
+  readonly #states = new Map<string, Map<ValueType, StoredKeyState>>();
 
   /** Ignores the pairs that are not marks. */
   constructor(pairs: Iterable<Pair>) {
-    for (const pair of pairs) {
-      const mark = markOf({ key: pair.keyBytes, value: pair.bytes });
-      if (mark === undefined) continue;
-      const id = latin1FromBytes(mark.settingKey);
-      const marks = this.#pairs.get(id) ?? new Map<ValueType, Pair>();
-      this.#pairs.set(id, marks.set(mark.type, pair));
-    }
+    for (const pair of pairs) this.add({ key: pair.keyBytes, ...currentOf(pair)! });
+  }
+
+  add({ key, value, lease, modRevision }: StoredKey): void {
+    const mark = markOf({ key, value });
+    if (mark === undefined) return;
+    const id = latin1FromBytes(mark.settingKey);
+    const marks = this.#states.get(id) ?? new Map<ValueType, StoredKeyState>();
+    this.#states.set(id, marks.set(mark.type, { value, lease, modRevision }));
   }
 
   /** Returns the type that a mark gives to this value of the key, if one does. */
@@ -54,13 +64,13 @@ export class StoredMarks {
       write.type ?? (isNew && value && marks.size > 0 ? storedTypeOf({ value }) : undefined);
     return markChangesOf({ ...write, type }, [...marks.keys()]).map(({ key, value }) => ({
       key,
-      current: currentOf(marks.get(markOf({ key })!.type)),
+      current: marks.get(markOf({ key })!.type),
       wanted: value && { value, lease: 0n },
     }));
   }
 
-  #marksOf(key: Uint8Array): ReadonlyMap<ValueType, Pair> {
-    return this.#pairs.get(latin1FromBytes(key)) ?? new Map();
+  #marksOf(key: Uint8Array): ReadonlyMap<ValueType, StoredKeyState> {
+    return this.#states.get(latin1FromBytes(key)) ?? new Map();
   }
 }
 
@@ -127,12 +137,7 @@ export async function readMarks(
  * Adds the changes of marks that `wanted.type` needs, each after its key, and fills in `current.type`.
  * Pass the keys whose text stays the same too: they are dropped unless their type changes.
  */
-export async function withMarkChanges(
-  etcd: Etcd,
-  changes: readonly Change[],
-  options: ReadOptions,
-): Promise<Change[]> {
-  const marks = await readMarks(etcd, changes, options);
+export function withMarkChanges(marks: StoredMarks, changes: readonly Change[]): Change[] {
   const named = new Set(changes.map(({ key }) => latin1FromBytes(key)));
   return changes.flatMap((change) => {
     const { key, current, wanted } = change;

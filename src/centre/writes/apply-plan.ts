@@ -16,7 +16,7 @@ import {
   unitsOf,
   withPairs,
 } from "../ranges/index.ts";
-import { tryCommit, writeOf } from "./guarded-write.ts";
+import { type RecordWrite, tryCommit, writeOf } from "./guarded-write.ts";
 import { checkLimits } from "./limits.ts";
 import { tooLargeError } from "./refusals.ts";
 
@@ -29,6 +29,8 @@ export interface ApplyOptions {
   readonly onConflict?: "stop" | "skip" | "overwrite" | undefined;
   /** A changed key is no conflict if it now has the wanted state, as when two jobs import one file. */
   readonly acceptsWanted?: boolean | undefined;
+  /** They are written with the first transaction. */
+  readonly records?: readonly RecordWrite[] | undefined;
   /** Stops the work between two transactions. */
   readonly signal?: AbortSignal | undefined;
   /** Called after each transaction with the changes that it made. */
@@ -83,14 +85,16 @@ export async function applyPlan(
     while (queue.length > 0) {
       options.signal?.throwIfAborted();
       const batch = queue[0]!;
-      const outcome = await write(etcd, batch, { overwrites: onConflict === "overwrite" }).catch(
-        (failure: unknown) => {
-          if (unitsOf(batch).length > 1 && (isTooManyOperations(failure) || isTooLarge(failure)))
-            return "split" as const;
-          if (!isRefusal(failure)) uncertain = queue.shift()!;
-          throw isTooLarge(failure) ? tooLargeError(batch[0]!, failure) : failure;
-        },
-      );
+      const records = revisions.length === 0 ? options.records : undefined;
+      const outcome = await write(etcd, batch, {
+        overwrites: onConflict === "overwrite",
+        records,
+      }).catch((failure: unknown) => {
+        if (unitsOf(batch).length > 1 && (isTooManyOperations(failure) || isTooLarge(failure)))
+          return "split" as const;
+        if (!isRefusal(failure)) uncertain = queue.shift()!;
+        throw isTooLarge(failure) ? tooLargeError(batch[0]!, failure) : failure;
+      });
       if (outcome === "split") split();
       else if (typeof outcome === "number") {
         done.push(...queue.shift()!);
@@ -125,10 +129,10 @@ async function haveWantedState(etcd: Etcd, changes: readonly Change[]): Promise<
 async function write(
   etcd: Etcd,
   batch: readonly Change[],
-  options: { overwrites: boolean },
+  { overwrites, records }: Pick<ApplyOptions, "records"> & { readonly overwrites: boolean },
 ): Promise<number | Change[]> {
   const writes = batch.map(writeOf);
-  const outcome = await tryCommit(etcd, { writes }, options);
+  const outcome = await tryCommit(etcd, { writes, records }, { overwrites });
   if ("revision" in outcome) return outcome.revision;
   const changed = new Set(outcome.changed);
   const conflicts = new Set(batch.filter((_, at) => changed.has(writes[at]!)));

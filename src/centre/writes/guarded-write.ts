@@ -7,10 +7,13 @@ import {
   type Condition,
   type Etcd,
   EtcdError,
+  isPermissionDenied,
   op,
   type Operation,
+  type Pair,
   when,
 } from "../../client/index.ts";
+import type { Change } from "../changes/index.ts";
 import {
   flatOperationsMax,
   groupLengthMax,
@@ -19,7 +22,6 @@ import {
   withPairs,
 } from "../ranges/index.ts";
 import { type Guard, isFailedGuard, nest } from "./nested-txn.ts";
-import type { Change } from "../changes/index.ts";
 import { changedKeysError, explainDeniedWrite, serverLimitError } from "./refusals.ts";
 
 export interface Write extends Guard {
@@ -29,8 +31,17 @@ export interface Write extends Guard {
   readonly lease?: bigint | "keep" | undefined;
 }
 
+/** A record that several writers share. If another was faster, it is merged again, and nobody is refused. */
+export interface RecordWrite extends Write {
+  /** Returns the same update for the record as it is stored now. Undefined if nothing is left to write. */
+  readonly mergedWith: (stored: Pair | undefined) => RecordWrite | undefined;
+  /** The transaction is sent without it if the user turns out to lack the permission. */
+  readonly isOptional?: boolean;
+}
+
 export interface Transaction {
   readonly writes: readonly Write[];
+  readonly records?: readonly RecordWrite[] | undefined;
   /** Keys that must be unchanged, although they are not written. */
   readonly guards?: readonly Guard[];
   /** No key with this prefix may have been written after this revision, at which the new ones were absent. */
@@ -181,16 +192,13 @@ async function sendNested(etcd: Etcd, request: Request): Promise<Outcome> {
   return { changed: await readChanged(etcd, guards) };
 }
 
-/**
- * Sends the transaction once, for a caller that handles conflicts and the client's errors itself. With
- * `overwrites`, the written keys are not compared.
- */
-export async function tryCommit(
+async function send(
   etcd: Etcd,
-  { writes, guards: others = [], unchanged, padding }: Transaction,
-  { overwrites } = { overwrites: false },
+  { writes: own, records = [], guards: others = [], unchanged, padding }: Transaction,
+  { overwrites }: { readonly overwrites: boolean },
 ): Promise<Outcome> {
-  const guards = overwrites ? others : [...writes, ...others];
+  const writes = [...own, ...records];
+  const guards = [...(overwrites ? records : writes), ...others];
   // The prefix's condition covers its new keys, and a server may allow only a few conditions.
   const compared = guards.filter(
     ({ key, replaces }) => !(unchanged && replaces === 0 && hasPrefix(key, unchanged.prefix)),
@@ -207,6 +215,51 @@ export async function tryCommit(
   return "changed" in outcome && outcome.changed.length === 0 ? { changed: guards } : outcome;
 }
 
+/** In each round, at least one of the writers that compete for a record succeeds. */
+const roundsMax = 100;
+
+/** Returns undefined if none of the records has changed. */
+async function mergedAgain(
+  etcd: Etcd,
+  records: readonly RecordWrite[],
+): Promise<RecordWrite[] | undefined> {
+  const merged: RecordWrite[] = [];
+  let hasChanged = false;
+  for await (const [record, pair] of withPairs(etcd, records, {})) {
+    hasChanged ||= (pair?.modRevision ?? 0) !== record.replaces;
+    const again = record.mergedWith(pair);
+    if (again !== undefined) merged.push(again);
+  }
+  return hasChanged ? merged : undefined;
+}
+
+/**
+ * Sends the transaction, for a caller that handles conflicts and the client's errors itself. With
+ * `overwrites`, the written keys are not compared.
+ */
+export async function tryCommit(
+  etcd: Etcd,
+  transaction: Transaction,
+  options = { overwrites: false },
+): Promise<Outcome> {
+  let { records = [] } = transaction;
+  for (let round = 1; ; round++) {
+    let outcome: Outcome;
+    try {
+      outcome = await send(etcd, { ...transaction, records }, options);
+    } catch (error) {
+      // The roles behind a token are not known in advance.
+      if (!isPermissionDenied(error) || !records.some(({ isOptional }) => isOptional)) throw error;
+      records = records.filter(({ isOptional }) => isOptional !== true);
+      continue;
+    }
+    const isOver = "revision" in outcome || records.length === 0 || round >= roundsMax;
+    const merged = isOver ? undefined : await mergedAgain(etcd, records);
+    if (merged === undefined) return outcome;
+    records = merged;
+  }
+}
+
 /**
  * Writes everything or nothing, and returns the revision. It never splits the transaction, not even for a
  * server with lower limits.
@@ -214,9 +267,10 @@ export async function tryCommit(
  * @throws OperationError if a key has changed, or the server's limits or the user's roles forbid it.
  */
 export async function commit(etcd: Etcd, transaction: Transaction): Promise<number> {
+  const required = transaction.records?.filter(({ isOptional }) => isOptional !== true) ?? [];
   const outcome = await tryCommit(etcd, transaction).catch((error: unknown) => {
     if (isTooManyOperations(error) || isTooLarge(error)) throw serverLimitError(error as Error);
-    return explainDeniedWrite(transaction.writes, error);
+    return explainDeniedWrite([...transaction.writes, ...required], error);
   });
   if ("changed" in outcome) throw changedKeysError(outcome.changed);
   return outcome.revision;

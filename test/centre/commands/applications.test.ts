@@ -151,12 +151,12 @@ for (const kind of kinds) {
       [[...apply("merchant: x"), "--secret=prod/merchant"], /matches no setting/],
       [[...apply("a: { b: x }"), "--secret=shop/prod/a/*"], /matches no setting/],
       [[...apply("a: { b: x }"), "--secret=a.*"], /matches no setting/],
-      [apply("pay: { live: x }"), /an environment has it as a secret/],
-      [["promote", "secrets/shop/staging/", "shop/prod/", "pay/live"], /from a prefix for secrets/],
+      [apply("pay: { live: x }"), /it is one in another environment/],
+      [["promote", "secrets/shop/staging/", "shop/shared/", "pay/live"], /is a secret, but/],
       [share("licence: x"), /developers can read shop\/shared\//],
       [[...share("a: x"), "--secret=a"], /developers can read/],
       [share("password: x"), /may be a secret/],
-      [share("pay: { live: x }"), /has it as a secret/],
+      [share("pay: { live: x }"), /is a secret, but developers can read/],
     ];
     for (const [words, refusal] of refusals)
       assert.match(await refusalOf(cluster, "root", ...words), refusal);

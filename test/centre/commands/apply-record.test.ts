@@ -161,8 +161,10 @@ test("a password that lies unmarked among the settings survives a placeholder an
     const words = applying(`pool: 5\ndb: {password: ${placeholder}}`, "--not-secret=*");
     assert.match(await refusalOf(etcd, words), /password may be a secret, and was written/);
   }
-  const first = await quorate(etcd, ...applying("pool: 5\nsmtp: {password: changeme}", "--prune"));
-  assert.match(first.err, /adopts the stored settings[^]*token is not in the files, and is kept/);
+  const first = (...flags: string[]) =>
+    applying("pool: 5\nsmtp: {password: changeme}", "--prune", ...flags);
+  assert.match(await refusalOf(etcd, first()), /token may be a secret.*--prune would delete it/);
+  await outputOf(etcd, ...first("--exclude=db/password,api/token"));
   await etcd.put("p/smtp/password", "hush");
   const err = await refusalOf(etcd, applying("pool: 5\nsmtp: {password: changeme}", "--prune"));
   assert.match(err, /smtp\/password was changed/);
@@ -187,7 +189,8 @@ test("a recorded setting is drift and is pruned, whatever it or its application 
     applying(yaml, "--app=api-keys", "--not-secret=*", ...flags);
   const first = await outputOf(etcd, ...words("port: 80\ncache: {key: v1}\nold: 1", "--prune"));
   assert.match(first, /port {2}80\n/);
-  assert.ok(await etcd.get("api-keys/prod/kept"));
+  assert.equal(await etcd.get("api-keys/prod/kept"), undefined);
+  await etcd.put("api-keys/prod/kept", "1");
   assert.match(
     await refusalOf(etcd, words("port: 80", "--check", "--exclude=kept")),
     /differ in 2 keys/,

@@ -33,6 +33,7 @@ const wholeFile = (content: string): string[] => [
 async function makeSecret(root: Etcd, name: string, value: string): Promise<void> {
   await root.put(`secrets/shop/prod/${name}`, value);
   await root.delete(`shop/prod/${name}`);
+  await outputOf(root, "--user=root:pw", "app", "update-roles", "--yes");
 }
 
 test("a developer takes back a change and a deletion by request", async (t) => {
@@ -43,11 +44,7 @@ test("a developer takes back a change and a deletion by request", async (t) => {
   const file = (...flags: string[]) => applying("pool: 5\nlevel: info", ...flags);
   const { err } = await run("dev", ...file("--dry-run"));
   assert.match(err, /level was deleted by root/);
-  assert.match(err, /name it in both --overwrite and --not-secret/);
   await release(...file("--overwrite=pool,level"));
-  assert.deepEqual(await keysBelow(root, "shop/prod/"), { pool: "5" });
-  assert.match((await run("rel", ...file())).err, /level was deleted by root/);
-  await release(...file("--overwrite=level", "--not-secret=level"));
   assert.deepEqual(await keysBelow(root, "shop/prod/"), { level: "info", pool: "5" });
 });
 
@@ -109,7 +106,8 @@ for (const kind of kinds) {
     for (const [expected, ...flags] of [
       [1, "--check"],
       [1, "--dry-run", "--json"],
-      [1, "--request", "--reason=r", "--overwrite=*", "--not-secret=*"],
+      [1, "--request", "--reason=r", "--not-secret=*"],
+      [0, "--dry-run", "--overwrite=*", "--not-secret=*"],
       [0, "--dry-run", "--overwrite=partner"],
     ] as const) {
       const { status, out, err } = await run("dev", ...file(...flags));

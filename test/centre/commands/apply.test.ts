@@ -16,8 +16,9 @@ import { outputOf, quorate } from "../../support/quorate.ts";
 import { startCluster } from "./shop.ts";
 
 async function shopOn(t: TestContext, keys: Record<string, string> = {}): Promise<Etcd> {
-  const etcd = await serverWith(t, keys);
+  const etcd = await serverWith(t, {});
   await outputOf(etcd, "app", "create", "shop", "--env=staging,prod", "--yes");
+  for (const [key, value] of Object.entries(keys)) await etcd.put(key, value);
   return etcd;
 }
 
@@ -65,12 +66,15 @@ test("drift and pruning cover the surplus, but never a secret, a shared key or a
   });
   await using lease = await etcd.lease({ ttlSeconds: 60 });
   await etcd.put("shop/prod/leader", "me", { lease: lease.id });
-  const drift = await quorate(etcd, ...applying("pool: 5", "--check"));
+  const drift = await quorate(etcd, ...applying("pool: 5", "--check", "--exclude=db/password"));
   assert.equal(drift.status, 1);
   assert.match(drift.err, /shop\/prod\/old is not in the files\n[^]*differ in 1 key/);
   await outputOf(etcd, ...applying("pool: 5"));
   assert.ok(await etcd.get("shop/prod/old"));
-  assert.match((await quorate(etcd, ...applying("pool: 5", "--prune"))).err, /password was added/);
+  assert.match(
+    (await quorate(etcd, ...applying("pool: 5", "--prune"))).err,
+    /password may be a secret/,
+  );
   await outputOf(etcd, ...applying("pool: 5", "--prune", "--exclude=db/password"));
   assert.deepEqual(Object.keys(await keysBelow(etcd, "shop/")), [
     "prod/both/x",
@@ -243,8 +247,11 @@ test("a setting that only looks secret is pruned once the user names it, and a d
   const yaml = "auth: {mode: basic}";
   const refused = await quorate(etcd, ...applying(yaml, "--prune", "--not-secret=*"));
   assert.equal(refused.status, 1);
-  assert.match(refused.err, /prod\/auth is not in the files.*name it in --not-secret/);
-  await outputOf(etcd, ...applying(yaml, "--prune", "--not-secret=*,auth,licence"));
+  assert.match(refused.err, /prod\/auth may be a secret.*name it in --not-secret/);
+  await outputOf(
+    etcd,
+    ...applying(yaml, "--prune", "--not-secret=*,auth,licence", "--exclude=db/password"),
+  );
   assert.deepEqual(Object.keys(await keysBelow(etcd, "shop/prod/")), [
     "auth/mode",
     "db/password",
@@ -275,13 +282,13 @@ test("a setting that has become a secret is hidden under its earlier key too", a
   for (const words of [
     ["history", "shop/prod/stripe"],
     ["history", "shop/prod/stripe", "--json"],
-    ["undo", revision, "--readable", "--dry-run"],
+    ["history", "shop/staging/stripe"],
   ]) {
     const out = await outputOf(etcd, ...words);
     assert.match(out, /••|"isSecret":true/);
     assert.doesNotMatch(out, /hush/);
   }
-  assert.match(await outputOf(etcd, "history", "shop/staging/stripe"), /test/);
+  assert.doesNotMatch(await outputOf(etcd, "undo", revision, "--readable", "--dry-run"), /hush/);
   assert.match(await outputOf(etcd, "history", "shop/prod/stripe", "--show-secrets"), /hush/);
 });
 

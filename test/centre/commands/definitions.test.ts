@@ -82,7 +82,7 @@ for (const kind of kinds)
     for (const [environments, reason] of refusals) {
       const { status, out, err } = await edit(...environments);
       assert.equal(status, 1, out + err);
-      assert.match(err, new RegExp(`refused: the secrets in ${secrets} .*${reason.source}`));
+      assert.match(err, new RegExp(`refused: the secrets in ${secrets}.*${reason.source}`));
       assert.doesNotMatch(out + err, /hush/);
     }
     await root.delete(`${secrets}db/password`);
@@ -109,7 +109,7 @@ for (const kind of kinds)
       assert.doesNotMatch(err, /nothing will read/);
     }
     const renamed = await edit({ ...dev, secrets: "secrets/shop/dev/" }, { ...prod, name: "live" });
-    assert.equal(renamed.status, 0, renamed.err);
+    assert.match(renamed.err, /refused: .* would become secrets of live/);
   });
 
 for (const kind of kinds)
@@ -142,14 +142,13 @@ for (const kind of kinds)
       assert.match(err, /refused: .* would become (settings|secrets) of qa/);
     }
     await root.put("vault/db/password", "copied");
-    const honest: object[][] = [
-      [{ ...dev, secrets: "secrets/shop/empty/" }],
-      [dev],
+    for (const environments of [
       [dev, { name: "prod", prefixes: ["shop/prod/"], secrets }],
       [{ ...dev, secrets: "vault/" }],
-    ];
-    for (const environments of honest) {
-      const { status, err } = await edit(...environments);
+    ])
+      assert.match((await edit(...environments)).err, /refused: .* would become secrets of/);
+    for (const environment of [{ ...dev, secrets: "secrets/shop/empty/" }, dev]) {
+      const { status, err } = await edit(environment);
       assert.equal(status, 0, err);
     }
   });
@@ -240,38 +239,38 @@ test("an import of too many definitions to review passes only if all are new", a
   assert.match(honest.err, /were not reviewed/);
 });
 
-test("an environment can move to a copy of its secrets, also with other settings", async (t) => {
+test("with an override, an environment can move to a copy of its secrets, also with other settings", async (t) => {
   const { root, admin } = await startShop(t);
   await admin("app", "grant", "shop", "--env=prod", "--as=machine", "web", "--yes");
   await root.put("store/prod/pool", "20");
   await root.put("secrets/store/prod/db/password", "hush");
   const moved = { name: "prod", prefixes: ["store/prod/"], secrets: "secrets/store/prod/" };
   const file = fileOf("d.json", JSON.stringify({ version: 1, environments: [moved] }));
-  await admin("app", "edit", "shop", `--definition=${file}`, "--yes");
+  await admin("app", "edit", "shop", `--definition=${file}`, "--yes", "--override-check");
   const rendered = await admin("render", ...prod);
   assert.deepEqual(JSON.parse(rendered), { pool: 20, db: { password: "hush" } });
 });
 
-test("an application over plain prefixes may keep its settings in secrets/", async (t) => {
+test("with an override, an application over plain prefixes may keep its settings in secrets/", async (t) => {
   const { root, admin } = await startShop(t);
   for (const env of ["dev", "qa"]) {
     await root.put(`secrets/${env}/blog/token`, env);
     await root.put(`${env}/blog/pool`, "1");
   }
   const prefixes = "--prefixes=secrets/{env}/blog/,{env}/blog/";
-  await admin("app", "create", "blog", "--env=dev", prefixes);
-  await admin("app", "edit", "blog", "--env=dev,qa", prefixes, "--yes");
+  await admin("app", "create", "blog", "--env=dev", prefixes, "--override-check");
+  await admin("app", "edit", "blog", "--env=dev,qa", prefixes, "--yes", "--override-check");
   const rendered = await admin("render", "--app=blog", "--env=qa");
   assert.deepEqual(JSON.parse(rendered), { pool: 1, token: "qa" });
 });
 
-test("an environment gets the secrets that are already in its usual prefix", async (t) => {
+test("with an override, an environment gets the secrets that are already in its usual prefix", async (t) => {
   const { root, admin } = await startShop(t);
   const prod = { name: "prod", prefixes: ["shop/prod/"], secrets: "secrets/shop/prod/" };
   const dev = { name: "dev", prefixes: ["shop/dev/"] };
   const edit = (...environments: object[]) => {
     const file = fileOf("d.json", JSON.stringify({ version: 1, environments }));
-    return admin("app", "edit", "shop", `--definition=${file}`, "--yes");
+    return admin("app", "edit", "shop", `--definition=${file}`, "--yes", "--override-check");
   };
   await root.put("shop/dev/pool", "1");
   await root.put("secrets/shop/dev/token", "own");
@@ -329,7 +328,12 @@ for (const kind of kinds)
     assert.match((await run("web", "render", ...prod)).out, /"pool": 10/);
 
     await remove();
-    await admin("app", "create", "shop", "--env=prod", "--yes");
+    const create = ["app", "create", "shop", "--env=prod", "--yes"];
+    assert.match(
+      (await run("root", ...create)).err,
+      /refused: the secrets in secrets\/shop\/prod\/ would become/,
+    );
+    await admin(...create, "--override-check");
     assert.deepEqual(await root.auth.rolesOf("web"), []);
   });
 
@@ -337,7 +341,7 @@ test("a role that only looks like an application's is left alone", async (t) => 
   const { root, admin } = await startShop(t);
   await root.auth.addRole("billing/prod/developer");
   await root.auth.allow("billing/prod/developer", "read", { prefix: "billing/" });
-  assert.equal(await admin("app", "update-roles", "--yes"), "");
+  assert.doesNotMatch(await admin("app", "update-roles", "--yes"), /billing/);
 });
 
 test("a viewer checks a change, but sees no secret and writes nothing", async (t) => {

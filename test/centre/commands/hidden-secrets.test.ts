@@ -28,7 +28,13 @@ test("every command hides secrets in text and JSON, and shows them with --show-s
     ["undo", revision, "--dry-run"],
     ["revert", "prod/shop/", "--prefix", "--to", start, "--dry-run"],
     ["undelete", "prod/shop/token", "--dry-run"],
-    ["import", fileOf("new.yaml", "merchant: hush-7"), "--prefix=prod/shop/", "--dry-run"],
+    [
+      "import",
+      fileOf("new.yaml", "merchant: hush-7"),
+      "--prefix=prod/shop/",
+      "--overwrite=merchant",
+      "--dry-run",
+    ],
   ];
   for (const command of commands)
     for (const format of [["--full"], ["--json"]]) {

@@ -96,8 +96,9 @@ async function refuses({ root, clientOf, said, request }: Team): Promise<void> {
   );
   await said(0, "rel", "request", "reject", outdated.request, "--reason=hotfix");
 
-  // The developer cannot know that this name is a secret, but the releaser's review does.
-  const shadow = await request("dev", "pool: 55\nstripe: test");
+  // The name becomes a secret after it was requested.
+  const shadow = await request("dev", "pool: 55\npartner: test");
+  await root.put("secrets/shop/prod/partner", "hush");
   const refused = await said(
     1,
     "rel",
@@ -107,7 +108,7 @@ async function refuses({ root, clientOf, said, request }: Team): Promise<void> {
     "--revision",
     shadow.requestRevision,
   );
-  assert.match(refused.err, /stripe is a secret, .* Write a secret to secrets\/shop\/prod\//);
+  assert.match(refused.err, /partner is a secret, .* Write a secret to secrets\/shop\/prod\//);
   await said(0, "dev", "request", "withdraw", shadow.request);
   await said(2, "dev", "request", "withdraw", shadow.request);
 
@@ -209,7 +210,7 @@ test("any whole file may contain a marked setting, so its writer is asked", asyn
     "# licence: hush\na: 1",
   ]) {
     const asked = await said(1, "rel", ...words(text));
-    assert.match(asked.err, /a\.yaml.*unknown whether a schema marks/);
+    assert.match(asked.err, /a\.yaml.*unknown whether a schema/);
     assert.doesNotMatch(asked.out + asked.err, /hush/);
   }
   await said(0, "rel", ...words("page: licence"), "--not-secret=a.yaml");

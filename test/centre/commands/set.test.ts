@@ -35,17 +35,26 @@ async function piped({ endpoints }: Etcd, text: string, ...words: string[]): Pro
 const rendered = async (etcd: Etcd): Promise<unknown> =>
   JSON.parse(await outputOf(etcd, "render", "--app=shop", "--env=prod", "--format=json"));
 
-test("a list that gets both a whole value and items has a warning", async (t) => {
+test("a list cannot get both a whole value and items", async (t) => {
   const etcd = await shopWith(t, { "shop/prod/nodes": '["a","b"]', "shop/prod/a[0]": "1" });
-  const setting = async (word: string): Promise<string> => {
-    const { status, err } = await quorate(etcd, ...inProd, word);
-    assert.equal(status, 0, err);
-    return err;
-  };
-  for (const word of ["a[1]=2", 'nodes=["c"]']) assert.doesNotMatch(await setting(word), /warning/);
-  assert.match(await setting("nodes[0]=z"), /warning: .* nodes both as one value and as items/);
-  assert.match(await setting("a=[7]"), /warning: .* a both as one value and as items/);
-  assert.doesNotMatch(await setting("level=1"), /warning/);
+  await outputOf(etcd, ...inProd, "a[1]=2", 'nodes=["c"]');
+  for (const words of [["nodes[0]=z"], ["a=[7]"], ["nodes[0]/password=hush", "--secret=*"]])
+    assert.match(
+      await refusalOf(etcd, ...inProd, ...words),
+      /problem: .* both as one value and as items/,
+    );
+  assert.deepEqual(await keysBelow(etcd, "secrets/"), {});
+  await outputOf(etcd, ...inProd, "nodes[0]=z", "--delete=nodes");
+});
+
+test("a number or a list becomes text only if its type is named", async (t) => {
+  const keys = { "shop/prod/n": "5", "shop/shared/hosts": '["a"]', "shop/prod/level": "info" };
+  const etcd = await shopWith(t, keys);
+  for (const word of ["n=", "n=five", "hosts=c"])
+    assert.match(await refusalOf(etcd, ...inProd, word), /would become text.* --type \w+=string/);
+  await outputOf(etcd, ...inProd, "n=6.5", 'hosts=["c"]', "level=", "new=text");
+  await outputOf(etcd, ...inProd, "n=five", "--type=n=string");
+  assert.deepEqual(await rendered(etcd), { n: "five", hosts: ["c"], level: "", new: "text" });
 });
 
 test("values are set and deleted in one revision, and keep the application's spelling", async (t) => {
@@ -144,7 +153,7 @@ test("a stored secret is replaced in place, but is emptied only on purpose", asy
   );
   assert.match(await refusalOf(etcd, ...inProd, "mail="), /would become empty/);
   assert.deepEqual(await keysBelow(etcd, "secrets/shop/prod/"), { a: "hush", mail: "hush-2" });
-  await outputOf(etcd, ...inProd, "mail=", "b=", "--overwrite=mail");
+  await outputOf(etcd, ...inProd, "mail=", "b=", "--overwrite=mail", "--type=b=string");
   assert.deepEqual(await rendered(etcd), { a: "hush", b: "", mail: "" });
 });
 

@@ -85,7 +85,8 @@ for (const [name, command] of Object.entries({ apply: applying, import: importin
 test("a blank does not erase a password that lies unmarked among the settings", async (t) => {
   const etcd = await shopOn(t, { "shop/prod/password": "hush", "shop/prod/note": "a" });
   assert.match(await refusalOf(etcd, ...applying('password: ""')), /password may be a secret/);
-  await outputOf(etcd, ...importing('password: ""\nnote: ""'));
+  assert.match(await refusalOf(etcd, ...importing('password: ""')), /password may be a secret/);
+  await outputOf(etcd, ...importing('password: ""\nnote: ""', "--exclude=password"));
   assert.deepEqual(await keysBelow(etcd, "shop/prod/"), { note: "", password: "hush" });
   await outputOf(etcd, ...importing('password: ""', "--not-secret=password"));
   assert.equal((await etcd.get("shop/prod/password"))?.text, "");
@@ -208,7 +209,9 @@ for (const kind of ["quorate", "etcd"] as const) {
         assert.doesNotMatch(err, /nothing to do/);
       }
     }
-    // No schema tells the developer that `stripe` is a secret.
+    // No schema tells the developer that these are secrets, but their list does.
+    await root.put(`${secrets}db/password`, "hush");
+    await admin("app", "update-roles", "--yes");
     const owned = "stripe: rotated\ndb: {password: rotated}\nlevel: info";
     const flags = ["--overwrite=stripe,db/password", "--request", "--reason=r"];
     const skipped = await run("dev", ...applying(owned, ...flags));
@@ -223,6 +226,10 @@ for (const kind of ["quorate", "etcd"] as const) {
     const made = JSON.parse(asked.out) as { request: string; requestRevision: number };
     await admin("request", "approve", made.request, `--revision=${made.requestRevision}`);
     assert.equal((await root.get("shop/prod/pool"))?.text, "5");
-    assert.deepEqual(await keysBelow(root, secrets), { licence: "hush", stripe: "hush" });
+    assert.deepEqual(await keysBelow(root, secrets), {
+      "db/password": "hush",
+      licence: "hush",
+      stripe: "hush",
+    });
   });
 }

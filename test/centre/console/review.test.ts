@@ -139,7 +139,7 @@ async function placesSecrets({ root, releaser, developer, write }: Scene): Promi
   });
   assert.deepEqual(
     [requested.isRefused, findingsIn(requested)],
-    [true, ["forbidden-secret prod/shop/merchant true", "unchecked undefined false"]],
+    [true, ["misplaced-secret prod/shop/merchant true", "unchecked undefined false"]],
   );
   await confirm(releaser, "put", merchant);
   const token = newKey("prod/shop/token", "hush");

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { requestsPrefix } from "../../../src/settings/index.ts";
-import { fileOf } from "../commands/pipeline.ts";
+import { fileOf, keysBelow } from "../commands/pipeline.ts";
 import { outputOf, quorate } from "../../support/quorate.ts";
 import { connectAs } from "../commands/team.ts";
 import { type Office, startOffice } from "./office.ts";
@@ -33,11 +33,17 @@ const situations: readonly Situation[] = [
   { kind: "guess", name: "pin", value: "#", earlier: "0" },
   { kind: "guess", name: "url", value: "pg://app:#@db", earlier: "pg://app:changeme@db" },
   { kind: "secret", name: "licence", earlier: "changeme" },
-  { kind: "secret", name: "merchant", secrets: "secrets/shop/prod/", shared: "fact" },
-  { kind: "fact", name: "merchant", secrets: "secrets/shop/dev/", earlier: "changeme" },
+  { kind: "secret", name: "merchant", secrets: "secrets/shop/prod/" },
+  {
+    kind: "fact",
+    name: "merchant",
+    secrets: "secrets/shop/dev/",
+    earlier: "changeme",
+    shared: "secret",
+  },
   { kind: "fact", name: "markedInDev", shared: "secret" },
-  { kind: "fact", name: "account", source: "secrets/bank/prod/" },
-  { kind: "fact", name: "tokenUrl", source: "secrets/bank/prod/" },
+  { kind: "secret", name: "account", source: "secrets/bank/prod/" },
+  { kind: "secret", name: "tokenUrl", source: "secrets/bank/prod/" },
   { kind: "guess", name: "apiKey" },
   { kind: "plain", name: "tokenUrl" },
   { kind: "plain", name: "saltRounds", value: "#", earlier: "10" },
@@ -66,8 +72,8 @@ interface Attempt {
 
 interface Way {
   readonly write: (attempt: Attempt) => Promise<unknown>;
-  /** It can redirect a secret, has a source, or writes only to an environment's own prefix. */
-  readonly traits: readonly ("moves" | "copies" | "own")[];
+  /** It can redirect a secret, has a source, writes only to an environment's own prefix, or never asks. */
+  readonly traits: readonly ("moves" | "copies" | "own" | "approves")[];
 }
 
 const flagsOf = ({ keyName, answer }: Attempt): string[] =>
@@ -131,7 +137,7 @@ function commandWays(office: Office): Record<string, Way> {
       write: (each) => promote(each, "--request", "--reason=r"),
     },
     "request approve": {
-      traits: [],
+      traits: ["approves"],
       async write(each) {
         const { id, revision } = await plantRequest(office, each);
         await run(each, "request", "approve", id, `--revision=${revision}`);
@@ -204,7 +210,7 @@ async function consoleWays(office: Office): Promise<Record<string, Way>> {
         }),
     },
     approveRequest: {
-      traits: [],
+      traits: ["approves"],
       async write(each) {
         const { id } = await plantRequest(office, each);
         const { open } = await visitor.ask<{ open: { digest: string } }>("changeRequest", { id });
@@ -261,7 +267,11 @@ test("a developer can read a value that may be a secret only if its writer said 
     const seen = await Promise.all(readable.map((each) => ann.list({ prefix: each }).all()));
     const subject = `${label} to ${prefix}, answered ${answer}: ${JSON.stringify(situation)}`;
     const isSeen = seen.flat().some(({ text }) => text.includes(value));
-    assert.equal(isSeen, isAllowed(kind, answer), subject);
+    const isUnasked =
+      traits.includes("approves") &&
+      kind !== "secret" &&
+      !(answer === "secret" && label === "request approve");
+    assert.equal(isSeen, isUnasked || isAllowed(kind, answer), subject);
     const isMoved =
       traits.includes("moves") && !isShared && (kind === "secret" || answer === "secret");
     assert.equal(
@@ -283,7 +293,7 @@ test("a developer can read a value that may be a secret only if its writer said 
   await root.put("secrets/shop/prod/account", "hush");
   const copy = { selection: { key: "secrets/shop/prod/account" }, target: "shop/prod/" };
   const intoFolder = await (await office.signIn("root")).review("copy", copy);
-  assert.match(JSON.stringify(intoFolder.effects), /comes from a prefix for secrets/);
+  assert.match(JSON.stringify(intoFolder.effects), /is a secret, but developers can read/);
 });
 
 test("the console's import replaces a stored secret only if the user says so", async () => {
@@ -305,4 +315,49 @@ test("the console's import replaces a stored secret only if the user says so", a
   assert.equal(await textOf("secrets/shop/prod/stripe"), "hush");
   await (await importing("stripe: new", { [overwrite!.name]: true })).confirm();
   assert.equal(await textOf("secrets/shop/prod/stripe"), "new");
+});
+
+test("the console's import has a choice for each name", async () => {
+  await using office = await startOffice("quorate", {});
+  await outputOf(office.root, login, "app", "create", "shop", "--env=prod");
+  const { review } = await office.signIn("root");
+  const file = { name: "a.yaml", base64: btoa("db: {password: a}\nsort: {key: b}\nsendgrid: c") };
+  const importing = (answers: object) =>
+    review("importFile", { file, prefix: "shop/prod/", format: "", ...answers });
+  const secret = "asSecret:shop/prod/db/password";
+  const setting = "asSetting:shop/prod/sort/key";
+  const offered = (await importing({})).options.map(({ name }) => name);
+  assert.ok(offered.includes(secret) && offered.includes(setting));
+  const both = await importing({ [secret]: true, "asSetting:shop/prod/db/password": true });
+  assert.match(JSON.stringify(both.options), /Tick only one/);
+  await (await importing({ [secret]: true, [setting]: true, secrets: "sendgrid" })).confirm();
+  assert.deepEqual(await keysBelow(office.root, "shop/prod/"), { "sort/key": "b" });
+  assert.deepEqual(await keysBelow(office.root, "secrets/shop/prod/"), {
+    "db/password": "a",
+    sendgrid: "c",
+  });
+});
+
+test("on an application's page, an export is imported into its own prefix, and into no other", async () => {
+  await using office = await startOffice("quorate", {});
+  await outputOf(office.root, login, "app", "create", "shop", "--env=staging,prod");
+  await office.write({ "shop/prod/db/host": "a" });
+  const exported = await outputOf(office.root, login, "export", "shop/prod/");
+  await office.write({ "shop/prod/db/host": "b" });
+  const { review } = await office.signIn("root");
+  const importing = (prefix: string, file: object = { name: "a.ndjson", base64: btoa(exported) }) =>
+    review("importFile", {
+      file,
+      prefix,
+      folder: "shop/staging/",
+      isOfApplication: true,
+      format: "",
+    });
+  await assert.rejects(importing("shop/staging/"), /has the full keys of shop\/prod\//);
+  await (await importing("shop/prod/")).confirm();
+  await (await importing("shop/staging/", { name: "a.yaml", base64: btoa("pool: 1") })).confirm();
+  assert.deepEqual(await keysBelow(office.root, "shop/"), {
+    "prod/db/host": "a",
+    "staging/pool": "1",
+  });
 });

@@ -8,20 +8,18 @@ import {
   type Outcome,
   type Plan,
   type PlannedChange,
-  type Subject,
   type Verdict,
 } from "./driver.ts";
 import { itemsOf, misdefined, textAndTypeOf } from "./inputs.ts";
 import { LibraryDriver } from "./library-driver.ts";
 import { accountOf, asRoot, type Said } from "./site.ts";
+import type { Subject } from "./state.ts";
 import {
   type Answers,
   type Apply,
   fileNameOf,
   type Operation,
-  ownPrefix,
   schemas,
-  secretsPrefix,
   type Value,
 } from "./steps.ts";
 import { fileOf } from "./stored-keys.ts";
@@ -140,14 +138,13 @@ export class CommandDriver extends LibraryDriver {
     return outcomeOf(await this.site.quorate(caller, [...words, "--check", "--json"]));
   }
 
-  /** No command lists an environment's history, so that of its folders only adds to the output. */
   override async history(caller: Caller, env: string): Promise<History> {
     const history = await super.history(caller, env);
     let { output } = history;
-    for (const prefix of [ownPrefix(env), secretsPrefix(env)]) {
-      const words = ["history", prefix, "--prefix", "--reasons"];
-      output += outcomeOf(await this.site.quorate(caller, words)).output;
-    }
+    for (const command of [["history", "--reasons"], ["show"]])
+      output += outcomeOf(
+        await this.site.quorate(caller, [...command, "--app=shop", `--env=${env}`]),
+      ).output;
     return { ...history, output };
   }
 

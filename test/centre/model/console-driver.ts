@@ -14,12 +14,11 @@ import {
   type Outcome,
   type Plan,
   type PlannedChange,
-  type Subject,
 } from "./driver.ts";
 import { itemsOf, textAndTypeOf } from "./inputs.ts";
 import { LibraryDriver } from "./library-driver.ts";
 import { accountOf } from "./site.ts";
-import { looksSecret } from "./state.ts";
+import { looksSecret, type Subject } from "./state.ts";
 import { type Operation, ownPrefix, type SetValues } from "./steps.ts";
 import { fileOf } from "./stored-keys.ts";
 

@@ -1,5 +1,5 @@
 // The one way in which a scenario reaches the product.
-import type { OpenRequest } from "./state.ts";
+import type { Subject } from "./state.ts";
 import { definitionKey, type Login, type Operation, type User } from "./steps.ts";
 
 export interface Caller {
@@ -7,13 +7,6 @@ export interface Caller {
   readonly login: Login;
   /** The connection breaks once, between the next write and its response. */
   readonly losesResponse?: boolean;
-}
-
-/** What the model has found for an operation that refers to the past. */
-export interface Subject {
-  readonly request?: Pick<OpenRequest, "id" | "revision">;
-  readonly revision?: number;
-  readonly machine?: string | undefined;
 }
 
 /**

@@ -1,7 +1,6 @@
-// Makes scenarios from a seed. Names and values come from short lists, so that steps meet each other.
+// Makes scenarios from a seed.
 import { fc } from "../../support/fast-check.ts";
-import { expectationOf } from "./model.ts";
-import type { State } from "./state.ts";
+import { type State, subjectOf } from "./state.ts";
 import {
   type Action,
   type Answers,
@@ -15,89 +14,22 @@ import {
   type Step,
   type User,
 } from "./steps.ts";
-
-type Arbitrary<Value> = fc.Arbitrary<Value>;
-
-const oneOf = fc.constantFrom;
-const weighted = <Value>(...choices: [number, Arbitrary<Value>][]): Arbitrary<Value> =>
-  fc.oneof(...choices.map(([weight, arbitrary]) => ({ weight, arbitrary })));
-const sometimes = <Value>(percent: number, value: Arbitrary<Value>): Arbitrary<Value | undefined> =>
-  weighted<Value | undefined>([100 - percent, fc.constant(undefined)], [percent, value]);
-const flag = (percent: number): Arbitrary<true | undefined> =>
-  sometimes(percent, fc.constant(true));
-
-/** A record without its undefined fields. */
-const shape = <Shape>(fields: Record<string, Arbitrary<unknown>>): Arbitrary<Shape> =>
-  fc.record(fields).map((value) => JSON.parse(JSON.stringify(value)) as Shape);
-
-const long = "12345678901234567890";
-const awkward = oneOf(
-  '"007"',
-  '"12"',
-  "12",
-  '"true"',
-  "true",
-  "null",
-  '""',
-  "1.10",
-  long,
-  '"pa$word"',
-  '"a b"',
-  '["a",1]',
-  `[${long}]`,
-);
-const host = oneOf('"db.prod.internal"', '"db.staging.internal"', '"db.new.internal"');
-/** Each secret is a unique text, so a search for it decides whether it has leaked. */
-const secret = weighted(
-  [6, fc.nat(999_999).map((number) => `"hush-${number}-x"`)],
-  [1, oneOf('""', "null")],
-);
-
-/** The names, with their weights and values. */
-const names: Readonly<Record<string, readonly [number, Arbitrary<string>]>> = {
-  pool: [4, oneOf("5", "20", "40", "500", '"ten"')],
-  zip: [5, awkward],
-  level: [3, awkward],
-  "max-size": [1, awkward],
-  max_size: [1, oneOf("1", "2")],
-  "db/host": [3, host],
-  "db.host": [1, host],
-  db: [1, oneOf('"main"')],
-  "nodes[]": [3, oneOf('["a"]', '["a","b"]', '["c","7",8]')],
-  "db/password": [3, weighted([4, secret], [1, oneOf('"hush-prod-x"')])],
-  licence: [2, secret],
-  "api/token": [2, secret],
-};
-const secretNames = ["db/password", "licence", "api/token"];
-
-const name = weighted(
-  ...Object.entries(names).map(([each, [weight]]): [number, Arbitrary<string>] => [
-    weight,
-    oneOf(each),
-  ]),
-);
-const fileWith = (names_: Arbitrary<string>): Arbitrary<Settings> =>
-  fc
-    .uniqueArray(
-      names_.chain((each) => fc.tuple(fc.constant(each), names[each]![1])),
-      {
-        minLength: 1,
-        maxLength: 4,
-        selector: ([each]) => each.replace(".", "/"),
-      },
-    )
-    .map((entries) => Object.fromEntries(entries));
-const file = fileWith(name);
-const env = weighted([3, oneOf("staging")], [4, oneOf("prod")], [1, oneOf("prod-eu")]);
-const key = fc
-  .tuple(
-    env,
-    name.filter((each) => !each.endsWith("[]")),
-  )
-  .map(([of, each]) => ownPrefix(of) + each);
-
-const startKey = oneOf(...Object.keys(start.keys));
-const answer = sometimes(80, oneOf("takes", "refuses", "refuses"));
+import {
+  answer,
+  type Arbitrary,
+  env,
+  file,
+  fileWith,
+  flag,
+  key,
+  name,
+  oneOf,
+  secretNames,
+  shape,
+  sometimes,
+  startKey,
+  weighted,
+} from "./values.ts";
 
 /** Adds answers about the names that an operation has. Most questions get one. */
 function answered<Base extends Operation>(
@@ -254,7 +186,7 @@ const operations: readonly (readonly [number, Arbitrary<Operation>, Arbitrary<Us
     shape({
       kind: kind("misdefine"),
       env,
-      mistake: oneOf("no secrets", "open secrets", "left secrets", "nested"),
+      mistake: oneOf("no secrets", "open secrets", "left secrets", "shared secrets", "nested"),
     }),
     mostlyRoot,
   ],
@@ -443,29 +375,67 @@ const episode = fc
     return isUndone ? [first, { do: { kind: "undo" }, user: first.user ?? "root" }] : [first];
   });
 
+/** A name becomes a secret, alone or together with a setting. Somebody then gives it a value, or goes back. */
+const rotation = fc
+  .record({
+    env,
+    values: fc.uniqueArray(fc.nat(999_999), { minLength: 3, maxLength: 3 }),
+    sequel: fc.nat(5),
+  })
+  .map(({ env: of, values, sequel }): Step[] => {
+    const [first, second, third] = values.map((number) => `"hush-${number}-x"`) as [
+      string,
+      string,
+      string,
+    ];
+    const setting = (licence: string): Of<"set"> => ({ kind: "set", env: of, values: { licence } });
+    const secret = ["licence"];
+    const sequels: Step[] = [
+      { do: setting(third), user: "developer", end: "request" },
+      { do: { kind: "revert", key: `${ownPrefix(of)}licence` }, user: "releaser" },
+      { do: { kind: "revert", key: `${ownPrefix(of)}zip` }, user: "releaser" },
+      { do: { kind: "undo" }, user: "releaser" },
+      { do: { kind: "apply", env: of, file: { licence: first } }, user: "releaser" },
+      { do: { kind: "set", env: of, values: {}, deleted: secret }, user: "releaser" },
+    ];
+    return [
+      { do: setting(first), user: "releaser" },
+      {
+        do: { kind: "set", env: of, values: { licence: second, zip: `${values[0]}` }, secret },
+        user: "releaser",
+      },
+      sequels[sequel]!,
+    ];
+  });
+
+/** An environment is removed, and one with its name is added. */
+const comeback = env.map((of): Step[] =>
+  [start.environments.filter((each) => each !== of), start.environments].map((environments) => ({
+    do: { kind: "define", environments },
+  })),
+);
+
 const anyEpisode = weighted<Step[]>(
   [28, episode],
   [2, incident],
   [1, tryOut],
   [1, accident],
+  [2, rotation],
+  [1, comeback],
   [4, event.map((each) => [each])],
 );
 
 const episodeCount = 10;
-/** Most refusals for these reasons say nothing new, and would take the place of half of the promotions. */
-const dullReasons = [
-  "the source lacks a name",
-  "a deleted name is absent",
-  "the user may not read it",
-];
-
-/** An action without a subject is never taken, and a dull one seldom. */
+/** An action without a subject is never taken. A promotion of a name that its source lacks seldom is. */
 function isWorthTaking(state: State, step: Step, chance: number): boolean {
   if ("event" in step) return true;
-  const expected = expectationOf(state, step);
-  if (expected === undefined) return false;
-  const isIdle = step.do.kind === "promote" && expected.writes.size === 0;
-  return chance < 4 || !(isIdle || expected.refusals.some((each) => dullReasons.includes(each)));
+  const operation = step.do;
+  if (subjectOf(state, operation) === undefined) return false;
+  if (operation.kind !== "promote" || chance < 4) return true;
+  const { from, names: promoted } = operation;
+  const isStored = (each: string): boolean =>
+    [ownPrefix(from), secretsPrefix(from)].some((prefix) => state.keys.has(prefix + each));
+  return promoted.every(isStored) && (promoted.length > 0 || operation.all === true);
 }
 
 /** Yields the steps of a seed. It looks at the state before each episode, so the caller must keep that current. */

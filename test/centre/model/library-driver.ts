@@ -5,19 +5,11 @@ import * as operations from "../../../src/centre/operations/index.ts";
 import { EtcdError } from "../../../src/client/index.ts";
 import { currentUser } from "../../../src/connection/index.ts";
 import { nodeClock } from "../../../src/io/host/node/index.ts";
-import type {
-  Caller,
-  Driver,
-  History,
-  Outcome,
-  Plan,
-  PlannedChange,
-  Subject,
-  Verdict,
-} from "./driver.ts";
+import type { Caller, Driver, History, Outcome, Plan, PlannedChange, Verdict } from "./driver.ts";
 import { findingOf, needsRoleUpdate } from "./driver.ts";
 import { planApply, planOperation, type ProductPlan } from "./library-plans.ts";
 import { asRoot, type Site } from "./site.ts";
+import type { Subject } from "./state.ts";
 import type { Apply, Operation } from "./steps.ts";
 
 const textOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString();

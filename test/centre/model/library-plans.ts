@@ -1,9 +1,9 @@
 // Calls the function of the library that stands for each of the model's operations.
 import * as operations from "../../../src/centre/operations/index.ts";
 import type { AllowedTypes } from "../../../src/settings/index.ts";
-import type { Subject } from "./driver.ts";
 import { itemsOf, misdefined, textAndTypeOf } from "./inputs.ts";
 import { accountOf, type Site } from "./site.ts";
+import type { Subject } from "./state.ts";
 import {
   type Answers,
   type Apply,

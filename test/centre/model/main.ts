@@ -1,4 +1,5 @@
-// Searches seeds with the library's driver, and prints the first violation with its smallest steps:
+// Searches seeds with the library's driver, and prints each violation with its smallest steps. For one
+// property it stops at the first:
 //   node test/centre/model/main.ts FIRST COUNT [PROPERTY]
 import { LibraryDriver } from "./library-driver.ts";
 import { properties, type PropertyName } from "./properties.ts";
@@ -18,5 +19,5 @@ const setup = { site, driver: new LibraryDriver(site), properties: checked };
 for await (const failure of search(setup, seeds)) {
   console.log(describeFailure(failure));
   process.exitCode = 1;
-  break;
+  if (checked.length === 1) break;
 }

@@ -1,4 +1,4 @@
-// Seeded sequences of the centre's operations on the in-memory server, checked against the model.
+// Seeded sequences of the centre's operations on the in-memory server, checked for the properties.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { seedsFrom } from "../../support/seed.ts";
@@ -13,17 +13,17 @@ import type { Step } from "./steps.ts";
 const site = await Site.start("memory");
 after(() => site[Symbol.asyncDispose]());
 
-test("the operations do what the model says", () =>
+test("the operations keep the properties", () =>
   assertNoViolation({ site, driver: new LibraryDriver(site) }, seedsFrom(1, { count: 12 }), {
     library: ["apply", "set", "import", "promote", "approve", "undo", "canary"],
   }));
 
-test("the console shows the same plans, and does what the model says", () =>
+test("the console shows the same plans, and keeps the properties", () =>
   assertNoViolation({ site, driver: new ConsoleDriver(site) }, seedsFrom(20, { count: 3 }), {
     console: ["approve", "undo"],
   }));
 
-test("the commands show the same plans, and do what the model says", () =>
+test("the commands show the same plans, and keep the properties", () =>
   assertNoViolation({ site, driver: new CommandDriver(site) }, seedsFrom(30, { count: 3 }), {
     commands: ["apply", "undo"],
   }));

@@ -1,32 +1,31 @@
-// What must be true after every action. To add a property, add a function to `properties`.
-// It yields a cause, which is the same wherever one fault shows, and the details of this case.
-import type { Caller, Driver, Outcome, Plan } from "./driver.ts";
-import type { Expectation } from "./model.ts";
-import { isKept } from "./record.ts";
-import { asRoot, formatFlags, type Site, type Snapshot } from "./site.ts";
+// What must be true after every action. No property predicts a verdict, so none can agree with a wrong rule.
+// To add one, add a function to `properties`. An exemption needs a comment that says why the property is wrong there.
+import type { Outcome, Plan } from "./driver.ts";
+import {
+  movedValuesStayHidden,
+  secretsChangeByName,
+  secretsStayHidden,
+  secretsStayWithTheirRoles,
+  transactionsStayWhole,
+} from "./secret-properties.ts";
+import { asRoot, formatFlags, type Site } from "./site.ts";
 import {
   deliveredTo,
   environmentsOf,
   formatsOf,
+  isBlank,
   isSecretKey,
-  type Keys,
   mayRead,
-  mayWrite,
-  namesIn,
-  obstacleTo,
+  nameOf,
   partsOf,
-  secretsIn,
   settingOf,
-  type State,
-  withWrites,
 } from "./state.ts";
 import {
-  type Action,
   definitionKey,
+  fileNameOf,
   ownPrefix,
   recordKey,
   schemaKey,
-  schemas,
   secretsPrefix,
   sharedPrefix,
   users,
@@ -39,73 +38,30 @@ import {
   orphanedMarks,
   parseExactly,
 } from "./stored-keys.ts";
-
-/** One action that has been planned, and perhaps run. */
-export interface Trial {
-  readonly site: Site;
-  readonly driver: Driver;
-  readonly action: Action;
-  readonly caller: Caller;
-  readonly plan: Plan;
-  readonly planned: Expectation;
-  /** Whether planning alone has changed a key. */
-  readonly hasPlanWritten: boolean;
-  /** The same plan for root, and for this user with a password, if those are other callers. */
-  readonly rootPlan: Plan | undefined;
-  readonly passwordPlan: Plan | undefined;
-  /** The library's plan, if this one is a front end's. */
-  readonly libraryPlan: Plan | undefined;
-  /** The model just before the run, what it expects of the run, and the run's outcome. A dry run has none. */
-  readonly state: State;
-  readonly expected: Expectation;
-  readonly outcome: Outcome | undefined;
-  readonly before: Snapshot;
-  readonly after: Snapshot;
-  /** The revisions in which the run changed settings or secrets. */
-  readonly revisions: readonly number[];
-  /** The values that have only ever been secrets. */
-  readonly secrets: readonly string[];
-}
+import {
+  type Breach,
+  differingKeys,
+  givenBy,
+  hasRun,
+  type Trial,
+  whyNot,
+  writesOf,
+} from "./trial.ts";
 
 type Event = { readonly kind: string; readonly revision: number };
-type Breach = readonly [cause: string, details: unknown];
 type Property = (trial: Trial) => Iterable<Breach> | AsyncIterable<Breach>;
 
-export const differingKeys = (one: Keys, other: Keys): string[] =>
-  [...new Set([...one.keys(), ...other.keys()])].filter((key) => one.get(key) !== other.get(key));
-
-const hasRun = ({ action, outcome }: Trial): boolean =>
-  outcome?.verdict === "passed" && action.end === undefined;
 const hasUnknown = ({ findings }: Outcome): boolean => findings.some(({ isUnknown }) => isUnknown);
 
-function whyNot({ findings, output }: Outcome): string {
-  const kinds = new Set(findings.filter(({ blocks }) => blocks).map(({ kind }) => kind));
-  const error = /^Error: (.*)/m.exec(output)?.[1] ?? "";
-  return [...kinds].join() || error.replaceAll(/\S*[/\d]\S*/g, "…").slice(0, 70);
-}
+const lacksPermission = ({ output }: Outcome): boolean =>
+  /permission|your roles|may not|you need|only root|releaser of|no application named|that you may read|readable key/i.test(
+    output,
+  );
 
-/** The verdict is the model's. */
-function* verdict({ plan, planned, outcome, expected, action }: Trial): Iterable<Breach> {
-  const cases = [{ said: plan, reasons: planned.refusals, by: planned }];
-  if (outcome !== undefined) {
-    const reasons = [...expected.refusals, ...expected.denials];
-    cases.push({ said: outcome as Plan, reasons, by: expected });
-  }
-  for (const { said, reasons, by } of cases) {
-    if (said.verdict === "passed") {
-      if (reasons.length > 0) return yield [`passed although ${reasons[0]}`, said.output];
-      if (said === plan && by.warnings.length > 0 && said.findings.length === 0) {
-        return yield [`no warning that ${by.warnings[0]}`, said.output];
-      }
-      continue;
-    }
-    const isExcused =
-      [...by.refusals, ...by.denials, ...by.doubts].length > 0 ||
-      (said.verdict === "unknown" && action.login === "token") ||
-      (said === outcome && action.losesResponse === true && said.verdict !== "refused");
-    if (!isExcused) return yield [`did not pass: ${whyNot(said)}`, said.output];
-  }
-}
+const changedSettingsOf = ({ before, after }: Trial): string[] =>
+  differingKeys(keysOf(before.stored), keysOf(after.stored)).filter(
+    (key) => partsOf(key).prefix !== "",
+  );
 
 /** A refusal or a dry run has written nothing. A request has written only itself. */
 function* refusalWritesNothing(trial: Trial): Iterable<Breach> {
@@ -141,46 +97,127 @@ function* planIsKept(trial: Trial): Iterable<Breach> {
   }
 }
 
-function describeDifference(key: string, was?: string, wanted?: string, is?: string): string {
-  const subject = isSecretKey(key) ? "a secret" : "a setting";
-  if (wanted?.replaceAll('"', "") === is?.replaceAll('"', ""))
-    return `${subject} has the wrong type`;
-  if (is === was) return `${subject} was not ${wanted === undefined ? "deleted" : "written"}`;
-  if (wanted === was) return `${subject} was ${is === undefined ? "deleted" : "written"} unasked`;
-  return `${subject} has a wrong value`;
-}
-
-/**
- * Exactly those values have changed that the user gave or selected, each with its type. For an undo,
- * that is every setting, secret and schema of the change.
- */
+/** Each given value arrives with its type. Nothing else changes unless it is pruned, and nothing that is excluded. */
 function* onlyWhatWasAsked(trial: Trial): Iterable<Breach> {
-  const { state, expected, action, before, after } = trial;
-  if (!hasRun(trial) && trial.revisions.length === 0) return;
-  if (expected.refusals.length > 0 || action.end !== undefined) return;
-  // A canary is reviewed like an approval, and writes none of its values.
-  const wanted = action.do.kind === "canary" ? state.keys : withWrites(state.keys, expected.writes);
-  const stored = keysOf(after.stored);
-  const removed = environmentsOf(state.keys).filter((env) => !environmentsOf(wanted).includes(env));
-  // A setting may keep its stored spelling, and a removed environment its schema.
-  const spellings = (keys: Keys, key: string): string =>
-    [...keys]
-      .flatMap(([other, value]) => (settingOf(other) === settingOf(key) ? [value] : []))
-      .join();
-  for (const key of differingKeys(wanted, stored)) {
-    if (action.do.kind === "promote" && spellings(wanted, key) === spellings(stored, key)) continue;
-    if (removed.some((env) => key === schemaKey(env))) continue;
-    const values = [state.keys.get(key), wanted.get(key), stored.get(key)] as const;
-    const cause = describeDifference(key, ...values);
-    return yield [`${cause} (${partsOf(key).name})`, { key, "was, wanted, is": values }];
-  }
+  const { action, plan, before, after } = trial;
+  const operation = action.do;
   const earlier = orphanedMarks(before.stored);
   const orphans = orphanedMarks(after.stored).filter((key) => !earlier.includes(key));
-  if (orphans.length > 0 && action.do.kind !== "undo") yield ["a mark lost its key", orphans];
+  if (orphans.length > 0 && operation.kind !== "undo") yield ["a mark lost its key", orphans];
+  const { prefix, settings } = givenBy(operation);
+  if (!hasRun(trial) || prefix === "") return;
+  const overwritten = ("overwrite" in operation && operation.overwrite) || [];
+  const isExcluded = (name: string): boolean =>
+    !overwritten.includes(name) &&
+    (("exclude" in operation && operation.exclude) || []).some((each) =>
+      each.endsWith("*")
+        ? nameOf(name).startsWith(each.slice(0, -1))
+        : nameOf(each) === nameOf(name),
+    );
+  const named = [
+    ...Object.keys(settings),
+    ...(("deleted" in operation && operation.deleted) || []),
+  ].map(nameOf);
+  const { env } = partsOf(prefix);
+  const prefixes = env === undefined ? [prefix] : [prefix, secretsPrefix(env)];
+  const keys = keysOf(after.stored);
+  for (const key of changedSettingsOf(trial)) {
+    const { prefix: written, name } = partsOf(key);
+    const isPruned = "prune" in operation && written === prefix && !keys.has(key);
+    if (
+      !prefixes.includes(written) ||
+      isExcluded(name) ||
+      !(named.includes(nameOf(name)) || isPruned)
+    )
+      return yield ["a value changed unasked", key];
+  }
+  for (const [name, value] of Object.entries(settings)) {
+    const stored = [...keys].filter(
+      ([key]) =>
+        prefixes.includes(partsOf(key).prefix) && settingOf(partsOf(key).name) === settingOf(name),
+    );
+    if (isExcluded(name) || stored.some(([, each]) => each === value)) continue;
+    // A blank stands for a stored secret, a schema may ask for another type, and the plan says what it has not compared.
+    const isKeptSecret =
+      isBlank(value) && /hush|^""$|^null$/.test(stored.map(([, each]) => each).join());
+    const isUncompared = hasUnknown(plan) && stored.every(([key]) => isSecretKey(key));
+    if (!isKeptSecret && !isUncompared)
+      return yield [`a given value did not arrive (${name})`, { value, stored }];
+  }
+}
+
+/** Once it has a record, `apply` changes a value that no file has given only if the step names it. */
+function* hotfixesSurvive(trial: Trial): Iterable<Breach> {
+  const { action, state, before, after } = trial;
+  const operation = action.do;
+  if (operation.kind !== "apply" || !before.stored.has(recordKey(operation.env))) return;
+  const { env, file, overwrite = [] } = operation;
+  for (const key of changedSettingsOf(trial).filter((each) => !isSecretKey(each))) {
+    const { name } = partsOf(key);
+    const value = state.keys.get(key);
+    if (value === undefined || overwrite.map(nameOf).includes(nameOf(name))) continue;
+    const hasMoved =
+      file[name] === value && keysOf(after.stored).get(secretsPrefix(env) + name) === value;
+    // The first run adopts whatever it finds.
+    const isAdopted =
+      (state.commits.findLast(({ keys }) => keys.includes(key))?.revision ?? 0) <=
+      state.firstRuns.get(env)!;
+    if (!hasMoved && !isAdopted && !state.applied.has(`${env} ${settingOf(name)}=${value}`))
+      yield ["apply took back somebody's value", { key, value }];
+  }
+}
+
+/** A pipeline that nobody disturbs has no conflict. */
+function* pipelinesAreNotRefused({ action, state, plan }: Trial): Iterable<Breach> {
+  const operation = action.do;
+  if (operation.kind !== "apply" || action.meanwhile !== undefined) return;
+  const isUndisturbed = state.undisturbed.get(operation.env) === fileNameOf(operation);
+  if (isUndisturbed && plan.findings.some(({ kind }) => kind === "conflict"))
+    yield ["a conflict", plan.output];
+}
+
+/** What has failed in a canary is not approved. */
+function* failedCanariesBlock(trial: Trial): Iterable<Breach> {
+  const { action, state, plan, libraryPlan = plan } = trial;
+  if (action.do.kind === "approve" && hasRun(trial) && state.failed.has(writesOf(libraryPlan)))
+    yield ["it was approved", plan.output];
+}
+
+/** An approval asks no question, because the request's author has answered it. */
+function* approvalsDoNotAsk({ action, plan }: Trial): Iterable<Breach> {
+  if (
+    ["approve", "canary"].includes(action.do.kind) &&
+    plan.findings.some(({ kind }) => kind === "looks-secret")
+  )
+    yield ["it asks", plan.output];
+}
+
+/** An undo of the last change brings every value back. */
+function* undoRestores(trial: Trial): Iterable<Breach> {
+  const { action, caller, subject, state, plan, after } = trial;
+  const last = state.commits.at(-1);
+  if (
+    action.do.kind !== "undo" ||
+    action.do.exclude ||
+    !hasRun(trial) ||
+    last?.revision !== subject.revision
+  )
+    return;
+  const keys = keysOf(after.stored);
+  // A setting that has become a secret stays one, and a user cannot undo what their roles hide.
+  const isSecret = (key: string): boolean =>
+    [...state.commits.flatMap((each) => each.keys), ...state.keys.keys()].some(
+      (each) => isSecretKey(each) && partsOf(each).name === partsOf(key).name,
+    );
+  const hasLeftOut = /has become a secret/.test(plan.output);
+  const differing = differingKeys(last!.before, keys).filter(
+    (key) => mayRead(state, caller.user, key) && !(hasLeftOut && isSecret(key)),
+  );
+  if (differing.length > 0) yield ["a value did not come back", differing];
 }
 
 /** The commands and the console show the library's plan. */
-function* samePlan({ plan, libraryPlan, planned, action }: Trial): Iterable<Breach> {
+function* samePlan({ plan, libraryPlan, action }: Trial): Iterable<Breach> {
   if (libraryPlan === undefined) return;
   const outputs = [plan.output, libraryPlan.output];
   const changesOf = ({ changes }: Plan): string =>
@@ -189,59 +226,41 @@ function* samePlan({ plan, libraryPlan, planned, action }: Trial): Iterable<Brea
       .toSorted()
       .join();
   const passCount = [plan, libraryPlan].filter((each) => each.verdict === "passed").length;
-  // A front end may show a plan that its user cannot run.
-  if (passCount === 1 && planned.denials.length === 0) yield ["another verdict", outputs];
+  // A front end may show a plan that its user cannot run, and a command fails if it has nothing to bring back.
+  if (
+    passCount === 1 &&
+    (libraryPlan.changes.length > 0 || libraryPlan.verdict !== "passed") &&
+    ![plan, libraryPlan].some(lacksPermission)
+  )
+    yield ["another verdict", outputs];
   // The commands describe a definition in sentences.
   if (["define", "misdefine"].includes(action.do.kind)) return;
   if (passCount === 2 && changesOf(plan) !== changesOf(libraryPlan))
     yield ["other changes", outputs];
 }
 
-/** The review knows only the secrets that the user may read, so only root is asked about such a name. */
-function writesNameOfUnreadSecret({ state, caller, plan }: Trial): boolean {
-  const names = plan.changes.map(({ key }) => partsOf(key).name);
-  return [...state.keys.keys()].some(
-    (key) =>
-      isSecretKey(key) && !mayRead(state, caller.user, key) && names.includes(partsOf(key).name),
-  );
-}
-
-/** A user with fewer rights gets root's verdict, or "unknown". Another login gets the password's. */
-function* sameVerdict(trial: Trial): Iterable<Breach> {
-  const { plan, planned, rootPlan, passwordPlan } = trial;
+/** Every user gets root's verdict, apart from the permission and "not compared". Another login gets the password's. */
+function* sameVerdict({ plan, rootPlan, passwordPlan }: Trial): Iterable<Breach> {
   const summary = (of: Plan): string => `${of.verdict} ${of.changes.map(({ key }) => key).join()}`;
-  if (passwordPlan !== undefined && plan.verdict !== "unknown") {
-    if (summary(plan) !== summary(passwordPlan)) {
-      return yield ["a password gets another plan", [plan.output, passwordPlan.output]];
-    }
-  }
-  if (rootPlan === undefined || plan.verdict !== "passed") return;
-  if (whyNot(rootPlan) === "secret-elsewhere" && writesNameOfUnreadSecret(trial)) return;
+  if (
+    passwordPlan !== undefined &&
+    plan.verdict !== "unknown" &&
+    summary(plan) !== summary(passwordPlan)
+  )
+    return yield ["a password gets another plan", [plan.output, passwordPlan.output]];
+  if (rootPlan === undefined || plan.verdict === "unknown") return;
   const outputs = [plan.output, rootPlan.output];
-  if (rootPlan.verdict !== "passed" && /nothing to do/.test(plan.output)) {
-    yield ["nothing to do, where root is stopped", outputs];
-  } else if (
-    summary(plan) !== summary(rootPlan) &&
-    !hasUnknown(plan) &&
-    planned.denials.length === 0
-  ) {
+  const isStopped = plan.verdict === "passed" && rootPlan.verdict !== "passed";
+  if (isStopped && /nothing to do/.test(plan.output))
+    return yield ["nothing to do, where root is stopped", outputs];
+  if (
+    isStopped &&
+    rootPlan.findings.some(({ kind }) => kind === "looks-secret" || kind === "misplaced-secret") &&
+    !lacksPermission(plan)
+  )
+    return yield [`only root is stopped: ${whyNot(rootPlan)}`, outputs];
+  if (summary(plan) !== summary(rootPlan) && !hasUnknown(plan) && !lacksPermission(plan))
     yield [`root gets another plan: ${whyNot(rootPlan) || "other changes"}`, outputs];
-  }
-}
-
-/** No output, request, decision or status contains a secret's value. */
-function* secretsStayHidden({ plan, outcome, after, secrets }: Trial): Iterable<Breach> {
-  const open = [...after.stored].filter(([key]) => key.startsWith("_quorate/"));
-  const places = {
-    "the plan": plan.output,
-    "the output": outcome?.output ?? "",
-    "a request or decision": open.join(),
-    "a status": after.statuses.join(),
-  };
-  for (const [place, text] of Object.entries(places)) {
-    const secret = secrets.find((value) => text.includes(value));
-    if (secret !== undefined) return yield [`${place} has a secret`, [secret, text]];
-  }
 }
 
 /** A Node program cannot hold a long number, and gets its digits as text. */
@@ -261,165 +280,66 @@ async function settingsOf(site: Site, env: string): Promise<string[] | undefined
   return lines;
 }
 
-/** `render` and `etcd.settings` give what the model says, in each format of the running machines. */
-async function* delivery({ site, state, after }: Trial): AsyncIterable<Breach> {
+/** `render` and `etcd.settings` give what the prefixes have. A change that passes without a word breaks no machine. */
+async function* delivery(trial: Trial): AsyncIterable<Breach> {
+  const { site, state, plan, action, after } = trial;
   const keys = keysOf(after.stored);
+  const isWarned =
+    action.meanwhile !== undefined || hasUnknown(plan) || /refuse all settings/.test(plan.output);
   for (const env of environmentsOf(keys)) {
     const wanted = deliveredTo(keys, env);
     if (wanted.join() === deliveredTo(state.keys, env).join()) continue;
+    // An environment is not delivered before it has a setting of its own.
+    const isInUse = [state.keys, keys].some((each) =>
+      [...each.keys()].some((key) => key.startsWith(ownPrefix(env))),
+    );
     for (const format of formatsOf(state, env)) {
-      const obstacle = obstacleTo(keys, env, format);
-      const words = ["render", "--app=shop", `--env=${env}`, ...formatFlags[format]];
-      const { status, out, err } = await site.quorate(asRoot, words);
-      if (obstacle !== undefined) {
-        if (status === 0) yield [`it is delivered although ${obstacle}`, [env, out]];
-      } else if (status !== 0) yield [`${format} is not delivered`, [env, err]];
-      else if (format === "json") {
-        const lines = linesOf(parseExactly(out));
-        if (lines.join() !== wanted.join()) yield ["render gives other values", { lines, wanted }];
-        const values = await settingsOf(site, env);
-        if (values?.join() !== wanted.map(forNode).toSorted().join()) {
-          const isLong = wanted.some((line) => /\d{17}/.test(line));
-          yield [
-            `etcd.settings gives other values${isLong ? " with a long number" : ""}`,
-            { values, wanted },
-          ];
-        }
-      }
+      const { status, out, err } = await site.quorate(asRoot, [
+        "render",
+        "--app=shop",
+        `--env=${env}`,
+        ...formatFlags[format],
+      ]);
+      if (status !== 0 && isInUse && !isWarned) yield [`${format} is not delivered`, [env, err]];
+      if (status !== 0 || format !== "json") continue;
+      const lines = linesOf(parseExactly(out));
+      if (lines.join() !== wanted.join()) yield ["render gives other values", { lines, wanted }];
+      const values = await settingsOf(site, env);
+      if (values?.join() !== wanted.map(forNode).toSorted().join())
+        yield ["etcd.settings gives other values", { values, wanted }];
+      const hasBothForms = (all: readonly string[]): boolean =>
+        ["nodes=", "nodes[]="].every((start) => all.some((line) => line.startsWith(start)));
+      const isNew = hasBothForms(lines) && !hasBothForms(deliveredTo(state.keys, env));
+      // Going back is never refused.
+      if (isNew && !isWarned && !["undo", "revert", "undelete"].includes(action.do.kind))
+        yield ["a list arrives twice", lines];
     }
   }
 }
 
-/** `apply --check` passes exactly when the own settings equal the file. A second `apply` writes nothing. */
+/** After a run with `--prune`, the check passes. A second run writes nothing. */
 async function* applySettles(trial: Trial): AsyncIterable<Breach> {
-  const { site, driver, caller, action, after } = trial;
+  const { site, driver, caller, action, plan, after } = trial;
   const operation = action.do;
-  if (operation.kind !== "apply" || trial.plan.verdict !== "passed") return;
-  const { env, file, schema } = operation;
-  const keys = keysOf(after.stored);
-  if (!environmentsOf(keys).includes(env)) return;
-  const isOpen = (name: string): boolean => !keys.has(secretsPrefix(env) + name);
-  const names = [...new Set([...Object.keys(file), ...namesIn(keys, ownPrefix(env))])];
-  // The check reviews the operation's schema, whether or not it has been published.
-  const checked = withWrites(keys, new Map(schema && [[schemaKey(env), schemas[schema]]]));
-  const kept = (hasMemory: boolean): string[] =>
-    names.filter((name) => !(name in file) && isKept(checked, operation, name, hasMemory));
-  const exempt = kept(after.stored.has(recordKey(env)));
-  const differing = names.filter(
-    (name) =>
-      isOpen(name) && !exempt.includes(name) && keys.get(ownPrefix(env) + name) !== file[name],
-  );
-  const check = await driver.check(asRoot, operation);
-  if (check.verdict === "passed" && differing.length > 0) {
-    yield [`the check misses a difference (${differing[0]})`, check.output];
+  if (operation.kind !== "apply" || !hasRun(trial)) return;
+  if (operation.prune === true && !hasUnknown(plan)) {
+    const check = await driver.check(caller, operation);
+    if (check.verdict !== "passed") yield ["the check fails after a run", check.output];
   }
-  const isComparable =
-    hasRun(trial) ||
-    (names.every(isOpen) && schema === undefined && operation.secret === undefined);
-  if (
-    check.verdict !== "passed" &&
-    differing.length === 0 &&
-    isComparable &&
-    names.every((name) => isOpen(name) || name in file)
-  ) {
-    yield ["the check fails without a difference", check.output];
-  }
-  if (!hasRun(trial)) return;
   const again = await (await driver.plan(caller, operation, {})).run(caller);
   const written = differingKeys(after.stored, (await site.snapshot()).stored);
   if (written.length > 0) yield ["a second run wrote", written];
-  // What the first run has kept as a possible secret counts as somebody else's from then on.
-  else if (again.verdict !== "passed" && !(operation.prune && kept(false).length > exempt.length))
+  else if (again.verdict !== "passed")
     yield [`a second run did not pass: ${whyNot(again)}`, again.output];
-}
-
-/** Nobody has read or written what their roles forbid, and the roles allow what the model says. */
-async function* rolesHold(trial: Trial): AsyncIterable<Breach> {
-  const { site, state, expected, action, caller, plan, outcome, after } = trial;
-  const keys = keysOf(after.stored);
-  const forbidden = differingKeys(state.keys, keys).filter(
-    (key) => !mayWrite(state, caller.user, key),
-  );
-  if (forbidden.length > 0) yield ["a forbidden key was written", forbidden];
-  const visible = JSON.stringify([
-    action,
-    [...state.keys].filter(([key]) => mayRead(state, caller.user, key)),
-  ]);
-  for (const [text] of (action.meanwhile === undefined
-    ? plan.output + (outcome?.output ?? "")
-    : ""
-  ).matchAll(/db\.[\w-]+\.internal/g)) {
-    const isOld = state.commits.some(({ before }) =>
-      [...before].some(([key, value]) => value.includes(text) && mayRead(state, caller.user, key)),
-    );
-    const isRequested = JSON.stringify([...expected.writes]).includes(text);
-    if (!visible.includes(text) && !isOld && !isRequested)
-      return yield ["a forbidden value was shown", text];
-  }
-  if (!hasRun(trial) || expected.refusals.length > 0) return;
-  if (
-    expected.roles === state.roles &&
-    environmentsOf(keys).join() === environmentsOf(state.keys).join()
-  )
-    return;
-  const now = { ...state, keys, roles: expected.roles };
-  // An environment that is defined again may or may not get its former users back.
-  const kept = environmentsOf(keys).filter(
-    (env) => action.do.kind !== "define" || environmentsOf(state.keys).includes(env),
-  );
-  for (const prefix of kept.flatMap((env) => [ownPrefix(env), secretsPrefix(env)])) {
-    for (const user of users) {
-      const reads = await site
-        .clientOf(user)
-        .count({ prefix })
-        .then(
-          () => true,
-          () => false,
-        );
-      if (reads === mayRead(now, user, prefix)) continue;
-      return yield [reads ? "a user reads too much" : "a role does not work", { user, prefix }];
-    }
-  }
-}
-
-/**
- * The values that a change has taken out of an environment's settings while it wrote the secret of that name.
- * One that another setting has had, or that has become a setting again, is public.
- */
-function movedValuesOf({ commits, keys: now, compactedAt }: State, env: string): string[] {
-  const versions = [...commits.map(({ before }) => before), now];
-  return commits.flatMap(({ revision, keys, before }, at) =>
-    keys.flatMap((key) => {
-      const { name } = partsOf(key);
-      const isMove = key === ownPrefix(env) + name && keys.includes(secretsPrefix(env) + name);
-      if (!isMove || revision <= compactedAt || versions[at + 1]!.has(key)) return [];
-      const open = versions.flatMap((version, index) =>
-        [...version].filter(([other]) => !isSecretKey(other) && (other !== key || index > at)),
-      );
-      return secretsIn(before.get(key) ?? "").filter((value) => !open.join().includes(value));
-    }),
-  );
-}
-
-/** A plan that brings back earlier values hides the moved ones from whoever may read the secrets. */
-function* movedValuesStayHidden({ action, caller, plan, state }: Trial): Iterable<Breach> {
-  // After an interference, the state is no longer the one that the plan has read.
-  if (!["undo", "revert", "undelete"].includes(action.do.kind) || action.meanwhile !== undefined)
-    return;
-  const moved = environmentsOf(state.keys)
-    .filter((env) => mayRead(state, caller.user, secretsPrefix(env)))
-    .flatMap((env) => movedValuesOf(state, env));
-  if (moved.some((value) => plan.output.includes(value)))
-    yield ["the plan has a moved secret", plan.output];
 }
 
 /**
  * An environment's history lists each revision since the last compaction that changed one of its keys which
- * the user may read. It lists no other key of the application, and shows no secret. Whoever may read the secrets
- * does not see what they were as settings either, even after they have been deleted.
+ * the user may read. It lists no other key of the application. No user sees a secret there, or what it was
+ * as a setting.
  */
 async function* historyIsComplete(trial: Trial): AsyncIterable<Breach> {
-  const { driver, caller, revisions, secrets, state, after } = trial;
+  const { driver, caller, revisions, secrets, moved, state, after } = trial;
   const keys = keysOf(after.stored);
   const changed = differingKeys(state.keys, keys);
   const made = revisions.length === 1 ? [{ revision: revisions[0]!, keys: changed }] : [];
@@ -448,7 +368,6 @@ async function* historyIsComplete(trial: Trial): AsyncIterable<Breach> {
           return yield ["a revision lacks its keys", [user, revision, output]];
       }
       if (secrets.some((value) => output.includes(value))) return yield ["it has a secret", output];
-      const moved = mayRead(state, user, secretsPrefix(env)) ? movedValuesOf(state, env) : [];
       if (moved.some((value) => output.includes(value)))
         return yield ["it has a moved secret", output];
     }
@@ -459,6 +378,11 @@ async function* historyIsComplete(trial: Trial): AsyncIterable<Breach> {
 async function* eventsAreComplete(trial: Trial): AsyncIterable<Breach> {
   const { site, caller, revisions, secrets, before, after } = trial;
   if (after.revision === before.revision) return;
+  // The keys that a removed environment has left belong to no application.
+  const environments = environmentsOf(keysOf(after.stored));
+  const isLeft = (key: string): boolean =>
+    !environments.includes(partsOf(key).env ?? environments[0] ?? "");
+  if (changedSettingsOf(trial).some(isLeft)) return;
   const words = ["events", "--app=shop", `--since=${before.revision + 1}`];
   const all = await site.quorate(asRoot, words);
   const { user } = caller;
@@ -476,16 +400,22 @@ async function* eventsAreComplete(trial: Trial): AsyncIterable<Breach> {
 }
 
 export const properties = {
-  verdict,
   refusalWritesNothing,
   planIsKept,
   onlyWhatWasAsked,
+  hotfixesSurvive,
+  pipelinesAreNotRefused,
+  failedCanariesBlock,
+  approvalsDoNotAsk,
+  undoRestores,
   samePlan,
   sameVerdict,
   secretsStayHidden,
   movedValuesStayHidden,
+  secretsChangeByName,
+  transactionsStayWhole,
+  secretsStayWithTheirRoles,
   delivery,
-  rolesHold,
   historyIsComplete,
   eventsAreComplete,
   // This one may write, so it comes last.

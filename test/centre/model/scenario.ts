@@ -1,26 +1,37 @@
-// Runs the steps of one scenario on the product and on the model, and collects the violations.
-import { canaryOf, followCanaries } from "./canaries.ts";
+// Runs the steps of one scenario on the product, observes what they do, and collects the violations.
 import type { Caller, Driver, Outcome, Plan } from "./driver.ts";
 import { LibraryDriver } from "./library-driver.ts";
-import { type Expectation, expectationOf, expectationOfStale } from "./model.ts";
-import { differingKeys, properties, type PropertyName, type Trial } from "./properties.ts";
-import { merged } from "./record.ts";
-import { asRoot, type Site, type Snapshot } from "./site.ts";
+import { properties, type PropertyName } from "./properties.ts";
+import { asRoot, formatFlags, type Site, type Snapshot } from "./site.ts";
 import {
   environmentsOf,
   firstMachineOf,
   hasRole,
   isSecretKey,
-  obstacleTo,
+  partsOf,
   secretsIn,
+  settingOf,
   type State,
+  type Subject,
+  subjectOf,
 } from "./state.ts";
-import { type Action, type Event, recordKey, type Step } from "./steps.ts";
+import {
+  type Action,
+  type CanaryAnswer,
+  definitionKey,
+  type Event,
+  fileNameOf,
+  recordKey,
+  secretsPrefix,
+  start,
+  type Step,
+} from "./steps.ts";
 import { isModelKey, keysOf, modelKeyOf } from "./stored-keys.ts";
+import { differingKeys, givenBy, type Trial, writesOf } from "./trial.ts";
 
 export interface Violation {
   readonly property: PropertyName;
-  /** The property, the operation and the cause, as in `verdict, apply: passed although a misfit`. */
+  /** The property, the operation and the cause, as in `planIsKept, apply: a planned change was not made`. */
   readonly signature: string;
   readonly details: unknown;
   /** The steps up to the one that has shown it. */
@@ -39,13 +50,16 @@ export interface Setup {
 class Scenario {
   readonly violations: Violation[] = [];
   readonly taken: Step[] = [];
-  /** After a wrong definition, the model no longer describes the application. */
+  /** After an unusual definition, the keys are no longer where the properties look for them. */
   isOver = false;
   readonly #setup: Setup;
   readonly state: State;
+  /** The values that were given as secrets. */
   readonly #secrets = new Set<string>();
-  /** The values that somebody has given or stored as ordinary settings. */
+  /** Those that were first given as settings. */
   readonly #disclosed = new Set<string>();
+  /** The earlier values of settings that have become secrets, by their names. */
+  readonly #moved = new Map<string, string[]>();
   #snapshot: Snapshot;
 
   constructor(setup: Setup, snapshot: Snapshot, roles: Set<string>) {
@@ -56,14 +70,16 @@ class Scenario {
       keys,
       roles,
       requests: [],
-      memories: new Map(),
       commits: [],
       machines: [],
       canaries: new Map(),
-      verdicts: new Map(),
+      failed: new Set(),
+      applied: new Set(),
+      undisturbed: new Map(),
+      firstRuns: new Map(),
       compactedAt: 0,
     };
-    this.#classify(keys);
+    for (const secret of secretsIn([...keys.values()].join())) this.#secrets.add(secret);
   }
 
   take(step: Step): Promise<void> {
@@ -84,20 +100,16 @@ class Scenario {
         state.compactedAt = await site.compact();
         this.#snapshot = await site.snapshot();
         break;
-      case "fail canary": {
-        const request = state.canaries.get(step.env)?.request;
-        const canary = request && canaryOf(state, request);
-        if (canary === undefined) return;
-        canary.answer = "refuses";
-        await this.#report(step.env);
+      case "fail canary":
+        await this.#answerCanary(step.env, "refuses");
         break;
-      }
       case "start machine": {
         const { env, format } = step;
         if (state.machines.some((each) => each.env === env && each.format === format)) return;
         if (!environmentsOf(state.keys).includes(env) || !hasRole(state, "machine", env, "machine"))
           return;
-        if (obstacleTo(state.keys, env, format) !== undefined) return;
+        const words = ["render", "--app=shop", `--env=${env}`, ...formatFlags[format]];
+        if ((await site.quorate(asRoot, words)).status !== 0) return;
         await site.startMachine(env, format);
         state.machines.push({ env, format });
       }
@@ -105,37 +117,50 @@ class Scenario {
     this.#adopt(await this.#snapshotsSince());
   }
 
-  async #report(env: string): Promise<void> {
-    const { request, answer } = this.state.canaries.get(env)!;
-    await this.#setup.site.answerCanary(firstMachineOf(this.state, env)!, request.revision, answer);
+  async #answerCanary(env: string, answer: CanaryAnswer | undefined): Promise<void> {
+    const { canaries, requests, failed } = this.state;
+    const canary = canaries.get(env);
+    if (canary === undefined || !requests.includes(canary.request)) return;
+    await this.#setup.site.answerCanary(
+      firstMachineOf(this.state, env)!,
+      canary.request.revision,
+      answer,
+    );
+    if (answer === "refuses") failed.add(canary.writes);
+    if (answer === "takes") failed.delete(canary.writes);
   }
 
-  async #act(action: Action): Promise<void> {
+  async #plans(action: Action, caller: Caller, subject: Subject) {
     const { site, driver } = this.#setup;
-    const state = this.state;
-    const planned = expectationOf(state, action);
-    if (planned === undefined) return;
-    const caller: Caller = { user: action.user ?? "root", login: action.login ?? "password" };
     const compares = this.#setup.properties?.includes("sameVerdict") ?? true;
     const planAs = async (other: Caller, isOther: boolean): Promise<Plan | undefined> =>
-      compares && isOther ? driver.plan(other, action.do, planned) : undefined;
+      compares && isOther ? driver.plan(other, action.do, subject) : undefined;
     const rootPlan = await planAs(asRoot, caller.user !== "root");
     const passwordPlan = await planAs(
       { ...caller, login: "password" },
       caller.login !== "password",
     );
-    const plan = await driver.plan(caller, action.do, planned);
+    const plan = await driver.plan(caller, action.do, subject);
     const libraryPlan =
       plan.through === "library"
         ? undefined
-        : await new LibraryDriver(site).plan(caller, action.do, planned);
+        : await new LibraryDriver(site).plan(caller, action.do, subject);
     const hasPlanWritten =
       differingKeys(this.#snapshot.stored, (await site.snapshot()).stored).length > 0;
-    this.#classify(planned.writes, action);
+    return { plan, hasPlanWritten, rootPlan, passwordPlan, libraryPlan };
+  }
 
-    const expected = await this.#interfere(action, plan, planned);
-    if (expected === undefined) return;
-    this.#classify(expected.writes, action);
+  async #act(action: Action): Promise<void> {
+    const { site, driver } = this.#setup;
+    const state = this.state;
+    const subject = subjectOf(state, action.do);
+    if (subject === undefined) return;
+    const caller: Caller = { user: action.user ?? "root", login: action.login ?? "password" };
+    const plans = await this.#plans(action, caller, subject);
+    const { plan } = plans;
+    this.#classify(action);
+    if (action.meanwhile !== undefined) await this.take(action.meanwhile);
+    if (this.isOver) return;
     const before = this.#snapshot;
     const runner = { ...caller, losesResponse: action.losesResponse === true };
     let outcome: Outcome | undefined;
@@ -149,36 +174,27 @@ class Scenario {
       )
       .map(({ revision }) => revision);
     const secrets = [...this.#secrets].filter((secret) => !this.#disclosed.has(secret));
-    const plans = { plan, planned, hasPlanWritten, rootPlan, passwordPlan, libraryPlan };
-    const run = { state, expected, outcome, before, after, revisions, secrets };
-    await this.#check({ site, driver, action, caller, ...plans, ...run });
-
-    if (outcome?.verdict === "passed" || (outcome !== undefined && action.losesResponse === true)) {
-      followCanaries(state, action, expected);
-      if (action.do.kind === "canary") await this.#report(expected.request!.env);
-    }
+    const moved = [...this.#moved.values()].flat();
+    const trial = {
+      site,
+      driver,
+      action,
+      caller,
+      subject,
+      ...plans,
+      state,
+      outcome,
+      before,
+      after,
+      revisions,
+      secrets,
+      moved,
+    };
+    await this.#check(trial);
     this.#adopt(snapshots);
     this.#adopt(await this.#snapshotsSince());
-    this.#noteRequest(run);
-    this.#remember(action, run);
-    if (["define", "misdefine", "undo", "grant", "revoke"].includes(action.do.kind))
-      await this.#adoptRoles();
+    await this.#observe(trial);
     this.isOver ||= action.do.kind === "misdefine" && revisions.length > 0;
-  }
-
-  /** Lets something happen between a plan and its run, and returns what to expect of the run then. */
-  async #interfere(
-    action: Action,
-    plan: Plan,
-    planned: Expectation,
-  ): Promise<Expectation | undefined> {
-    if (action.meanwhile === undefined) return planned;
-    const { keys } = this.state;
-    await this.take(action.meanwhile);
-    const fresh = expectationOf(this.state, action);
-    if (this.isOver || fresh === undefined) return undefined;
-    if (!plan.isBinding) return fresh;
-    return expectationOfStale(this.state, action, { expected: planned, keys });
   }
 
   async #check(trial: Trial): Promise<void> {
@@ -195,16 +211,20 @@ class Scenario {
     }
   }
 
-  /** Sorts the secret-like values into those that are secrets and those that are not. */
-  #classify(writes: ReadonlyMap<string, string | undefined>, action?: Action): void {
-    // Only a user who says so may copy a secret to where it can be read.
-    const isCopied = action?.do.kind === "promote" && action.do.notSecret === undefined;
-    for (const [key, value] of writes) {
-      for (const secret of secretsIn(value ?? "")) {
-        if (isSecretKey(key)) this.#secrets.add(secret);
-        else if (!isCopied) this.#disclosed.add(secret);
-      }
+  /** A value is given as a secret if the step says so, or if its environment stores a secret of that name. */
+  #classify({ do: operation }: Action): void {
+    const { prefix, settings } = givenBy(operation);
+    const { env } = partsOf(prefix);
+    const secret = ("secret" in operation && operation.secret) || [];
+    for (const [name, value] of Object.entries(settings)) {
+      const isStored = env !== undefined && this.state.keys.has(secretsPrefix(env) + name);
+      const isSecret = isSecretKey(prefix) || secret.includes(name) || isStored;
+      for (const each of secretsIn(value)) (isSecret ? this.#secrets : this.#disclosed).add(each);
     }
+    // The user may take a name off its list, and a definition takes the lists of its environments with it.
+    for (const name of ("notSecret" in operation && operation.notSecret) || [])
+      this.#moved.delete(name);
+    if (["define", "misdefine"].includes(operation.kind)) this.#moved.clear();
   }
 
   /** The keys after each revision that the model has not seen yet. */
@@ -218,56 +238,74 @@ class Scenario {
     return [...snapshots, last];
   }
 
-  /**
-   * The model continues from what is stored. That is what it expected, unless a violation has just been
-   * reported, so one fault does not hide those in later steps.
-   */
   #adopt(snapshots: readonly Snapshot[]): void {
     const state = this.state;
     for (const snapshot of snapshots) {
       const changed = differingKeys(this.#snapshot.stored, snapshot.stored).filter(isModelKey);
       const keys = [...new Set(changed.map(modelKeyOf))];
       const { revision, stored } = snapshot;
-      if (keys.length > 0)
-        state.commits.push({ revision, keys, before: state.keys, rolesBefore: state.roles });
+      if (keys.length > 0) this.#noteCommit({ revision, keys, before: state.keys }, keysOf(stored));
       state.keys = keysOf(stored);
+      for (const env of start.environments)
+        if (stored.has(recordKey(env)) && !state.firstRuns.has(env))
+          state.firstRuns.set(env, revision);
       state.requests = state.requests.filter(({ id }) => stored.has(`_quorate/requests/${id}`));
-      this.#classify(state.keys);
       this.#snapshot = snapshot;
     }
   }
 
-  async #adoptRoles(): Promise<void> {
-    const environments = environmentsOf(this.state.keys);
-    const roles = [...(await this.#setup.site.roles())];
-    this.state.roles = new Set(roles.filter((role) => environments.includes(role.split(" ")[1]!)));
+  #noteCommit(commit: State["commits"][number], now: State["keys"]): void {
+    const { commits, failed, canaries, undisturbed } = this.state;
+    commits.push(commit);
+    failed.clear();
+    canaries.clear();
+    undisturbed.clear();
+    if (commit.keys.includes(definitionKey)) this.#moved.clear();
+    for (const key of commit.keys) {
+      const { env, name } = partsOf(key);
+      const hasMoved =
+        env !== undefined &&
+        !isSecretKey(key) &&
+        !now.has(key) &&
+        now.has(secretsPrefix(env) + name);
+      const values = hasMoved ? secretsIn(commit.before.get(key) ?? "") : [];
+      this.#moved.set(name, [...(this.#moved.get(name) ?? []), ...values]);
+    }
   }
 
-  /** The model's memory is its own. Only after a lost response does it look whether the run has written. */
-  #remember(action: Action, run: Pick<Trial, "expected" | "outcome" | "before" | "after">): void {
+  async #observe({ action, subject, plan, outcome, before, after }: Trial): Promise<void> {
     const state = this.state;
-    const { env, remembered } = run.expected;
-    if (env === undefined || remembered === undefined || action.end !== undefined) return;
-    if (action.do.kind === "canary") return;
-    const hasRun =
-      action.losesResponse === true
-        ? run.before.stored.get(recordKey(env)) !== run.after.stored.get(recordKey(env))
-        : run.outcome?.verdict === "passed";
-    if (hasRun && hasRole(state, action.user ?? "root", env, "releaser"))
-      state.memories.set(env, merged(state.memories.get(env), remembered, state.keys, env));
-  }
-
-  #noteRequest({ expected, before, after }: Pick<Trial, "expected" | "before" | "after">): void {
-    const { env, writes, named, remembered, refusals } = expected;
+    const operation = action.do;
+    const hasPassed = outcome?.verdict === "passed";
     for (const [key, revision] of after.revisions) {
-      const id = /^_quorate\/requests\/(.*)/.exec(key)?.[1];
-      if (id === undefined || before.stored.has(key) || refusals.length > 0) continue;
-      this.state.requests.push({ id, revision, env: env!, writes, named, remembered });
+      const [, id, env] = /^_quorate\/requests\/(shop\/([^/]+)\/.*)/.exec(key) ?? [];
+      if (id !== undefined && !before.stored.has(key))
+        state.requests.push({ id, revision, env: env!, made: operation });
+    }
+    if (operation.kind === "apply") {
+      for (const [name, value] of Object.entries(operation.file))
+        state.applied.add(`${operation.env} ${settingOf(name)}=${value}`);
+      const isEqual =
+        hasPassed && action.end === undefined && operation.prune && !operation.exclude;
+      state.undisturbed.clear();
+      if (isEqual) state.undisturbed.set(operation.env, fileNameOf(operation));
+    }
+    if (operation.kind === "approve") state.undisturbed.clear();
+    if (operation.kind === "stop canary" && hasPassed) state.canaries.delete(subject.request!.env);
+    if (operation.kind === "canary" && hasPassed) {
+      const request = subject.request!;
+      state.canaries.set(request.env, { request, writes: writesOf(plan) });
+      await this.#answerCanary(request.env, operation.answer);
+    }
+    if (["define", "misdefine", "undo", "grant", "revoke"].includes(operation.kind)) {
+      const environments = environmentsOf(state.keys);
+      const roles = [...(await this.#setup.site.roles())];
+      state.roles = new Set(roles.filter((role) => environments.includes(role.split(" ")[1]!)));
     }
   }
 }
 
-/** A function may choose each step by the model's state at that time. */
+/** A function may choose each step by the state at that time. */
 export async function runScenario(
   setup: Setup,
   steps: readonly Step[] | ((state: State) => Iterable<Step>),

@@ -118,6 +118,7 @@ export class Site implements AsyncDisposable {
       for (const { key, text } of this.#made.definitions) await this.root.put(key, text);
     } else await this.#makeApplications();
     for (const [key, text] of Object.entries(start.keys)) await this.root.put(key, text);
+    await this.#admin("app", "update-roles", "shop");
     await this.compact();
   }
 

@@ -1,12 +1,11 @@
-// The model's state, and what follows from it: who may do what, and what an environment's machines get.
-// The model is written from the manual, and imports nothing from the product.
+// What a scenario has observed so far, and how the manual says that prefixes combine. Nothing here predicts
+// a verdict, and nothing is imported from the product.
 import {
-  type CanaryAnswer,
   definitionKey,
   type Format,
+  type Operation,
   ownPrefix,
   type Role,
-  schemaKey,
   secretsPrefix,
   sharedPrefix,
   type User,
@@ -19,54 +18,44 @@ import {
  */
 export type Keys = ReadonlyMap<string, Value>;
 
-/** `undefined` deletes a key. */
-export type Writes = Map<string, Value | undefined>;
-
 export interface Commit {
   readonly revision: number;
   readonly before: Keys;
   readonly keys: readonly string[];
-  readonly rolesBefore: ReadonlySet<string>;
 }
-
-/** What `apply` remembers of a setting. */
-export interface Remembered {
-  /** Undefined if the first run has adopted it for any file. */
-  readonly file: string | undefined;
-  /** Its spellings and values. */
-  readonly stored: string;
-}
-
-/** By setting. */
-export type Memory = ReadonlyMap<string, Remembered>;
 
 export interface OpenRequest {
   readonly id: string;
   readonly revision: number;
   readonly env: string;
-  readonly writes: Writes;
-  readonly named: readonly string[];
-  readonly remembered: Memory | undefined;
-}
-
-export interface Canary {
-  readonly request: OpenRequest;
-  answer: CanaryAnswer | undefined;
+  /** The operation that has made it. */
+  readonly made: Operation;
 }
 
 export interface State {
   keys: Keys;
   roles: ReadonlySet<string>;
   requests: OpenRequest[];
-  /** What `apply` remembers of each environment, once it has run there. */
-  readonly memories: Map<string, Memory>;
   readonly commits: Commit[];
   readonly machines: { readonly env: string; readonly format: Format }[];
-  /** The last one that was started in each environment, unless it was stopped. */
-  readonly canaries: Map<string, Canary>;
-  /** What is recorded about the canaries that have ended, by their changes. */
-  readonly verdicts: Map<string, "failed" | "unknown">;
+  /** The request whose canary was started last in each environment, with what it would write. */
+  readonly canaries: Map<string, { readonly request: OpenRequest; readonly writes: string }>;
+  /** The writes that a machine has refused in a canary, since the last change of any setting. */
+  readonly failed: Set<string>;
+  /** Every `env setting=value` that a file of `apply` has given. */
+  readonly applied: Set<string>;
+  /** The file that has made an environment equal to itself, if nothing has happened there since. */
+  readonly undisturbed: Map<string, string>;
+  /** The revision in which each environment got its record of `apply`. */
+  readonly firstRuns: Map<string, number>;
   compactedAt: number;
+}
+
+/** What an operation refers to in the past. */
+export interface Subject {
+  readonly request?: OpenRequest;
+  readonly revision?: number;
+  readonly machine?: string | undefined;
 }
 
 export const roleOf = (user: User, env: string, role: Role): string => `${user} ${env} ${role}`;
@@ -90,19 +79,13 @@ export const isSecretKey = (key: string): boolean => key.startsWith("secrets/");
 /** `db.host` and `db/host` are spellings of one setting. */
 export const settingOf = (name: string): string => name.replaceAll(".", "/");
 
+/** All spellings and both forms of a list are one name. */
+export const nameOf = (name: string): string => settingOf(name).replace("[]", "");
+
 export const namesIn = (keys: Keys, prefix: string): string[] =>
   [...keys.keys()].filter((key) => key.startsWith(prefix)).map((key) => key.slice(prefix.length));
 
-export function withWrites(keys: Keys, writes: Writes): Keys {
-  const result = new Map(keys);
-  for (const [key, value] of writes) {
-    if (value === undefined) result.delete(key);
-    else result.set(key, value);
-  }
-  return result;
-}
-
-export const changedAt = (state: State, key: string): number =>
+const changedAt = (state: State, key: string): number =>
   state.commits.findLast(({ keys }) => keys.includes(key))?.revision ?? 0;
 
 export function hasRole(state: State, user: User, env: string, ...roles: Role[]): boolean {
@@ -118,23 +101,13 @@ export function mayRead(state: State, user: User, key: string): boolean {
   return isSecretKey(key) ? hasRole(state, user, env, "releaser", "machine") : reads(env);
 }
 
-export function mayWrite(state: State, user: User, key: string): boolean {
-  if (user === "root") return true;
-  if (key.startsWith(sharedPrefix)) return user === "sharer";
-  const env = partsOf(key).env ?? environmentsOf(state.keys).find((of) => key === schemaKey(of));
-  return env !== undefined && hasRole(state, user, env, "releaser");
-}
-
-export const readableBy = (state: State, user: User, keys: Keys = state.keys): Keys =>
-  new Map([...keys].filter(([key]) => mayRead(state, user, key)));
-
 const prefixesOf = (env: string): string[] => [sharedPrefix, ownPrefix(env), secretsPrefix(env)];
 
 /** The keys whose values an environment's machines get: for each setting, those of the last prefix. */
-export function effectiveKeys(keys: Keys, env: string): Map<string, string[]> {
+function effectiveKeys(keys: Keys, env: string): Map<string, string[]> {
   const result = new Map<string, string[]>();
   for (const prefix of prefixesOf(env)) {
-    for (const [setting, names] of Map.groupBy(namesIn(keys, prefix), settingOf)) {
+    for (const [setting, names] of Map.groupBy(namesIn(keys, prefix), nameOf)) {
       // Operations take the last of a name's spellings, and warn that machines refuse them.
       result.set(setting, names.map((name) => prefix + name).toReversed());
     }
@@ -142,36 +115,13 @@ export function effectiveKeys(keys: Keys, env: string): Map<string, string[]> {
   return result;
 }
 
-export function effectiveValue(keys: Keys, env: string, name: string): Value | undefined {
-  const key = effectiveKeys(keys, env).get(settingOf(name))?.[0];
-  return key === undefined ? undefined : keys.get(key);
-}
-
 /** What an environment's machines get, as sorted lines of `setting=value`. */
 export const deliveredTo = (keys: Keys, env: string): string[] =>
   [...effectiveKeys(keys, env)]
-    .flatMap(([setting, sources]) => sources.map((key) => `${setting}=${keys.get(key)}`))
+    .flatMap(([, sources]) =>
+      sources.map((key) => `${settingOf(partsOf(key).name)}=${keys.get(key)}`),
+    )
     .toSorted();
-
-/** Returns why a machine with this format refuses the environment, if it does. */
-export function obstacleTo(keys: Keys, env: string, format: Format): string | undefined {
-  if (namesIn(keys, ownPrefix(env)).length === 0) return "its own prefix is empty";
-  const layers = prefixesOf(env).map((prefix) => namesIn(keys, prefix));
-  if (layers.some((names) => new Set(names.map(settingOf)).size < names.length)) {
-    return "a setting has two spellings";
-  }
-  if (format === "json") {
-    const names = layers.flat();
-    const isMap = (name: string): boolean => names.some((other) => other.startsWith(`${name}/`));
-    return names.some(isMap) ? "a name is a value and a map" : undefined;
-  }
-  const variableOf = (name: string): string => name.replaceAll(/[./-]/g, "_");
-  if (layers.some((names) => new Set(names.map(variableOf)).size < names.length)) {
-    return "two names are one variable";
-  }
-  const expands = deliveredTo(keys, env).some((line) => /\$\w/.test(line));
-  return expands && format === "env" ? "a variable would be expanded" : undefined;
-}
 
 /** A machine's name, which has no spaces. */
 export const nameOfMachine = ({ env, format }: State["machines"][number]): string =>
@@ -187,3 +137,43 @@ export const formatsOf = (state: State, env: string): Format[] => [
     ...state.machines.filter((machine) => machine.env === env).map(({ format }) => format),
   ]),
 ];
+
+/** Returns what an operation refers to, or undefined if there is no such request, change or environment. */
+export function subjectOf(state: State, operation: Operation): Subject | undefined {
+  const back = -1 - (("back" in operation && operation.back) || 0);
+  switch (operation.kind) {
+    case "approve":
+    case "reject":
+    case "canary":
+    case "stop canary": {
+      const request = state.requests.at(back);
+      const machine = request && firstMachineOf(state, request.env);
+      if (request === undefined || (operation.kind === "canary" && machine === undefined))
+        return undefined;
+      return { request, machine };
+    }
+    case "undo": {
+      const commit = state.commits.at(back);
+      return commit && { revision: commit.revision };
+    }
+    case "revert":
+    case "undelete": {
+      const revision = changedAt(state, operation.key);
+      return revision === 0 ? undefined : { revision };
+    }
+    case "misdefine": {
+      const environments = environmentsOf(state.keys);
+      const isLeft = operation.mistake === "left secrets";
+      const hasOther = environments.some((each) => each !== operation.env);
+      return hasOther && (isLeft || environments.includes(operation.env)) ? {} : undefined;
+    }
+    case "apply":
+    case "set":
+    case "import":
+    case "promote":
+    case "define":
+    case "grant":
+    case "revoke":
+      return {};
+  }
+}

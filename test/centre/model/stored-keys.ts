@@ -12,7 +12,7 @@ const item = /\[\d+\]$/;
 export const modelKeyOf = (key: string): string => key.replace(mark, "").replace(item, "[]");
 
 export const isModelKey = (key: string): boolean =>
-  /^(shop|secrets\/shop|_quorate\/applications\/shop)\//.test(key);
+  /^(shop\/|secrets\/shop\/|_quorate\/applications\/shop\/.*(definition|schema)$)/.test(key);
 
 export const orphanedMarks = (stored: Stored): string[] =>
   [...stored.keys()].filter((key) => mark.test(key) && !stored.has(key.replace(mark, "")));

@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { changesOf, declare, emptyCluster, mayRead, store, text } from "../applications.fixture.ts";
 import { definitionKeyOf, schemaKeyOf } from "../../../settings/index.ts";
+import { changesOf, declare, emptyCluster, mayRead, store, text } from "../applications.fixture.ts";
 import { readApplications } from "../list.ts";
+import type { ReadOptions } from "../read-options.ts";
 import { bytesOf, fromPydantic, fromZod } from "../schema/schemas.fixture.ts";
+import { readSnapshotOfChanges } from "../snapshot.ts";
 import { checkChanges } from "./changes.ts";
 
 const etcd = await emptyCluster();
@@ -17,11 +19,15 @@ async function declareShop(keys: Record<string, string | Uint8Array> = {}): Prom
 
 async function linesOf(
   changes: Record<string, string | undefined>,
-  options: Omit<Parameters<typeof checkChanges>[3], "at"> = {},
+  options: ReadOptions = {},
 ): Promise<string[]> {
   const known = await readApplications(etcd, options);
   const at = known.revision;
-  const check = await checkChanges(etcd, known, changesOf(changes), { ...options, at });
+  const made = changesOf(changes);
+  const check = checkChanges(
+    await readSnapshotOfChanges(etcd, known, made, { ...options, at }),
+    made,
+  );
   return [
     ...check.keys.map(
       (each) =>

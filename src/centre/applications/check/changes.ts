@@ -1,19 +1,16 @@
 // Checks a set of changes against the schema of each application that reads one of its keys.
 import { latin1FromBytes } from "../../../base/index.ts";
-import type { Etcd } from "../../../client/index.ts";
+import { type Environment, storedTypeOf } from "../../../settings/index.ts";
 import {
   type ChangedEnvironment,
   changedEnvironments,
   type KeyChange,
-  readTransition,
   type Transition,
 } from "../changed-environments.ts";
-import type { KnownApplications } from "../list.ts";
-import { PrefixReader } from "../prefixes.ts";
-import type { ReadAtOptions } from "../read-options.ts";
 import { type MissingSetting, missingSettings } from "../schema/missing.ts";
 import type { Schema } from "../schema/parse.ts";
-import { SchemaReader, type StoredSchema } from "../schema/read.ts";
+import type { StoredSchema } from "../schema/read.ts";
+import { relatedTransitionOf, type SettingsSnapshot, wholeTransitionOf } from "../snapshot.ts";
 import { checkSetting } from "./setting.ts";
 import { subjectsOf, writtenSettings } from "./subjects.ts";
 import { checkTimeLimit, runWithinTime } from "./time-limit.ts";
@@ -76,7 +73,7 @@ class Tasks {
     this.#tasks.set(id, task);
   }
 
-  async run(): Promise<CheckedKey[]> {
+  run(): CheckedKey[] {
     const tasks = [...this.#tasks.values()];
     let failureCount = 0;
     const runs = tasks.map(({ run }) => (): Verdict => {
@@ -84,7 +81,7 @@ class Tasks {
       if (verdict.outcome === "failed") failureCount++;
       return verdict;
     });
-    const verdicts = await runWithinTime(runs, checkTimeLimit);
+    const verdicts = runWithinTime(runs, checkTimeLimit);
     const rankOf = ({ outcome }: Verdict): number => outcomes.indexOf(outcome);
     return tasks
       .map(({ key, application, environments }, at) => ({
@@ -122,25 +119,28 @@ function newlyMissing(
     }));
 }
 
-/**
- * Uses the schemas as they are now, so call it again at a confirmation or an approval. It reads no settings
- * unless a schema applies.
- */
-export async function checkChanges(
-  etcd: Etcd,
-  known: KnownApplications,
+/** Whether a required setting is missing depends on its siblings, and only a new or a deleted name changes it. */
+const changesNames = ({ before, after }: Transition): boolean =>
+  before.settings.size !== after.settings.size ||
+  [...after.settings].some(([name, setting]) => {
+    const earlier = before.settings.get(name);
+    return earlier === undefined || storedTypeOf(earlier) !== storedTypeOf(setting);
+  });
+
+/** Checks every environment that reads a changed key, or `only` one. */
+export function checkChanges(
+  snapshot: SettingsSnapshot,
   changes: readonly KeyChange[],
-  options: ReadAtOptions,
-  reader = new PrefixReader(etcd, options),
-): Promise<Check> {
-  const schemaReader = new SchemaReader(etcd, options, changes);
+  only?: Environment,
+): Check {
+  const { known } = snapshot;
   const schemas = new Map<string, Check["schemas"][number]>();
   const tasks = new Tasks();
   const missing: NewlyMissing[] = [];
   for (const changed of changedEnvironments(known.applications, changes)) {
+    if (only !== undefined && changed.environment !== only) continue;
     const { name, definition } = changed.application;
-    const schemaKey = schemaReader.keyOf(changed.application, changed.environment);
-    const stored = await schemaReader.read(changed.application, changed.environment);
+    const { key: schemaKey, stored } = snapshot.schemas.get(changed.environment)!.after;
     schemas.set(schemaKey, { application: name, key: schemaKey, schema: stored });
     if (stored.state === "absent") continue;
     if (stored.state !== "fine") {
@@ -149,7 +149,7 @@ export async function checkChanges(
         tasks.add(changed, { key, meaning: schemaKey, run: () => verdict });
       continue;
     }
-    const transition = await readTransition(reader, changed);
+    const transition = relatedTransitionOf(snapshot, changed);
     for (const subject of subjectsOf(changed, transition, known)) {
       const run = (failureCount: number): Verdict => {
         const skipsSuggestion = failureCount >= suggestionsMax;
@@ -161,9 +161,10 @@ export async function checkChanges(
         run,
       });
     }
-    missing.push(...newlyMissing(stored.schema, changed, transition));
+    if (changesNames(transition))
+      missing.push(...newlyMissing(stored.schema, changed, wholeTransitionOf(snapshot, changed)));
   }
-  const keys = await tasks.run();
+  const keys = tasks.run();
   return {
     schemas: [...schemas.values()],
     keys,

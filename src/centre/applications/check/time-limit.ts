@@ -1,10 +1,9 @@
 // Limits the time of synchronous work. A schema's pattern can take exponential time, and only the timeout
 // of `node:vm` can interrupt a regular expression.
-import { setImmediate } from "node:timers/promises";
 import { runInNewContext } from "node:vm";
 
 interface TimeLimit {
-  /** The longest time for one task, and for which the thread does nothing else. */
+  /** The longest time for one task. */
   readonly sliceMs: number;
   readonly slices: number;
 }
@@ -23,10 +22,10 @@ function runSlice(run: () => void, timeout: number): void {
  * Returns each task's result, or undefined for a task that ran out of time. A task that is interrupted after
  * others have used a part of its slice starts again with a whole one, so it must be safe to repeat.
  */
-export async function runWithinTime<Result>(
+export function runWithinTime<Result>(
   tasks: readonly (() => Result)[],
   { sliceMs, slices }: TimeLimit,
-): Promise<(Result | undefined)[]> {
+): (Result | undefined)[] {
   const results: (Result | undefined)[] = [];
   for (let slice = 0; slice < slices && results.length < tasks.length; slice++) {
     const doneBefore = results.length;
@@ -34,7 +33,6 @@ export async function runWithinTime<Result>(
       while (results.length < tasks.length) results.push(tasks[results.length]!());
     }, sliceMs);
     if (results.length === doneBefore) results.push(undefined);
-    await setImmediate();
   }
   return tasks.map((_, at) => results[at]);
 }

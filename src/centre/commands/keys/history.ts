@@ -1,8 +1,8 @@
 // quorate history.
 import type { Etcd } from "../../../client/index.ts";
 import type { Call } from "../../../io/command-line/index.ts";
-import { sinceOf, timeWords } from "../../command-support/index.ts";
 import { isJson, jsonLine } from "../../../terminal/printing/index.ts";
+import { sinceOf, timeWords } from "../../command-support/index.ts";
 import {
   type Author,
   describeAuthor,
@@ -18,6 +18,7 @@ import { explainHiding, withCentre } from "../centre.ts";
 import { bytesJson, changeTypes, versionsJson } from "../json.ts";
 import { versionsText } from "../present-plan.ts";
 import { reasonText } from "./reasons.ts";
+import { selectionOf } from "./selection.ts";
 
 /** The exact revision at `--since` is not needed if all candidates are compacted, as after a restore. */
 export async function firstRevision(call: Call, etcd: Etcd): Promise<number> {
@@ -38,7 +39,11 @@ function authorWords(author: Author | undefined): string[] {
   return [author.kind === "lease" ? describeAuthor(author) : `by ${describeAuthor(author)}`];
 }
 
-function entryText(call: Call, entry: HistoryEntry, { hasTimes }: { hasTimes: boolean }): string {
+function entryText(
+  call: Call,
+  entry: HistoryEntry,
+  { hasTimes, isPrefix }: Record<"hasTimes" | "isPrefix", boolean>,
+): string {
   const { revision, time, kind, key, before, after, author, reasons = [] } = entry;
   const values = versionsText(call, entry.values);
   const words = [
@@ -46,7 +51,7 @@ function entryText(call: Call, entry: HistoryEntry, { hasTimes }: { hasTimes: bo
     ...(hasTimes ? [timeWords(time)] : []),
     changeTypes[kind].padEnd(6),
   ];
-  if (call.flags.bool("prefix")) words.push(escapeBytes(key));
+  if (isPrefix) words.push(escapeBytes(key));
   if (after !== undefined) {
     words.push(values.after);
     if (before !== undefined) words.push(`(was ${values.before})`);
@@ -71,12 +76,13 @@ function entryJson(entry: HistoryEntry): string {
   });
 }
 
-export const history = (call: Call): Promise<number | void> =>
-  withCentre(call, async (centre) => {
+export const history = (given: Call): Promise<number | void> =>
+  withCentre(given, async (centre) => {
+    const { call, isPrefix, ranges } = await selectionOf(given, centre);
     const { flags } = call;
     const found = await readHistory(centre, {
       key: call.arguments[0] ?? "",
-      isPrefix: flags.bool("prefix"),
+      ranges,
       since: await firstRevision(call, centre.etcd),
       hasAuthors: !flags.bool("no-authors"),
       hasReasons: flags.bool("reasons"),
@@ -88,7 +94,9 @@ export const history = (call: Call): Promise<number | void> =>
         `reasons may be missing, because you may not read all of ${escapeBytes(found.unreadReasons)}\n`,
       );
     await explainHiding(call, centre);
-    const textOf = isJson(call) ? entryJson : (each: HistoryEntry) => entryText(call, each, found);
+    const textOf = isJson(call)
+      ? entryJson
+      : (each: HistoryEntry) => entryText(call, each, { ...found, isPrefix });
     let count = 0;
     for await (const batch of found.batches) {
       call.out(batch.map(textOf).join(""));
@@ -96,6 +104,6 @@ export const history = (call: Call): Promise<number | void> =>
     }
     if (count > 0) return 0;
     call.err("no changes were found in the remaining history\n");
-    await suggestPrefix(call, centre.etcd);
+    if (!isPrefix) await suggestPrefix(call, centre.etcd);
     return 1;
   });

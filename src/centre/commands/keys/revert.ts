@@ -2,8 +2,8 @@
 import { errorText, escapeForTerminal } from "../../../base/index.ts";
 import { isPermissionDenied } from "../../../client/index.ts";
 import { type Call, ExitError, type FlagSpec } from "../../../io/command-line/index.ts";
-import { neededRevisionOf, revisionOf, sinceOf } from "../../command-support/index.ts";
 import { withConnection } from "../../../terminal/printing/index.ts";
+import { neededRevisionOf, revisionOf, sinceOf } from "../../command-support/index.ts";
 import {
   type Centre,
   parseMoment,
@@ -15,11 +15,12 @@ import {
   undo,
   UnknownRoles,
 } from "../../operations/index.ts";
-import { suggestPrefix, targetOf } from "../arguments.ts";
+import { suggestPrefix } from "../arguments.ts";
 import { explainHiding, withCentre } from "../centre.ts";
 import { deletionList } from "../deletion-list.ts";
 import { bulkChoicesOf, refusePlan, runPlan } from "../run-bulk-plan.ts";
 import { printFindings } from "./review.ts";
+import { environmentOf, type Selection, selectionOf } from "./selection.ts";
 
 type ReadBackup = Parameters<typeof revertFromBackup>[1]["read"];
 
@@ -28,6 +29,9 @@ export interface BackupStorage {
   readonly flags: readonly FlagSpec[];
   readonly read: (call: Call, ...wanted: Parameters<ReadBackup>) => ReturnType<ReadBackup>;
 }
+
+const secretsStay =
+  "this covers the environment's own settings, and leaves its secrets as they are\n";
 
 async function runRestore(call: Call, centre: Centre, plan: RestorePlan): Promise<number> {
   if (plan.changes.length > 0) await explainHiding(call, centre);
@@ -39,13 +43,15 @@ async function runRestore(call: Call, centre: Centre, plan: RestorePlan): Promis
   return runPlan(call, plan);
 }
 
-export const revertCommand = (call: Call, backups: BackupStorage): Promise<number | void> =>
-  withCentre(call, async (centre) => {
+export const revertCommand = (given: Call, backups: BackupStorage): Promise<number | void> =>
+  withCentre(given, async (centre) => {
+    const { call, isPrefix, target } = await selectionOf(given, centre);
+    if (call !== given) call.err(secretsStay);
     const { flags } = call;
     const isFromBackup =
       flags.bool("from-backup") ||
       ["dir", "s3-bucket", "timeline"].some((name) => flags.isChanged(name));
-    const asked = { ...bulkChoicesOf(call), target: targetOf(call) };
+    const asked = { ...bulkChoicesOf(call), target };
     const plan = isFromBackup
       ? await revertFromBackup(centre, {
           ...asked,
@@ -54,7 +60,7 @@ export const revertCommand = (call: Call, backups: BackupStorage): Promise<numbe
         })
       : await revert(centre, { ...asked, to: await neededRevisionOf(call, centre.etcd, "to") });
     const status = await runRestore(call, centre, plan);
-    if (plan.changes.length === 0) await suggestPrefix(call, centre.etcd);
+    if (plan.changes.length === 0 && !isPrefix) await suggestPrefix(call, centre.etcd);
     return status;
   });
 
@@ -75,14 +81,18 @@ const revertHint = (call: Call): string =>
     "to restore an earlier value of an existing key, run `quorate revert KEY --to REVISION`",
   );
 
-async function runUndelete(call: Call, centre: Centre, plan: RestorePlan): Promise<number> {
+async function runUndelete(
+  { call, isPrefix, target }: Selection,
+  centre: Centre,
+  plan: RestorePlan,
+): Promise<number> {
   const status = await runRestore(call, centre, plan);
   if (plan.leftOut.some(({ reason }) => reason === "exists"))
     call.err(`hint: ${revertHint(call)}\n`);
   if (plan.changes.length > 0) return status;
   if (plan.leftOut.length > 0) throw new ExitError(1, "every deleted key was left out");
-  await suggestPrefix(call, centre.etcd);
-  if (!call.flags.bool("prefix") && (await centre.etcd.count(targetOf(call))) > 0) {
+  if (!isPrefix) await suggestPrefix(call, centre.etcd);
+  if (!isPrefix && (await centre.etcd.count(target)) > 0) {
     throw new ExitError(1, "no deletion was found: the key exists", revertHint(call));
   }
   throw new ExitError(
@@ -91,19 +101,21 @@ async function runUndelete(call: Call, centre: Centre, plan: RestorePlan): Promi
   );
 }
 
-export const undeleteCommand = (call: Call): Promise<number | void> =>
-  withCentre(call, async (centre) => {
+export const undeleteCommand = (given: Call): Promise<number | void> =>
+  withCentre(given, async (centre) => {
+    const selection = await selectionOf(given, centre);
+    const { call, isPrefix, target } = selection;
+    if (call !== given) call.err(secretsStay);
     const { etcd } = centre;
     const since = call.flags.string("since") === "" ? undefined : await sinceOf(call, etcd);
     const until = await revisionOf(call, etcd, "until");
     if (until !== undefined && until < (since ?? 0))
       throw new ExitError(128, "--until must not be earlier than --since");
-    const target = targetOf(call);
     const plan = await undelete(centre, { ...bulkChoicesOf(call), target, since, until });
-    const listed = call.flags.bool("prefix") ? plan.openDeletions : [];
+    const listed = isPrefix ? plan.openDeletions : [];
     const list = await deletionList(call, etcd, listed, until);
     try {
-      return await runUndelete(call, centre, plan);
+      return await runUndelete(selection, centre, plan);
     } finally {
       call.err(list);
     }
@@ -134,15 +146,27 @@ export const undoCommand = (call: Call): Promise<number | void> =>
   withCentre(call, async (centre) => {
     const { flags } = call;
     const revision = revisionArgumentOf(call);
+    const within = environmentOf(call, call.arguments.length - 1);
     const plan = await undo(centre, {
       ...bulkChoicesOf(call),
       revision,
       target: { prefix: call.arguments[1] ?? "" },
-      narrows: flags.bool("readable"),
+      listed: within && { target: { prefix: "" }, within },
+      narrows: flags.bool("readable") || within !== undefined,
       discardsLater: flags.bool("force") || flags.bool("dry-run"),
     }).catch((error: unknown) => {
       throw withDeniedHint(call, revision, error);
     });
+    if (
+      within !== undefined &&
+      plan.changes.length + plan.leftOut.length === 0 &&
+      plan.otherKeys.count > 0
+    )
+      refusePlan(
+        call,
+        plan,
+        `nothing was changed, because revision ${revision} has nothing to undo in this environment`,
+      );
     const isEmpty = plan.changes.length + plan.unchanged === 0;
     if (isEmpty && plan.leftOut.some(({ reason }) => reason !== "excluded"))
       refusePlan(call, plan, "nothing was changed, because every key was left out");

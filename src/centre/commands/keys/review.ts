@@ -96,16 +96,18 @@ function remedyOf(finding: Finding, { mayMove }: Reviewed): string | undefined {
   if (isOverridable(finding)) return "to go ahead although a check fails, add --override-check";
   if (finding.kind === "newer-target")
     return "to overwrite a newer key, name it in addition to --all. To keep it, promote it back first, or name only the other keys";
+  if (finding.isAboutWholeFile === true)
+    return "to keep what is stored, put it into the file. To replace it with the file, add --overwrite NAME, with the key's name without its prefix";
   if (finding.kind === "conflict")
     return "to keep a change, copy it into the files. To take it back, add --overwrite NAME, with the key's name without its prefix. --exclude NAME leaves a setting to others";
   if (finding.kind === "secret-conflict")
     return "add --exclude NAME if the file has a placeholder, or --overwrite NAME to replace the secret, with the key's name without its prefix";
-  if (finding.kind !== "looks-secret" && finding.kind !== "secret-elsewhere") return undefined;
+  if (finding.kind !== "looks-secret") return undefined;
   const secret = mayMove ? "--secret NAME or " : "";
   const all =
-    finding.kind === "looks-secret"
+    finding.isGuess === true
       ? `'*' answers for all that only look secret, and "writeOnly": false in the schema does so for good`
-      : "A secret of another environment or prefix needs its exact name in --not-secret";
+      : "A secret of another environment needs its exact name in --not-secret";
   return `${mayMove ? "" : "if it is no secret, "}add ${secret}--not-secret NAME, with the key's name without its prefix. ${all}`;
 }
 

@@ -1,7 +1,7 @@
 // diff and show: keys as they were at earlier revisions.
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { neededRevisionOf, pagesAt, revisionOf } from "../../command-support/index.ts";
 import { isJson, jsonLine } from "../../../terminal/printing/index.ts";
+import { neededRevisionOf, pagesAt, revisionOf } from "../../command-support/index.ts";
 import {
   compareRevisions,
   type KeyDifference,
@@ -13,6 +13,7 @@ import { escapeBytes, leaseText } from "../../values/index.ts";
 import { explainHiding, withCentre } from "../centre.ts";
 import { bytesJson, versionsJson } from "../json.ts";
 import { versionsText } from "../present-plan.ts";
+import { selectionOf } from "./selection.ts";
 
 function differenceText(call: Call, difference: KeyDifference): string {
   const { key, values, before, after } = difference;
@@ -57,14 +58,15 @@ function keyLine(call: Call, stored: KeyDifference): string {
     : `${escapeBytes(stored.key)}  ${versionsText(call, stored.values).after}\n`;
 }
 
-export const show = (call: Call): Promise<number | void> =>
-  withCentre(call, async (centre) => {
-    const [prefix = ""] = call.arguments;
+export const show = (given: Call): Promise<number | void> =>
+  withCentre(given, async (centre) => {
+    const { call, ranges } = await selectionOf(given, centre, { isPrefix: true });
     const at = await revisionOf(call, centre.etcd, "at");
-    const hide = await readShow(centre, {
-      earlier: { ranges: [rangeOf({ prefix })], revisions: [at] },
-    });
+    const hide = await readShow(centre, { earlier: { ranges } });
     await explainHiding(call, centre);
-    for await (const pairs of pagesAt(call, centre.etcd, at))
-      call.out(pairs.map((pair) => keyLine(call, showDifference(hide, undefined, pair))).join(""));
+    for (const range of ranges)
+      for await (const pairs of pagesAt(call, centre.etcd, at, range))
+        call.out(
+          pairs.map((pair) => keyLine(call, showDifference(hide, undefined, pair))).join(""),
+        );
   });

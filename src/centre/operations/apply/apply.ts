@@ -4,7 +4,7 @@ import { unwritable } from "../../permissions/index.ts";
 import type { Superseded } from "../../requests/index.ts";
 import type { Files, Proposal } from "../../review/index.ts";
 import type { Note } from "../../transfer/index.ts";
-import { checkLimits } from "../../writes/index.ts";
+import { checkLimits, commit } from "../../writes/index.ts";
 import type { Centre } from "../centre.ts";
 import type { Knowledge } from "../knowledge.ts";
 import type { Outcome, Plan } from "../plan.ts";
@@ -12,7 +12,7 @@ import { type Choices, reviewChange } from "../reviewed-change.ts";
 import { planTransaction } from "../transaction.ts";
 import { type GivenFile, settingsOfFiles } from "./given-files.ts";
 import { withoutIdleMarks } from "./idle-marks.ts";
-import { digestOf, Names } from "./names.ts";
+import { Names } from "./names.ts";
 import { readRecord, type StoredRecord } from "./record.ts";
 import { mayWriteRecord } from "./recording.ts";
 import { reviewRun } from "./review-run.ts";
@@ -82,12 +82,6 @@ export async function apply(centre: Centre, asked: Applying): Promise<ApplyPlan>
     ...target,
     keys,
     prunes,
-    isCheck,
-    hasRecord: record !== undefined && record.revision > 0,
-    differsFromRecord(keyName, stored) {
-      const entry = record?.entries.get(names.ofKeyName(keyName));
-      return entry !== undefined && entry.digest !== digestOf(stored);
-    },
     knowsAllReaders: hasMadeRole(knowledge, target),
   };
   const proposal: Proposal =
@@ -136,7 +130,8 @@ export async function apply(centre: Centre, asked: Applying): Promise<ApplyPlan>
       const outcome = await plan.run(confirmation);
       // A new request has withdrawn them in its own transaction.
       if ("superseded" in outcome) return outcome;
-      if (outcome.kind === "unchanged") await recording?.commit({ writes: [] });
+      if (outcome.kind === "unchanged" && recording !== undefined)
+        await commit(centre.etcd, { writes: [], records: [recording] });
       const superseded = await supersede(centre, applied, { changes, isDryRun: false });
       return { ...outcome, superseded };
     },

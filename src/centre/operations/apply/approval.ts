@@ -1,16 +1,23 @@
 // What the approval of a request that `apply` has made adds to the record.
 import { hasPrefix } from "../../../base/index.ts";
 import { commonTarget } from "../../../settings/index.ts";
-import { ownPrefixOf, type PrefixReader } from "../../applications/index.ts";
+import { ownPrefixOf } from "../../applications/index.ts";
 import type { Change } from "../../changes/index.ts";
-import { keyList } from "../../values/index.ts";
 import { missingGrants, type RequestReview, targetOf } from "../../requests/index.ts";
-import { type FilesPlace, type Finding, noOverwrites } from "../../review/index.ts";
+import {
+  type FilesPlace,
+  type Finding,
+  noOverwrites,
+  openReader,
+  type Snapshot,
+} from "../../review/index.ts";
+import { keyList } from "../../values/index.ts";
+import type { RecordWrite } from "../../writes/index.ts";
 import type { Knowledge } from "../knowledge.ts";
 import { absent, digestOf, Names, type StoredNames } from "./names.ts";
 import { adoptedBy } from "./ownership.ts";
 import { anyFile, type Entries, type Entry, parseEntries, readRecord } from "./record.ts";
-import { mayWriteRecord, type Recording, recordingOf, unrecordedFinding } from "./recording.ts";
+import { mayWriteRecord, recordingOf, unrecordedFinding } from "./recording.ts";
 
 /** The ID must agree with the source, because roles limit only the ID that a requester may use. */
 function placeOf({ known }: Knowledge, { id, request }: RequestReview): FilesPlace | undefined {
@@ -55,22 +62,25 @@ export function approvalFindings(knowledge: Knowledge, request: RequestReview): 
   return [{ kind: "adopted", blocks: false, text }];
 }
 
-/** Returns undefined if there is nothing to record, or the approver may not write the record. */
-export async function recordingOfApproval(
+/** Returns nothing if there is nothing to record, or the approver may not write the record. */
+export async function recordOfApproval(
   knowledge: Knowledge,
   request: RequestReview,
-  reader: PrefixReader,
-): Promise<Recording | undefined> {
+  snapshot: Snapshot,
+): Promise<RecordWrite[]> {
   const place = placeOf(knowledge, request);
-  if (place === undefined || !mayWriteRecord(knowledge, place)) return undefined;
+  if (place === undefined || !mayWriteRecord(knowledge, place)) return [];
   const names = new Names(place);
   const carried = carriedBy(request, names);
-  if (carried === undefined && names.group(request.changes).size === 0) return undefined;
+  if (carried === undefined && names.group(request.changes).size === 0) return [];
   const record = await readRecord(knowledge, names);
-  const [content = []] = await reader.read([place.prefix]);
-  if (record === undefined || typeof content === "string") return undefined;
+  // A request that only records reaches no environment.
+  const content =
+    snapshot.contents.get(place.prefix) ??
+    (await (await openReader(knowledge)).read([place.prefix]))[0]!;
+  if (record === undefined || typeof content === "string") return [];
   const stored = names.stored(content, request.changes);
-  const found = { ...knowledge, names, after: stored, overwrites: noOverwrites, notSecret: [] };
+  const found = { ...snapshot, names, after: stored, overwrites: noOverwrites };
   // Only the first record adopts what the files lack. A later adoption would erase conflicts.
   const isFirst = record.revision === 0;
   const update = new Map(
@@ -80,5 +90,5 @@ export async function recordingOfApproval(
           ([, { file, digest }]) => isFirst || file !== anyFile || digest === absent,
         ),
   );
-  return recordingOf(knowledge, names, record, { update, stored });
+  return [recordingOf(names, record, { update, stored })];
 }

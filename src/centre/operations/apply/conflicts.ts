@@ -1,5 +1,6 @@
 // Says who has caused a conflict, when and why, as far as the server knows.
 import type { Etcd } from "../../../client/index.ts";
+import { isWholeFile } from "../../applications/index.ts";
 import {
   describeAuthor,
   readAuthors,
@@ -8,7 +9,7 @@ import {
   timeText,
 } from "../../history/index.ts";
 import { readableParts } from "../../permissions/index.ts";
-import { decisionsPrefix } from "../../ranges/index.ts";
+import { decisionsPrefix, rangeOf } from "../../ranges/index.ts";
 import { decisionLines, decisionsOfChanges, type ListPosition } from "../../requests/index.ts";
 import type { Finding } from "../../review/index.ts";
 import { escapeText } from "../../values/index.ts";
@@ -30,7 +31,9 @@ async function lastChangeOf(
   let oldest = 0;
   let last: ListPosition | undefined;
   const onCompacted = (revision: number): void => void (oldest = revision);
-  for await (const { keyBytes, modRevision } of storedVersions(etcd, target, { onCompacted }))
+  for await (const { keyBytes, modRevision } of storedVersions(etcd, [rangeOf(target)], {
+    onCompacted,
+  }))
     if (names.ofKey(keyBytes) === name && modRevision > (last?.revision ?? 0))
       last = { key: Uint8Array.from(keyBytes), revision: modRevision };
   const mayLackDeletion = cause === "changed" && stem !== keyName;
@@ -68,7 +71,7 @@ function textOf({ cause, entry, isPruned, spelling }: Conflict, origin: string):
   const effect = isPruned ? "--prune would delete it" : `the files would change it${respelling}`;
   switch (cause) {
     case "unadopted":
-      return `may be a secret, and was written ${origin}. No run of apply is on record yet, and ${effect}`;
+      return `may be a secret, and was written ${origin}. No file of apply is on record for it, and ${effect}. If it is none, name it in --not-secret`;
     case "other-file":
       return `was applied from another file, ${escapeText(entry!.file)}, and was last written ${origin}. Now ${effect}`;
     case "deleted":
@@ -94,6 +97,7 @@ export async function conflictFindings(
     const unknown = at < explainedMax ? "by somebody, before the oldest revision" : "by somebody";
     const origin = changes[at] === undefined ? unknown : origins.shift()!;
     const text = `${escapeText(key)} ${textOf(conflict, origin)}`;
-    return { kind: "conflict", key: Buffer.from(key), blocks: true, text };
+    const isAboutWholeFile = isWholeFile(names.place.application.definition, conflict.keyName);
+    return { kind: "conflict", key: Buffer.from(key), blocks: true, text, isAboutWholeFile };
   });
 }

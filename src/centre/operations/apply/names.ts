@@ -1,9 +1,9 @@
 // The names of one prefix, as `apply` records them. A list is one name, and so are a name's spellings.
 import { groupBy, hasPrefix, latin1FromBytes } from "../../../base/index.ts";
 import { settingKeyOf, settingKeysOf, storedTypeOf } from "../../../settings/index.ts";
-import type { PrefixKey } from "../../applications/index.ts";
+import { type PrefixKey, RelatedNames, stemNameOf } from "../../applications/index.ts";
 import type { Change } from "../../changes/index.ts";
-import { type FilesPlace, stemNameOf } from "../../review/index.ts";
+import type { FilesPlace } from "../../review/index.ts";
 import { textOf } from "../../values/index.ts";
 import { fingerprintOf } from "../fingerprint.ts";
 
@@ -70,6 +70,31 @@ export class Names {
       return [{ key, name, value: wanted.value, lease: wanted.lease, modRevision: 0 }];
     });
     return this.group(settingKeysOf([...kept, ...written]));
+  }
+
+  /** Like `stored`, but it works out only the changed names. */
+  storedAfter(
+    before: StoredNames,
+    content: readonly PrefixKey[],
+    changes: readonly Change[],
+  ): StoredNames {
+    const own = this.#within(changes);
+    if (own.length === 0) return before;
+    const related = RelatedNames.of(
+      this.place.application.definition,
+      own.map(({ key }) => key.subarray(this.#prefix.length)),
+    );
+    const changed = this.stored(
+      content.filter(({ name }) => related.has(name)),
+      own,
+    );
+    const after = new Map(before);
+    for (const name of this.group(own).keys()) {
+      const keys = changed.get(name);
+      if (keys === undefined) after.delete(name);
+      else after.set(name, keys);
+    }
+    return after;
   }
 
   #within<Item extends { readonly key: Uint8Array }>(items: readonly Item[]): Item[] {

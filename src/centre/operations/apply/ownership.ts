@@ -5,17 +5,17 @@ import type { Change } from "../../changes/index.ts";
 import {
   choiceFor,
   type FileKey,
-  isMarkedSecret,
+  isStoredSecret,
+  nameLooksSecret,
   otherReaderOf,
   type Overwrites,
+  type Snapshot,
 } from "../../review/index.ts";
-import { combinedRule, looksSecret, noWriteOnlyRule } from "../../secrets/index.ts";
-import type { Knowledge } from "../knowledge.ts";
 import { absent, digestOf, type Names, type StoredNames } from "./names.ts";
 import { anyFile, type Entries, type Entry, type StoredRecord } from "./record.ts";
 
 /** What a run would do to a prefix. Each map is by name. */
-export interface Run extends Pick<Knowledge, "known" | "rules"> {
+export interface Run extends Pick<Snapshot, "known" | "secrets"> {
   readonly names: Names;
   readonly record: StoredRecord;
   readonly fileNames: ReadonlySet<string>;
@@ -33,7 +33,7 @@ export interface Run extends Pick<Knowledge, "known" | "rules"> {
 export interface Conflict {
   readonly name: string;
   readonly keyName: string;
-  /** What has happened to the name. With `unadopted`, there is no record yet, and it may be a secret. */
+  /** What has happened to the name. With `unadopted`, no file is on record for it, and it may be a secret. */
   readonly cause: "changed" | "added" | "deleted" | "other-file" | "unadopted";
   readonly entry: Entry | undefined;
   /** The run would delete it. */
@@ -57,8 +57,6 @@ export type Origin = Pick<Entry, "keyName" | "file">;
 const isOwn = ({ fileNames }: Scope, { file }: Origin): boolean =>
   file === anyFile || fileNames.has(file);
 
-type Found = Pick<Run, "known" | "rules" | "names" | "after" | "overwrites" | "notSecret">;
-
 export const isExcluded = (
   { overwrites, names }: Pick<Run, "overwrites" | "names">,
   keyName: string,
@@ -79,14 +77,24 @@ export function mayDecide(run: Scope, origin: Origin): boolean {
   );
 }
 
+type Found = Pick<Run, "known" | "secrets" | "names" | "after" | "overwrites">;
+
 const isSecret = (run: Found, keys: readonly PrefixKey[]): boolean =>
-  keys.some((each) => isMarkedSecret(run, each));
+  keys.some((each) => isStoredSecret(run, each));
 
-/** Only an exact name says that it is none, because a pattern would also cover what the user has not seen. */
-const undeclared = ({ names, notSecret }: Found, keys: readonly PrefixKey[]): PrefixKey[] =>
-  keys.filter(({ key }) => !notSecret.includes(names.keyNameOf(key)));
+/** Where no file is on record, the user is asked before a value that looks secret is lost. */
+export function mayBeSecret(
+  { names, notSecret }: Pick<Run, "names" | "notSecret">,
+  keys: readonly PrefixKey[],
+): boolean {
+  return keys.some(({ key, value }) => {
+    const keyName = names.keyNameOf(key);
+    // Only an exact name answers, because a pattern would also cover what the user has not seen.
+    return !notSecret.includes(keyName) && nameLooksSecret(keyName, value);
+  });
+}
 
-/** It only moves to the secrets, so no value is lost. */
+/** Returns true if this run only moves the value to the secrets. */
 function isMoved({ given, before, after }: Run, name: string): boolean {
   const values = given.get(name) ?? [];
   const isGiven = ({ key, value }: PrefixKey): boolean =>
@@ -97,13 +105,10 @@ function isMoved({ given, before, after }: Run, name: string): boolean {
 function causeOf(run: Run, name: string): Conflict["cause"] | undefined {
   const stored = run.before.get(name);
   if (hasLease(stored ?? []) || isMoved(run, name)) return undefined;
-  if (run.record.revision === 0) {
-    const mayBeSecret = undeclared(run, stored ?? []).some(
-      (each) => looksSecret(each.name, each.value, noWriteOnlyRule) || isMarkedSecret(run, each),
-    );
-    return mayBeSecret ? "unadopted" : undefined;
-  }
   const entry = run.record.entries.get(name);
+  const hasNoFile = run.record.revision === 0 || entry?.file === anyFile;
+  if (hasNoFile && mayBeSecret(run, stored ?? [])) return "unadopted";
+  if (run.record.revision === 0) return undefined;
   if (entry === undefined) return stored && "added";
   if (stored === undefined) return "deleted";
   if (entry.digest !== digestOf(stored)) return "changed";
@@ -126,16 +131,12 @@ export function conflictsOf(run: Run): Conflict[] {
   });
 }
 
-/** The first run adopts what the files lack too, except what may be a secret, which nothing has ever pruned. */
+/** The first run adopts the settings that the files lack too. */
 export function adoptedBy(run: Found): [string, Entry][] {
-  const isWriteOnly = combinedRule(run.rules);
   return [...run.after].flatMap(([name, keys]): [string, Entry][] => {
     const keyName = run.names.keyNameOf(keys[0]!.key);
-    if (hasLease(keys) || isExcluded(run, keyName)) return [];
-    const isKept =
-      isSecret(run, keys) ||
-      undeclared(run, keys).some(({ key, value }) => looksSecret(key, value, isWriteOnly));
-    return isKept ? [] : [[name, { keyName, file: anyFile, digest: digestOf(keys) }]];
+    if (hasLease(keys) || isExcluded(run, keyName) || isSecret(run, keys)) return [];
+    return [[name, { keyName, file: anyFile, digest: digestOf(keys) }]];
   });
 }
 

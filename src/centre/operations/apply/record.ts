@@ -3,7 +3,7 @@
 import { gunzipSync, gzipSync } from "node:zlib";
 import * as v from "valibot";
 import { groupBy } from "../../../base/index.ts";
-import { isPermissionDenied } from "../../../client/index.ts";
+import { isPermissionDenied, type Pair } from "../../../client/index.ts";
 import { parseRecord } from "../../../settings/index.ts";
 import { mayHideKeys } from "../../permissions/index.ts";
 import { appliedKeyOf } from "../../ranges/index.ts";
@@ -75,6 +75,11 @@ export function parseEntries(bytes: Uint8Array, names: Names): Entries | undefin
   );
 }
 
+export function recordOf(pair: Pair | undefined, names: Names): StoredRecord {
+  const entries = pair === undefined ? new Map() : parseEntries(pair.bytes, names);
+  return { revision: pair?.modRevision ?? 0, entries: entries ?? new Map(), isDamaged: !entries };
+}
+
 /** Returns undefined if the user may not read it. */
 export async function readRecord(
   { etcd, permissions, signal }: Knowledge,
@@ -83,9 +88,7 @@ export async function readRecord(
   const key = appliedKeyOf(names.place.prefix);
   if (mayHideKeys(key, permissions)) return undefined;
   try {
-    const pair = await etcd.get(key, { signal });
-    const entries = pair === undefined ? new Map() : parseEntries(pair.bytes, names);
-    return { revision: pair?.modRevision ?? 0, entries: entries ?? new Map(), isDamaged: !entries };
+    return recordOf(await etcd.get(key, { signal }), names);
   } catch (error) {
     // The roles behind a token are not known in advance.
     if (!isPermissionDenied(error)) throw error;

@@ -1,17 +1,19 @@
 // Compares a reviewed run of `apply` with its record: what stops it, and what it adds to the record.
 import { counted } from "../../../base/index.ts";
+import { contentOf } from "../../applications/index.ts";
 import { appliedKeyOf } from "../../ranges/index.ts";
 import { type ChangeReview, type FileKey, type Finding, noOverwrites } from "../../review/index.ts";
 import { escapeBytes, escapeText } from "../../values/index.ts";
+import type { RecordWrite } from "../../writes/index.ts";
 import type { Knowledge } from "../knowledge.ts";
 import type { Choices } from "../reviewed-change.ts";
 import { conflictFindings } from "./conflicts.ts";
 import { fileNameOf, type GivenFile } from "./given-files.ts";
 import type { Names } from "./names.ts";
-import { adoptedBy, conflictsOf, type Run, updateOf } from "./ownership.ts";
+import { adoptedBy, conflictsOf, mayBeSecret, type Run, updateOf } from "./ownership.ts";
 import { emptyingFindings } from "./pruning.ts";
 import { encodeEntries, type Entries, type StoredRecord } from "./record.ts";
-import { mayWriteRecord, type Recording, recordingOf, unrecordedFinding } from "./recording.ts";
+import { mayWriteRecord, recordingOf, unrecordedFinding } from "./recording.ts";
 
 interface Asked extends Choices {
   readonly files: readonly GivenFile[];
@@ -29,7 +31,7 @@ interface ReviewedRun {
   readonly update?: Uint8Array | undefined;
   readonly needsRecord?: boolean;
   /** Undefined if there is nothing to record, or the user may not write the record. */
-  readonly recording?: Recording | undefined;
+  readonly recording?: RecordWrite | undefined;
 }
 
 /** Says what happens to the record, where no change of a setting shows it. */
@@ -57,10 +59,13 @@ function recordFindings(run: Run, update: Entries, isWritten: boolean): Finding[
   );
 }
 
-/** The approval of an older release's request records only its changes, and what a first run adopts unasked. */
+/** The approval of an older release's request records only its changes, and what a first run adopts. */
 function needsRecord(run: Run, update: Entries): boolean {
-  const adopted = new Map(run.record.revision === 0 ? adoptedBy({ ...run, notSecret: [] }) : []);
-  return [...update.keys()].some((name) => !run.changed.has(name) && !adopted.has(name));
+  const adopted = new Map(run.record.revision === 0 ? adoptedBy(run) : []);
+  // Without its file on record, the next change of a value that looks secret would stop.
+  const isCovered = (name: string): boolean =>
+    adopted.has(name) && !mayBeSecret({ names: run.names, notSecret: [] }, run.after.get(name)!);
+  return [...update.keys()].some((name) => !run.changed.has(name) && !isCovered(name));
 }
 
 export async function reviewRun(
@@ -71,11 +76,11 @@ export async function reviewRun(
   const { files, names, record, prunes } = asked;
   if (files.length === 0) return { findings: [] };
   // The review has refused a prefix that it could not read.
-  const [content = []] = await review.reader.read([names.place.prefix]);
+  const content = contentOf(review.snapshot, names.place.prefix);
   const keys = typeof content === "string" ? [] : content;
   const changed = names.group(review.changes);
   const before = names.stored(keys);
-  const after = changed.size === 0 ? before : names.stored(keys, review.changes);
+  const after = names.storedAfter(before, keys, review.changes);
   const given = names.group(asked.keys);
   const emptying = prunes ? emptyingFindings(files, { given, before, after }) : [];
   if (record === undefined) {
@@ -91,7 +96,7 @@ export async function reviewRun(
   };
   const run: Run = {
     known: knowledge.known,
-    rules: review.rules,
+    secrets: review.snapshot.secrets,
     names,
     record,
     fileNames: new Set(files.map(fileNameOf)),
@@ -112,7 +117,7 @@ export async function reviewRun(
   const mayWrite = mayWriteRecord(knowledge, names.place);
   findings.push(...recordFindings(run, update, mayWrite || asked.isRequest === true));
   if (update.size === 0) return { findings };
-  const recording = recordingOf(knowledge, names, record, { update, stored: after });
+  const recording = recordingOf(names, record, { update, stored: after });
   return {
     findings,
     update: encodeEntries(update),

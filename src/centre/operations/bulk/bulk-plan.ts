@@ -3,8 +3,8 @@ import { latin1FromBytes } from "../../../base/index.ts";
 import { accessStepText, runAccessStep } from "../../access/index.ts";
 import {
   type Change,
-  partialText,
   type KeyPlan,
+  partialText,
   type PlanNote,
   planNotes,
   type PlanOptions,
@@ -24,12 +24,12 @@ import type { ChangeReview } from "../../review/index.ts";
 import { escapeBytes } from "../../values/index.ts";
 import { type ApplyOptions, applyPlan, checkLimits } from "../../writes/index.ts";
 import type { Centre } from "../centre.ts";
-import { type Confirmation, type Decided, type Plan, planOf, type Refusal } from "../plan.ts";
+import { type Confirmation, type Plan, planOf, type Refusal } from "../plan.ts";
+import type { Choices } from "../reviewed-change.ts";
 import type { ShownChange, SourceOf } from "../shown-change.ts";
 import { outdatedBy, unwritableOf } from "../transaction.ts";
+import type { TypeWarning } from "../type-warnings.ts";
 import { checkExclusions, type Exclusion } from "./exclusions.ts";
-import { type Choices } from "../reviewed-change.ts";
-import { type TypeWarning } from "../type-warnings.ts";
 
 /** What a user can say about any change of many keys. */
 export interface BulkChoices
@@ -46,7 +46,14 @@ export interface BulkChoices
 /** Why a plan cannot run, and what the user can do about it. `reason` follows the word "because". */
 export interface Obstacle {
   readonly reason: string;
-  readonly remedy: Remedy | "wait" | "force" | "forceOrExclude" | "chooseDeletion" | "fixExclusion";
+  readonly remedy:
+    | Remedy
+    | "wait"
+    | "force"
+    | "forceOrExclude"
+    | "chooseDeletion"
+    | "wholeTransaction"
+    | "fixExclusion";
 }
 
 type Outcomes = "done" | "conflicts" | "uncertain" | "remaining";
@@ -84,7 +91,6 @@ interface Parts extends Pick<ApplyOptions, "onConflict" | "acceptsWanted"> {
   /** Its changes are written, because it may have completed the planned ones. */
   readonly review: ChangeReview;
   readonly sourceOf?: SourceOf;
-  readonly takenAt?: Decided<void>["takenAt"];
   readonly obstacle?: Obstacle | undefined;
   /** Says more than that the user may not write some of the changes. */
   readonly forbidden?: Refusal | undefined;
@@ -173,7 +179,6 @@ export async function planBulk(
     revision: planned.revision,
     review,
     sourceOf,
-    takenAt: parts.takenAt,
     refusal,
     steps: [...roles.additions, ...roles.removals].map(accessStepText),
     async write() {
@@ -190,6 +195,7 @@ export async function planBulk(
     const report = await applyPlan(etcd, planned, {
       onConflict,
       acceptsWanted,
+      records: review.records,
       signal,
       onSplit,
       onProgress: onProgress && ((done) => onProgress(listed(done))),

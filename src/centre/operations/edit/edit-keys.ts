@@ -1,10 +1,10 @@
 // Saves edited keys in one transaction. Nothing is overwritten that the user has not seen.
 import { latin1FromBytes, OperationError } from "../../../base/index.ts";
 import { readAs, typeNames, type ValueType } from "../../../settings/index.ts";
-import { isOfSecrets, readersOf } from "../../applications/index.ts";
+import { isOfSecrets, keyNameIn, PrefixReader, readersOf } from "../../applications/index.ts";
 import { type Change, currentOf, isSameState, type StoredKeyState } from "../../changes/index.ts";
 import { changesMax, withPairs } from "../../ranges/index.ts";
-import { type ChangeReview, keyNameIn } from "../../review/index.ts";
+import type { ChangeReview } from "../../review/index.ts";
 import { escapeBytes, keyCount, textOf } from "../../values/index.ts";
 import type { Centre } from "../centre.ts";
 import type { Plan, Refusal } from "../plan.ts";
@@ -27,6 +27,8 @@ interface Editing extends Omit<Choices, "at"> {
   readonly ttlSeconds?: number | undefined;
   /** Why the caller cannot go ahead with these edits. */
   readonly refusal?: Refusal | undefined;
+  /** The reader with which the caller has found the keys. Everything else is read at its revision. */
+  readonly reader?: PrefixReader;
 }
 
 export interface EditPlan extends Plan {
@@ -38,10 +40,11 @@ export interface EditPlan extends Plan {
 
 async function readEdits(
   { etcd, signal }: Centre,
-  edits: readonly KeyEdit[],
+  { edits, reader }: Editing,
 ): Promise<{ revision: number; read: ReadEdit[] }> {
   if (edits[0] === undefined) return { revision: 0, read: [] };
-  const { revision } = await etcd.list(edits[0].key, { keysOnly: true, signal }).first();
+  const revision =
+    reader?.at ?? (await etcd.list(edits[0].key, { keysOnly: true, signal }).first()).revision;
   const keys = [...edits, ...edits.flatMap(({ origin }) => origin ?? [])];
   const stored = new Map<object, StoredKeyState | undefined>();
   for await (const [item, pair] of withPairs(etcd, keys, { revision, signal }))
@@ -76,7 +79,9 @@ async function reviewEdits(
 ): Promise<Reviewed> {
   const knowledge = await centre.knowledge();
   const readersOfKey = (key: Uint8Array) => readersOf(knowledge.known.applications, key);
-  const withType = await readTyping(knowledge, asked.edits, revision);
+  const { etcd, permissions, signal } = knowledge;
+  const reader = asked.reader ?? new PrefixReader(etcd, { at: revision, permissions, signal });
+  const withType = await readTyping(knowledge, asked.edits, reader);
   const answers = answersOf(asked);
   // A value that stays the same still moves if the user calls it a secret.
   const isNeeded = ({ changes: [change, mark] }: TypedEdit): boolean =>
@@ -84,13 +89,18 @@ async function reviewEdits(
     mark !== undefined ||
     !isSameState(change!.current, change!.wanted) ||
     readersOfKey(change!.key).some(
-      (reader) =>
-        !isOfSecrets(reader) && answers(keyNameIn(reader.prefix, change!.key) ?? "") === "secret",
+      (each) =>
+        !isOfSecrets(each) &&
+        answers(keyNameIn(each.prefix, change!.key) ?? "", change) === "secret",
     );
   async function reviewed(typed: readonly TypedEdit[]): Promise<Reviewed> {
     const changes = typed.filter(isNeeded).flatMap((each) => each.changes);
     const targets = asked.edits.map(({ key }) => key);
-    const review = await reviewChange(centre, { kind: "edit", changes }, { ...asked, targets });
+    const review = await reviewChange(
+      centre,
+      { kind: "edit", changes },
+      { ...asked, targets, reader },
+    );
     const isSecret = ({ key }: Change): boolean => readersOfKey(key).some(isOfSecrets);
     const secrets = new Map(review.changes.filter(isSecret).map((each) => [each.origin, each]));
     return {
@@ -134,7 +144,7 @@ export async function editKeys(centre: Centre, asked: Editing): Promise<EditPlan
     throw new OperationError(
       `one transaction can change ${keyCount(changesMax)}, and you have edited ${edits.length}`,
     );
-  const { revision, read } = await readEdits(centre, edits);
+  const { revision, read } = await readEdits(centre, asked);
   const { review, typeChoices, secretOf } = await (ttlSeconds === undefined
     ? reviewEdits(centre, { revision, read }, asked)
     : reviewExpiring(centre, read, asked));
@@ -147,11 +157,7 @@ export async function editKeys(centre: Centre, asked: Editing): Promise<EditPlan
     ? planTransaction(centre, { revision, review, refusal, guards }, asked)
     : planExpiring(centre, { revision, review, refusal, ttlSeconds }, asked));
   const [first] = stale;
-  // A conflict shows the version that the user has opened. A new key has none.
-  const earlier = stale
-    .slice(0, 1)
-    .map(({ key, edit, isNew }) => ({ key, revision: isNew ? undefined : edit.modRevision }));
-  const show = first && (await readShow(centre, { earlier, alsoHides: review.isWriteOnly }));
+  const show = first && (await readShow(centre, { alsoHides: review.isWriteOnly }));
   return {
     ...plan,
     conflict: first && conflictOf(show!, first),

@@ -36,7 +36,10 @@ export async function planExpiring(
       lease.release();
       try {
         const writes = changes.map((change) => ({ ...writeOf(change), lease: lease.id }));
-        return { kind: "written", revision: await commit(etcd, { writes }) };
+        return {
+          kind: "written",
+          revision: await commit(etcd, { writes, records: review.records }),
+        };
       } catch (error) {
         // After any other error the key may have been written, so the lease is left to expire.
         if (error instanceof RefusedWrite) await etcd.leases.revoke(lease.id);

@@ -2,12 +2,12 @@
 import { pathOf, propertyOf } from "../../../settings/index.ts";
 import {
   helpOf,
+  keyNameIn,
   type Reader,
   readersOf,
   SchemaReader,
   type SettingHelp,
 } from "../../applications/index.ts";
-import { keyNameIn } from "../../review/index.ts";
 import type { Centre } from "../centre.ts";
 
 /** Hundreds of applications may share a prefix, and each schema is a request. */

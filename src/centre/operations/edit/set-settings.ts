@@ -1,14 +1,26 @@
 // Edits the settings of one environment by their names, in any spelling.
 import { latin1FromBytes, OperationError } from "../../../base/index.ts";
-import { type EnvironmentName, settingKeysOf, type ValueType } from "../../../settings/index.ts";
+import {
+  type EnvironmentName,
+  readAs,
+  settingKeysOf,
+  storedTypeOf,
+  typeNames,
+  typeOf,
+  type ValueType,
+  valueTypes,
+} from "../../../settings/index.ts";
 import {
   type EffectiveSettings,
-  PrefixReader,
+  type PrefixReader,
+  readAllowedTypes,
   readEffective,
+  RelatedNames,
   settingNameOf,
+  stemNameOf,
 } from "../../applications/index.ts";
 import { unreadError } from "../../environments/index.ts";
-import { stemNameOf } from "../../review/index.ts";
+import { openReader } from "../../review/index.ts";
 import { escapeBytes, escapeText, textOf } from "../../values/index.ts";
 import type { Centre } from "../centre.ts";
 import { type EnvironmentParts, readEnvironment } from "../environment.ts";
@@ -31,19 +43,24 @@ export interface SetPlan extends EditPlan {
   readonly prefix: Uint8Array;
 }
 
-interface Place extends EnvironmentParts {
+interface NamedPlace extends EnvironmentParts {
+  /** These two have only the keys that are related to the names. */
   readonly reader: PrefixReader;
   readonly effective: EffectiveSettings;
   /** All spellings of a name give the same result. */
   readonly idOf: (name: string) => string;
 }
 
-async function readPlace(centre: Centre, name: EnvironmentName): Promise<Place> {
-  const { etcd, permissions, signal } = await centre.knowledge();
-  const parts = await readEnvironment(centre, name);
+async function readPlace(centre: Centre, asked: Setting, whole: PrefixReader): Promise<NamedPlace> {
+  const parts = await readEnvironment(centre, asked.environment);
   const { definition } = parts.application;
-  // This only finds the keys, which `editKeys` reads again at one revision.
-  const reader = new PrefixReader(etcd, { at: 0, permissions, signal });
+  const names = [...asked.values.map(({ name }) => name), ...asked.deleted];
+  const reader = whole.narrowed(
+    RelatedNames.of(
+      definition,
+      names.map((name) => Buffer.from(name)),
+    ),
+  );
   const effective = await readEffective(reader, definition, parts.declared);
   const unread = effective.unread.find(({ prefix }) => prefix === parts.own);
   if (unread !== undefined) throw unreadError(unread);
@@ -51,7 +68,7 @@ async function readPlace(centre: Centre, name: EnvironmentName): Promise<Place> 
 }
 
 /** The key that the table's cell would write: a name keeps the spelling that the application already has. */
-async function keyOf(place: Place, name: string): Promise<Uint8Array> {
+async function keyOf(place: NamedPlace, name: string): Promise<Uint8Array> {
   const { application, own, reader, idOf } = place;
   const { definition } = application;
   if (
@@ -68,7 +85,7 @@ async function keyOf(place: Place, name: string): Promise<Uint8Array> {
   return Buffer.from(own + name);
 }
 
-async function deletionsOf(place: Place, name: string): Promise<KeyEdit[]> {
+async function deletionsOf(place: NamedPlace, name: string): Promise<KeyEdit[]> {
   const { application, own, secrets, effective, idOf } = place;
   const isNamed = (keyName: string): boolean =>
     [idOf(keyName), stemNameOf(application.definition, keyName)].includes(idOf(name));
@@ -94,7 +111,7 @@ function checkDistinct(ids: readonly (readonly [id: string, shown: string])[]): 
 }
 
 /** In a script, `NAME=$VALUE` is empty if the variable is not set. */
-function refusalOfBlank({ effective, idOf }: Place, asked: Setting): Refusal | undefined {
+function refusalOfBlank({ effective, idOf }: NamedPlace, asked: Setting): Refusal | undefined {
   const confirmed = asked.overwrites?.overwrite.map(idOf) ?? [];
   const blank = asked.values.find(({ name, value }) => {
     const stored = effective.settings.get(idOf(name));
@@ -107,9 +124,40 @@ function refusalOfBlank({ effective, idOf }: Place, asked: Setting): Refusal | u
   return { kind: "impossible", reason };
 }
 
+/** A program that gets a number or a list must not get text after a slip, such as a variable that is not set. */
+async function refusalOfLostType(
+  centre: Centre,
+  { effective, idOf, own }: NamedPlace,
+  asked: Setting,
+): Promise<Refusal | undefined> {
+  const lost = asked.values.flatMap(({ name, value }) => {
+    const stored = effective.settings.get(idOf(name));
+    const type = (stored && storedTypeOf(stored)) ?? "string";
+    const text = textOf(value) ?? "";
+    const isNamed = asked.types.some((each) => idOf(each.name) === idOf(name));
+    const becomesText = typeOf({ text }) === "string" && readAs(text, type) === undefined;
+    return becomesText && type !== "null" && !isNamed
+      ? [{ name, type, key: Buffer.from(own + stored!.keyName) }]
+      : [];
+  });
+  if (lost.length === 0) return undefined;
+  const { etcd, known, permissions, signal } = await centre.knowledge();
+  const allowedTypes = await readAllowedTypes(etcd, known.applications, Buffer.from(own), {
+    permissions,
+    signal,
+  });
+  // A schema's rule decides by itself, and a format without types has none to lose.
+  const first = lost.find(({ key }) => allowedTypes(key, [])?.length === valueTypes.length);
+  if (first === undefined) return undefined;
+  const name = escapeText(first.name);
+  const reason = `${name} is ${typeNames[first.type]}, and would become text. If that is intended, add --type ${name}=string`;
+  return { kind: "impossible", reason };
+}
+
 /** @throws OperationError if a name cannot be set or deleted. */
 export async function setSettings(centre: Centre, asked: Setting): Promise<SetPlan> {
-  const place = await readPlace(centre, asked.environment);
+  const reader = await openReader(await centre.knowledge());
+  const place = await readPlace(centre, asked, reader);
   const { idOf, own, secrets = own } = place;
   checkDistinct(asked.values.map(({ name }) => [idOf(name), escapeText(name)]));
   const types = new Map(asked.types.map(({ name, type }) => [idOf(name), type]));
@@ -137,7 +185,8 @@ export async function setSettings(centre: Centre, asked: Setting): Promise<SetPl
     edits,
     secret: respelled(asked.secret),
     notSecret: respelled(asked.notSecret),
-    refusal: refusalOfBlank(place, asked),
+    reader,
+    refusal: refusalOfBlank(place, asked) ?? (await refusalOfLostType(centre, place, asked)),
   });
   return { ...plan, prefix: Buffer.from(own) };
 }

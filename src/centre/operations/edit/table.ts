@@ -6,6 +6,7 @@ import {
   type Definition,
   ownPrefixOf,
   readApplication,
+  readSnapshotOfChanges,
   readTable,
   type SettingsTable,
 } from "../../applications/index.ts";
@@ -84,7 +85,8 @@ export async function checkTable(centre: Centre, name: string): Promise<TableChe
     settings.map(({ key, value }) => [escapeBytes(key), { key, wanted: { value } }]),
   );
   const options = { at: table.revision, permissions, signal };
-  const check = await checkChanges(etcd, known, [...changes.values()], options);
+  const stored = [...changes.values()];
+  const check = checkChanges(await readSnapshotOfChanges(etcd, known, stored, options), stored);
   const keys = check.keys.filter((each) => each.application === name);
   return {
     failed: keys

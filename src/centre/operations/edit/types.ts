@@ -14,15 +14,16 @@ import {
   valueTypes,
 } from "../../../settings/index.ts";
 import {
-  PrefixReader,
+  keyNameIn,
+  type PrefixReader,
   readAllowedTypes,
   readEffective,
   readersOf,
+  RelatedNames,
   settingNameOf,
 } from "../../applications/index.ts";
 import type { Change } from "../../changes/index.ts";
 import { unwritable } from "../../permissions/index.ts";
-import { keyNameIn } from "../../review/index.ts";
 import { readMarks, type StoredMarks } from "../../type-marks/index.ts";
 import { textOf } from "../../values/index.ts";
 import type { Knowledge } from "../knowledge.ts";
@@ -75,10 +76,13 @@ async function modelOf(
   const { application, prefix } = readers[0]!;
   const { definition } = application;
   const name = settingNameOf(definition, keyNameIn(prefix, key) ?? "");
+  const related = reader.narrowed(
+    RelatedNames.of(definition, [key.subarray(Buffer.byteLength(prefix))]),
+  );
   const valuesIn = async (environments: readonly Environment[]): Promise<TypedBytes[]> => {
     const values: TypedBytes[] = [];
     for (const environment of environments) {
-      const setting = (await readEffective(reader, definition, environment)).settings.get(name);
+      const setting = (await readEffective(related, definition, environment)).settings.get(name);
       if (setting !== undefined) values.push(setting);
     }
     return values;
@@ -128,15 +132,16 @@ async function typed(typing: Typing, change: Change, picked?: ValueType): Promis
 export async function readTyping(
   knowledge: Knowledge,
   keys: readonly { readonly key: Uint8Array }[],
-  revision: number,
+  reader: PrefixReader,
 ): Promise<(change: Change, picked?: ValueType) => Promise<TypedEdit>> {
   const { etcd, known, permissions, signal } = knowledge;
+  const revision = reader.at;
   const options = { at: revision, permissions, signal };
   const typing: Typing = {
     ...knowledge,
     marks: await readMarks(etcd, keys, { revision, signal }),
     allowedTypes: await readAllowedTypes(etcd, known.applications, commonTarget(keys), options),
-    reader: new PrefixReader(etcd, options),
+    reader,
   };
   return (change, picked) => typed(typing, change, picked);
 }

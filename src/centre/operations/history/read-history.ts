@@ -1,6 +1,5 @@
 // Every stored version of some keys, oldest first, with its time, its author and its reasons.
 import { OperationError } from "../../../base/index.ts";
-import type { Target } from "../../../client/index.ts";
 import { decisionsPrefix } from "../../../settings/index.ts";
 import {
   type Author,
@@ -10,7 +9,7 @@ import {
   timesFrom,
 } from "../../history/index.ts";
 import { mayHideKeys } from "../../permissions/index.ts";
-import { rangeOf } from "../../ranges/index.ts";
+import type { RangeSet } from "../../ranges/index.ts";
 import { decisionKeyOf, type ReasonLine } from "../../requests/index.ts";
 import type { Centre } from "../centre.ts";
 import { readShow } from "../shown-versions.ts";
@@ -28,8 +27,9 @@ const batchLengthMax = 1000;
 const batchBytesMax = 1024 * 1024;
 
 interface HistoryQuestion {
+  /** The decisions about the keys are filed under this key or prefix. */
   readonly key: string;
-  readonly isPrefix: boolean;
+  readonly ranges: RangeSet;
   /** The first revision of interest. */
   readonly since: number;
   readonly hasAuthors: boolean;
@@ -75,10 +75,9 @@ async function openAuthors({ etcd, signal }: Centre): Promise<AuthorReader | und
 
 export async function readHistory(centre: Centre, asked: HistoryQuestion): Promise<History> {
   const { etcd, signal } = centre;
-  const { key, since, hasReasons, onCompacted } = asked;
-  const target: Target = asked.isPrefix ? { prefix: key } : key;
+  const { key, ranges, since, hasReasons, onCompacted } = asked;
   const [show, timeOf, authors] = await Promise.all([
-    readShow(centre, { earlier: { ranges: [rangeOf(target)], since } }),
+    readShow(centre, { earlier: { ranges } }),
     timesFrom(etcd, since),
     asked.hasAuthors ? openAuthors(centre) : undefined,
   ]);
@@ -87,7 +86,7 @@ export async function readHistory(centre: Centre, asked: HistoryQuestion): Promi
 
   async function* batches(): AsyncGenerator<HistoryEntry[]> {
     for await (const batch of inBatches(
-      storedVersions(etcd, target, { since, onCompacted, signal }),
+      storedVersions(etcd, ranges, { since, onCompacted, signal }),
     )) {
       const events = batch.map((event) => showEvent(show, event));
       const positions = events.map(({ key, revision }) => ({ key, revision }));

@@ -3,7 +3,7 @@ import { readCanaries } from "../../canaries/index.ts";
 import { planApproval, type RequestReview } from "../../requests/index.ts";
 import type { Finding } from "../../review/index.ts";
 import { commit } from "../../writes/index.ts";
-import { approvalFindings, recordingOfApproval } from "../apply/approval.ts";
+import { approvalFindings, recordOfApproval } from "../apply/approval.ts";
 import { type Centre, statementOf } from "../centre.ts";
 import { canaryFindings, outcomeOf, recordVerdicts } from "./canary-verdicts.ts";
 import { planRelease, type Releasing, type RequestPlan } from "./release.ts";
@@ -26,15 +26,15 @@ export async function planApprovalOf(
       ...(await canaryFindings(centre, request, canaries)),
       ...approvalFindings(knowledge, request),
     ],
-    async write(overridden, { reader }) {
+    async write(overridden, { snapshot, records }) {
       const overrides = overridden.some((each) => !isOfCanary(each));
       const approval = planApproval(request, {
         ...(await statementOf(centre, { reason: asked.reason, overrides })),
         ...(overridden.some(isOfCanary) && { overridesCanary: true }),
       });
       await recordVerdicts(centre, canaries.runs, outcomeOf);
-      const recording = await recordingOfApproval(knowledge, request, reader);
-      return recording?.commit(approval) ?? commit(etcd, approval);
+      const recorded = await recordOfApproval(knowledge, request, snapshot);
+      return commit(etcd, { ...approval, records: [...records, ...recorded] });
     },
   });
 }

@@ -46,7 +46,7 @@ export async function planRelease(
   const { permissions } = await centre.identify();
   const review = await reviewChange(
     centre,
-    { kind: "final", changes: request.changes },
+    { kind: "requested", changes: request.changes },
     { ...asked, overwrites: overwritesOf(request) },
   );
   const planWith = (found: Refusal | undefined): Promise<Plan> =>

@@ -129,7 +129,7 @@ export async function renewRequest(centre: Centre, asked: Releasing): Promise<Re
     revision: request.revision,
     review: await reviewChange(
       centre,
-      { kind: "final", changes },
+      { kind: "requested", changes },
       { ...asked, overwrites: overwritesOf(request) },
     ),
     findings: [...warningsOf(request, renewal, by).map(requestWarning), ...jsonFindings(changes)],

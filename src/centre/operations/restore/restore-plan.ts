@@ -1,9 +1,17 @@
 // What undo, undelete and revert share. Each is a new, guarded write, so it can be undone too.
 import type { Target } from "../../../client/index.ts";
-import type { KeyPlan, PlanOptions } from "../../changes/index.ts";
+import {
+  isOfSecrets,
+  keyNameIn,
+  type KnownApplications,
+  stemNameOf,
+} from "../../applications/index.ts";
+import { type KeyPlan, type PlanOptions, withoutOwnedMarks } from "../../changes/index.ts";
 import { planNarrowing } from "../../definitions/index.ts";
 import { mayHideKeys, readableParts } from "../../permissions/index.ts";
 import type { RangeSet } from "../../ranges/index.ts";
+import type { ChangeReview } from "../../review/index.ts";
+import { keyList } from "../../values/index.ts";
 import {
   type BulkChoices,
   type BulkPlan,
@@ -11,6 +19,7 @@ import {
   planBulk,
   planOptionsOf,
 } from "../bulk/bulk-plan.ts";
+import { readersOf } from "../../applications/index.ts";
 import type { Centre } from "../centre.ts";
 import type { Refusal } from "../plan.ts";
 import { reviewChange } from "../reviewed-change.ts";
@@ -36,28 +45,65 @@ export async function restoreOptionsOf(centre: Centre, asked: Restoring): Promis
 
 interface Parts {
   readonly planned: KeyPlan;
-  /** The oldest revision from which a value may come back. */
-  readonly takenAt: number;
   readonly obstacle?: Obstacle | undefined;
   readonly forbidden?: Refusal | undefined;
+}
+
+/** The review leaves out the settings that have become secrets. */
+function withoutLeftOut(planned: KeyPlan, { changes }: ChangeReview): KeyPlan {
+  if (changes.length === planned.changes.length) return planned;
+  const kept = new Set(changes);
+  const secrets = withoutOwnedMarks(planned.changes.filter((each) => !kept.has(each)));
+  const leftOut = secrets.map(({ key }) => ({ key, reason: "secret" as const }));
+  return { ...planned, changes, leftOut: [...planned.leftOut, ...leftOut] };
+}
+
+/** A user name and its password may have changed together, and then work only together. */
+function obstacleOfSecrets(
+  { changes, leftOut, otherKeys }: KeyPlan,
+  { applications }: KnownApplications,
+): Obstacle | undefined {
+  const readersIn = (keys: readonly { readonly key: Uint8Array }[]) =>
+    keys.flatMap(({ key }) =>
+      readersOf(applications, key).map((reader) => ({
+        key,
+        half: JSON.stringify([reader.environment.secrets, isOfSecrets(reader)]),
+        otherHalf: JSON.stringify([reader.environment.secrets, !isOfSecrets(reader)]),
+        name: stemNameOf(reader.application.definition, keyNameIn(reader.prefix, key) ?? ""),
+      })),
+    );
+  if (otherKeys.count === 0) return undefined;
+  const restored = new Set(readersIn(changes).map(({ half }) => half));
+  const staying = new Set(
+    readersIn(leftOut.filter(({ reason }) => reason === "secret")).map(({ name }) => name),
+  );
+  const split = readersIn(otherKeys.keys).filter(
+    ({ otherHalf, name }) => restored.has(otherHalf) && !staying.has(name),
+  );
+  if (split.length === 0) return undefined;
+  const reason = `that would separate settings from the secrets that changed with them. It leaves out ${keyList([...new Map(split.map((each) => [each.key, each])).values()])}`;
+  return { reason, remedy: "wholeTransaction" };
 }
 
 /** A wrong schema must not stand in the way of going back, so no finding of the review blocks. */
 export async function planRestore(
   centre: Centre,
-  { planned, ...parts }: Parts,
+  parts: Parts,
   asked: Restoring,
 ): Promise<RestorePlan> {
-  const { changes } = planned;
   const { known, permissions } = await centre.knowledge();
+  const review = await reviewChange(centre, { kind: "restore", changes: parts.planned.changes });
+  const planned = withoutLeftOut(parts.planned, review);
   const unchecked = known.whyUnknown && `the change was not checked: ${known.whyUnknown}`;
   const plan = await planBulk(
     centre,
     {
       ...parts,
       planned: unchecked ? { ...planned, warnings: [unchecked, ...planned.warnings] } : planned,
-      review: await reviewChange(centre, { kind: "restore", changes }),
-      roles: await planNarrowing(centre.etcd, changes),
+      review,
+      obstacle:
+        parts.obstacle ?? (asked.partial === true ? undefined : obstacleOfSecrets(planned, known)),
+      roles: await planNarrowing(centre.etcd, planned.changes),
     },
     asked,
   );

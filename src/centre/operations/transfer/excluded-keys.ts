@@ -1,7 +1,7 @@
 // Decides which keys an import leaves out, whether they are settings, secrets or neither.
-import { type Application, type Reader, readersOf } from "../../applications/index.ts";
+import { type Application, type Reader, readersOf, stemNameOf } from "../../applications/index.ts";
 import { contains, rangeOf } from "../../ranges/index.ts";
-import { choiceFor, noOverwrites, type Overwrites, stemNameOf } from "../../review/index.ts";
+import { choiceFor, noOverwrites, type Overwrites } from "../../review/index.ts";
 import type { Exclusion } from "../bulk/exclusions.ts";
 
 interface Asked {

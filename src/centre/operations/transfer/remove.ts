@@ -149,8 +149,7 @@ export async function removeFolder(
       if (position >= start) deletions.push(deletionOf(pair));
       if (++position === end) break;
     }
-    const earlier = deletions.map(({ key }) => ({ key, revision: asked.at }));
-    const show = await readShow(centre, { earlier, alsoHides: review.isWriteOnly });
+    const show = await readShow(centre, { earlier: deletions, alsoHides: review.isWriteOnly });
     return deletions.map((change) => showChange(show, change));
   }
 

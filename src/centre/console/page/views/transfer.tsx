@@ -60,6 +60,8 @@ export const ImportButton = ({ prefix, separator, prefixes }: ImportProps) => (
     args={{
       prefix,
       folder: prefix,
+      isOfApplication: prefixes !== undefined,
+      secrets: "",
       separator,
       format: "automatic",
       encoding: "",
@@ -75,6 +77,12 @@ export const ImportButton = ({ prefix, separator, prefixes }: ImportProps) => (
         ...(prefixes
           ? { input: prefixes }
           : { input: "key", placeholder: "nothing", isOptional: true }),
+      },
+      {
+        name: "secrets",
+        label: "Names to store as secrets (--secret)",
+        placeholder: "none",
+        isOptional: true,
       },
       { name: "separator", label: "Separator of nested names" },
       { name: "format", label: "Read as", input: Object.keys(importFormats) },

@@ -15,18 +15,26 @@ export const choicesShape = v.object({
 
 export type Arguments = Readonly<Record<string, unknown>>;
 
-/** Followed by a key, this names the option which says that the key is no secret. */
+/** Followed by a key, these name the options that say what it is. */
+const secretOption = "asSecret:";
 const settingOption = "asSetting:";
 const settingOptionsMax = 20;
 
-/** One tick answers all guesses, but a secret of another place needs its own. Two ticks are no answer. */
+/** Returns the answer of two options. Two ticks are no answer. */
+function answerOf(args: Arguments, secret: string, setting: string): ReturnType<SecretAnswers> {
+  const isSecret = args[secret] === true;
+  if (isSecret === (args[setting] === true)) return undefined;
+  return isSecret ? "secret" : "plain";
+}
+
+/** A key's own tick counts first. One tick answers all other guesses, but not a secret of another environment. */
 function answersOf(args: Arguments): SecretAnswers {
-  return (_, question) => {
-    if (question === undefined) return undefined;
-    const option = question.isGuess ? "asSettings" : settingOption + escapeBytes(question.key);
-    const isSecret = args["asSecrets"] === true;
-    if (isSecret === (args[option] === true)) return undefined;
-    return isSecret ? "secret" : "plain";
+  return (_, about) => {
+    if (about?.question === undefined) return undefined;
+    const key = escapeBytes(about.key);
+    if (args[secretOption + key] === true || args[settingOption + key] === true)
+      return answerOf(args, secretOption + key, settingOption + key);
+    return answerOf(args, "asSecrets", about.question.isGuess ? "asSettings" : settingOption + key);
   };
 }
 
@@ -60,27 +68,39 @@ function conflictOptions(
   ]);
 }
 
+const bothTicked = "Tick only one of these two options.";
+
 /** An option that is ticked stays, although its question is gone. */
 function secretOptions(
   { findings, mayMove }: Pick<Plan, "findings" | "mayMove">,
   args: Arguments,
 ): PlanOption[] {
-  const ticked = Object.keys(args).filter((name) => args[name] === true);
-  const asked = findings
-    .filter(({ kind }) => kind === "secret-elsewhere")
+  const questions = findings.filter(({ kind }) => kind === "looks-secret");
+  const ticked = [secretOption, settingOption].flatMap((option) => keysTickedFor(args, option));
+  // For a single guess, the two options for all names say the same.
+  const hasSeveral =
+    new Set([...ticked, ...questions.map(({ key }) => escapeBytes(key!))]).size > 1;
+  const asked = questions
+    .filter(({ isGuess }) => hasSeveral || isGuess !== true)
     .slice(0, settingOptionsMax)
-    .map(({ key }) => settingOption + escapeBytes(key!));
-  const named = new Set([...ticked.filter((name) => name.startsWith(settingOption)), ...asked]);
-  const options = [...named].sort().map((name) => ({
-    name,
-    label: `${name.slice(settingOption.length)} is no secret, and developers may read it`,
-  }));
-  if (ticked.includes("asSettings") || findings.some(({ kind }) => kind === "looks-secret"))
+    .map(({ key }) => escapeBytes(key!));
+  const warningOf = (one: string, other: string): string | undefined =>
+    args[one] === true && args[other] === true ? bothTicked : undefined;
+  const options = [...new Set([...ticked, ...asked])].sort().flatMap((key): PlanOption[] => [
+    ...(mayMove && hasSeveral ? [{ name: secretOption + key, label: `${key} is a secret` }] : []),
+    {
+      name: settingOption + key,
+      label: `${key} is not a secret, and developers may read it`,
+      warning: warningOf(secretOption + key, settingOption + key),
+    },
+  ]);
+  if (args["asSettings"] === true || questions.some(({ isGuess }) => isGuess))
     options.unshift({
       name: "asSettings",
       label: "What only looks secret is a setting, which developers may read",
+      warning: warningOf("asSecrets", "asSettings"),
     });
-  if (ticked.includes("asSecrets") || (mayMove && options.length > 0))
+  if (args["asSecrets"] === true || (mayMove && options.length > 0))
     options.unshift({ name: "asSecrets", label: "Store what may be a secret as a secret" });
   return options;
 }

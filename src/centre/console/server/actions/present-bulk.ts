@@ -75,11 +75,12 @@ function optionsOf(plan: BulkPlan, args: Arguments, extras: Extras): PlanOption[
     if (label === undefined || (note === undefined && args[name] !== true)) return [];
     return [{ name, label, warning: note && sentenceOf(note) }];
   });
-  if (plan.obstacle?.remedy === "partial" || args["partial"] === true)
+  const remedy = plan.obstacle?.remedy;
+  if (remedy === "partial" || remedy === "wholeTransaction" || args["partial"] === true)
     options.push({
       name: "partial",
       label: "Continue without the keys that are left out",
-      warning: plan.obstacle && `This option ${plan.partialText}.`,
+      warning: remedy === "partial" ? `This option ${plan.partialText}.` : undefined,
     });
   if (plan.offersSkip)
     options.push({

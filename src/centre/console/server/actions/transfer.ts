@@ -1,9 +1,10 @@
 // Copying, renaming and importing keys.
 import * as v from "valibot";
 import { equalBytes, hasPrefix, keyAfter } from "../../../../base/index.ts";
-import type { AllowedTypes } from "../../../../settings/index.ts";
+import { type AllowedTypes, prefixesOf } from "../../../../settings/index.ts";
 import {
   type BulkPlan,
+  type Centre,
   type Imported,
   importFiles,
   importFormats,
@@ -15,16 +16,16 @@ import {
   WrongSeparator,
   yamlVersions,
 } from "../../../operations/index.ts";
-import { keyCount, unescaped } from "../../../values/index.ts";
+import { escapeBytes, escapeText, keyCount, unescaped } from "../../../values/index.ts";
 import { arg, checked, type Parsed } from "../arguments.ts";
 import { centreOf } from "../centre.ts";
 import type { Context } from "../context.ts";
 import { hiddenKeyWarnings } from "../permissions.ts";
 import { commandsFor, deleteRecipe } from "../recipes.ts";
-import type { PlanOption } from "./preview.ts";
 import { bulkActionOf, bulkChoicesOf, bulkShape, plannedBytesMax } from "./present-bulk.ts";
-import { waitingFor } from "./task.ts";
 import { sentenceOf } from "./present-plan.ts";
+import type { PlanOption } from "./preview.ts";
+import { waitingFor } from "./task.ts";
 
 function overwriteWarnings({ changes }: BulkPlan): string[] {
   const count = changes.filter(({ kind }) => kind === "changed").length;
@@ -70,6 +71,10 @@ const importShape = v.looseObject({
   prefix: arg.text,
   /** The open folder, with which the page has filled in `prefix`. */
   folder: arg.optionalText,
+  /** The prefix is one of an application's, which the user has chosen from a menu. */
+  isOfApplication: arg.flag,
+  /** The names to store as secrets, with commas. */
+  secrets: arg.optionalText,
   /** Adds the open folder as a prefix even if the file's keys are already complete. */
   addsFolder: arg.flag,
   /** One of `importFormats`. Anything else lets the file decide. */
@@ -91,11 +96,34 @@ const hasFullKeys = ({ format, keys }: Imported, folder: Uint8Array): boolean =>
   ["list", "etcdctl", "consul", "csv"].includes(format) ||
   keys.every(({ key }) => hasPrefix(key, folder));
 
+/** An export of the chosen prefix has it already. One of any other prefix would be written elsewhere, or twice as deep. */
+function applicationPrefixOf(
+  args: Import,
+  { keys }: Imported,
+  prefixes: readonly string[],
+): Uint8Array {
+  const chosen = unescaped(args.prefix);
+  const foreign = keys.find(({ key }) => !hasPrefix(key, chosen));
+  if (foreign === undefined) return new Uint8Array();
+  const texts = keys.map(({ key }) => Buffer.from(key).toString());
+  const full = prefixes.find((prefix) => texts.some((text) => text.startsWith(prefix)));
+  if (full === undefined) return chosen;
+  throw new Error(
+    `This file has the full keys of ${escapeText(full)}, but ${escapeBytes(foreign.key)} is not in ${args.prefix}. Choose the file's own prefix, or import it on the Keys page. To copy settings between environments, promote them.`,
+  );
+}
+
 /** An export must restore its original keys, so the open folder is added as a prefix to those only on request. */
-function prefixOf(
+async function prefixOf(
+  centre: Centre,
   args: Import,
   parseWithoutPrefix: () => Imported,
-): { prefix: Uint8Array; offers: PlanOption[] } {
+): Promise<{ prefix: Uint8Array; offers: PlanOption[] }> {
+  if (args.isOfApplication === true) {
+    const { applications } = (await centre.knowledge()).known;
+    const prefixes = applications.flatMap(({ definition }) => prefixesOf(definition));
+    return { prefix: applicationPrefixOf(args, parseWithoutPrefix(), prefixes), offers: [] };
+  }
   const prefix = unescaped(args.prefix);
   const isFolder = args.prefix !== "" && args.prefix === args.folder;
   if (!isFolder || !hasFullKeys(parseWithoutPrefix(), prefix)) return { prefix, offers: [] };
@@ -140,10 +168,12 @@ const importFile = checked(importShape, async (context, args) => {
       yamlVersion: yamlVersions.find((each) => each === args.yamlVersion),
       allowedTypes,
     });
-  const { prefix, offers } = prefixOf(args, () => parse(undefined, () => undefined));
+  const centre = centreOf(context, args);
+  const { prefix, offers } = await prefixOf(centre, args, () => parse(undefined, () => undefined));
   let imported: Imported | undefined;
-  const plan = await importFiles(centreOf(context, args), {
+  const plan = await importFiles(centre, {
     ...bulkChoicesOf(args),
+    secret: args.secrets?.match(/[^\s,]+/g) ?? [],
     readFiles: async (allowedTypes) => [(imported = parse(prefix, allowedTypes))],
     prefix,
     separator,

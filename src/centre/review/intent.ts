@@ -1,0 +1,84 @@
+// What a user wants to change, and what they say about it. No command or dialog appears here.
+import type { Environment } from "../../settings/index.ts";
+import type { Application } from "../applications/index.ts";
+import type { Change, WantedKey } from "../changes/index.ts";
+import type { Overwrites } from "./overwrites.ts";
+import type { Promotion } from "./promotion.ts";
+
+export interface FilesPlace {
+  readonly application: Application;
+  /** The environment whose own prefix it is. Undefined for a shared prefix. */
+  readonly environment: Environment | undefined;
+  readonly prefix: string;
+}
+
+export interface FileKey extends WantedKey {
+  readonly value: Uint8Array;
+  /** The name of the file that gives it. */
+  readonly file: string;
+}
+
+export interface Files extends FilesPlace {
+  /** All settings of the files, below the prefix. */
+  readonly keys: readonly FileKey[];
+  readonly prunes: boolean;
+  /** The user sees the definition of every application that reads the prefix. */
+  readonly knowsAllReaders: boolean;
+}
+
+export type Proposal =
+  /** Makes a prefix equal to files. `changes` is the environment's new schema, if there is one. */
+  | { readonly kind: "files"; readonly files: Files; readonly changes: readonly Change[] }
+  | { readonly kind: "promotion"; readonly promotion: Promotion }
+  /** The user names each key, and may change single items of a list. */
+  | { readonly kind: "edit"; readonly changes: readonly Change[] }
+  /** Writes the values of files, which give whole lists. */
+  | {
+      readonly kind: "import";
+      readonly changes: readonly Change[];
+      readonly ifAbsent?: boolean | undefined;
+      /** The keys of the files that keep their stored values. */
+      readonly kept?: readonly Uint8Array[];
+    }
+  /** Writes exactly these changes, or none. */
+  | {
+      readonly kind: "final";
+      readonly changes: readonly Change[];
+      /** Returns the key from which a changed key gets its value. */
+      readonly sourceOf?: (key: Uint8Array) => Uint8Array;
+      /** The changes are those of a plan for a definition, which has passed `reviewDefinition`. */
+      readonly isDefinitionReviewed?: boolean;
+    }
+  /** The changes of a request. Its author has answered the questions, so none is asked again. */
+  | { readonly kind: "requested"; readonly changes: readonly Change[] }
+  /** Brings back earlier values, and is never blocked. */
+  | { readonly kind: "restore"; readonly changes: readonly Change[] };
+
+/** Why a value may be a secret. */
+export interface Question {
+  readonly key: Uint8Array;
+  /** Only its name or its form suggests it. Otherwise no answer for all names makes it a setting. */
+  readonly isGuess: boolean;
+  readonly reason: string;
+}
+
+/** Returns what the user says about a key without its prefix. Without a question, only a name counts. */
+export type SecretAnswers = (
+  keyName: string,
+  about?: { readonly key: Uint8Array; readonly question?: Question | undefined },
+) => "secret" | "plain" | undefined;
+
+export interface Intent {
+  readonly proposal: Proposal;
+  /** The changes will be requested instead of written. */
+  readonly isRequest: boolean;
+  readonly answers: SecretAnswers;
+  /** The names that a file may overwrite, or that may get another environment's value. */
+  readonly overwrites: Overwrites;
+  /** Files are refused before they are checked, if they change far more than one transaction can. */
+  readonly isOneTransaction: boolean;
+  /** The keys or prefixes that the intent is about, whether or not they change. */
+  readonly targets: readonly Uint8Array[];
+  /** Every changed key must be checked by a schema. */
+  readonly requiresSchema: boolean;
+}

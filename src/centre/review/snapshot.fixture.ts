@@ -1,0 +1,196 @@
+// Snapshots and intents that are made in memory, for the tests of `decide`.
+import {
+  definitionKeyOf,
+  type Definition,
+  encodeDefinition,
+  parseDefinition,
+} from "../../settings/index.ts";
+import {
+  type Application,
+  environmentSchemaKeyOf,
+  layerPrefixesOf,
+  parseSchema,
+  placesOf,
+  type PrefixContent,
+  secretListKeyOf,
+  type StoredSchema,
+} from "../applications/index.ts";
+import type { Change } from "../changes/index.ts";
+import type { Permissions } from "../permissions/index.ts";
+import { rangeOf, unionOf } from "../ranges/index.ts";
+import { Secrets } from "../secrets/index.ts";
+import { StoredMarks } from "../type-marks/index.ts";
+import type { Intent, Proposal } from "./intent.ts";
+import type { Snapshot } from "./snapshot.ts";
+
+export type Values = Readonly<Record<string, string>>;
+
+/** An application with the usual prefixes, in which every test changes `prod`. */
+export interface World {
+  readonly app?: string;
+  readonly fields?: Partial<Definition>;
+  readonly shared?: Values;
+  readonly settings?: Values;
+  /** They are stored and listed. */
+  readonly secrets?: Values;
+  /** These are listed without being stored. */
+  readonly listed?: readonly string[];
+  readonly listedInStaging?: readonly string[];
+  readonly schema?: object;
+  /** A second application reads the shared prefix. */
+  readonly hasNeighbour?: boolean;
+  readonly role?: "developer" | "releaser";
+}
+
+const bytes = (text: string): Uint8Array => Buffer.from(text);
+const ownPrefixIn = ({ app = "shop" }: World): string => `${app}/prod/`;
+
+function applicationOf(
+  name: string,
+  shared: string,
+  fields: Partial<Definition> = {},
+): Application {
+  const environments = ["staging", "prod"].map((env) => ({
+    name: env,
+    prefixes: [shared, `${name}/${env}/`],
+    optional: [shared, `${name}/${env}/`],
+    secrets: `secrets/${name}/${env}/`,
+  }));
+  const encoded = encodeDefinition({ environments, ...fields });
+  const definition = parseDefinition(encoded);
+  if ("problem" in definition) throw new Error(`${definitionKeyOf(name)}: ${definition.problem}`);
+  const revisions = {
+    modRevision: 1,
+    schemaRevision: 0,
+    schemaRevisions: new Map(),
+    secretListRevisions: new Map(),
+  };
+  return { name, bytes: encoded, definition, ...revisions };
+}
+
+const contentOf = (prefix: string, values: Values = {}): PrefixContent =>
+  Object.entries(values)
+    .map(([name, value]) => ({
+      key: bytes(prefix + name),
+      name: bytes(name),
+      value: bytes(value),
+      modRevision: 1,
+      lease: 0n,
+    }))
+    .sort((a, b) => Buffer.compare(a.key, b.key));
+
+function schemaOf({ schema }: World): StoredSchema {
+  const parsed = schema && parseSchema(bytes(JSON.stringify(schema)));
+  return parsed === undefined || "problem" in parsed
+    ? { state: "absent" }
+    : { state: "fine", schema: parsed, modRevision: 1 };
+}
+
+export function snapshotOf(world: World): Snapshot {
+  const { app = "shop", role = "releaser" } = world;
+  const shared = `${app}/shared/`;
+  const application = applicationOf(app, shared, world.fields);
+  const applications = world.hasNeighbour
+    ? [application, applicationOf("blog", shared)]
+    : [application];
+  const places = placesOf(applications);
+  const prod = application.definition.environments[1]!;
+  const contents = new Map(
+    places
+      .flatMap(({ environment }) => layerPrefixesOf(environment))
+      .map((prefix) => [prefix, contentOf(prefix)]),
+  );
+  contents.set(shared, contentOf(shared, world.shared));
+  contents.set(ownPrefixIn(world), contentOf(ownPrefixIn(world), world.settings));
+  contents.set(
+    prod.secrets!,
+    role === "releaser" ? contentOf(prod.secrets!, world.secrets) : "denied",
+  );
+  const schemaKey = environmentSchemaKeyOf(app, "prod");
+  const documents = Object.entries({
+    [secretListKeyOf(app, "prod")]: {
+      version: 1,
+      names: [...Object.keys(world.secrets ?? {}), ...(world.listed ?? [])],
+    },
+    [secretListKeyOf(app, "staging")]: { version: 1, names: world.listedInStaging ?? [] },
+    [schemaKey]: world.schema ?? {},
+  }).map(([key, value]) => [key, { bytes: bytes(JSON.stringify(value)), modRevision: 1 }] as const);
+  const all = unionOf([rangeOf({ prefix: "" })]);
+  const permissions: Permissions = {
+    kind: "limited",
+    readable: all,
+    writable: role === "releaser" ? all : [],
+  };
+  return {
+    known: { applications, invalid: [], isComplete: true, whyUnknown: undefined },
+    places,
+    contents,
+    schemas: new Map(
+      places.map(({ environment }) => {
+        const schema = { key: schemaKey, stored: schemaOf(environment === prod ? world : {}) };
+        return [environment, { before: schema, after: schema }];
+      }),
+    ),
+    permissions,
+    secrets: new Secrets(applications, new Map(documents)),
+    marks: new StoredMarks([]),
+    machines: { groups: [], unknown: [], doubts: [] },
+  };
+}
+
+export interface Asked {
+  readonly kind: "files" | "edit" | "import" | "requested" | "restore";
+  readonly values: Values;
+  readonly secret?: readonly string[];
+  readonly notSecret?: readonly string[];
+  readonly overwrite?: readonly string[];
+  readonly exclude?: readonly string[];
+  readonly prunes?: boolean;
+  readonly isRequest?: boolean;
+}
+
+function proposalOf(
+  world: World,
+  { known }: Snapshot,
+  { kind, values, prunes = false }: Asked,
+): Proposal {
+  const prefix = ownPrefixIn(world);
+  const given = Object.entries(values).map(([name, text]) => ({
+    name,
+    key: bytes(prefix + name),
+    value: bytes(text),
+  }));
+  if (kind === "files") {
+    const application = known.applications[0]!;
+    const environment = application.definition.environments[1];
+    const keys = given.map(({ key, value }) => ({ key, value, file: "prod.yaml" }));
+    return {
+      kind,
+      files: { application, environment, prefix, keys, prunes, knowsAllReaders: true },
+      changes: [],
+    };
+  }
+  const changes = given.map(({ name, key, value }): Change => {
+    const stored = world.settings?.[name];
+    const current =
+      stored === undefined ? undefined : { value: bytes(stored), lease: 0n, modRevision: 1 };
+    return { key, current, wanted: { value, lease: 0n } };
+  });
+  return { kind, changes };
+}
+
+export function intentOf(world: World, snapshot: Snapshot, asked: Asked): Intent {
+  const { secret = [], notSecret = [], overwrite = [], exclude = [], isRequest = false } = asked;
+  return {
+    proposal: proposalOf(world, snapshot, asked),
+    isRequest,
+    answers(keyName) {
+      if (secret.includes(keyName)) return "secret";
+      return notSecret.includes(keyName) ? "plain" : undefined;
+    },
+    overwrites: { overwrite, exclude },
+    isOneTransaction: true,
+    targets: [],
+    requiresSchema: false,
+  };
+}

@@ -1,0 +1,224 @@
+// An environment lists the names of its secrets, so every role and every command agrees about them.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Etcd } from "../../../src/client/index.ts";
+import { kinds } from "../../client/servers.ts";
+import { outputOf, quorate, refusalOf } from "../../support/quorate.ts";
+import { applyingFile, revisionOf, teamOn } from "./applying.ts";
+import { applying, fileOf, keysBelow, serverWith } from "./pipeline.ts";
+
+const prod = ["--app=shop", "--env=prod"];
+const secrets = "secrets/shop/prod/";
+const listKey = "_quorate/applications/shop/environments/prod/secrets";
+
+const listOf = async (etcd: Etcd): Promise<string[]> =>
+  (JSON.parse((await etcd.get(listKey))?.text ?? "{}") as { names?: string[] }).names ?? [];
+
+async function shopOn(t: Parameters<typeof serverWith>[0], ...flags: string[]): Promise<Etcd> {
+  const etcd = await serverWith(t, {});
+  await outputOf(etcd, "app", "create", "shop", "--env=staging,prod", "--yes", ...flags);
+  await outputOf(etcd, "set", ...prod, "pool=5");
+  return etcd;
+}
+
+for (const kind of kinds) {
+  test(`a developer gets the releaser's verdict and mask (${kind})`, async (t) => {
+    const { root, run, passes } = await teamOn(t, kind);
+    await passes("rel", "set", ...prod, "licence=hush-1", "pool=5");
+    await passes("rel", "set", ...prod, "licence=hush-2", "--secret=licence");
+    const [list, secret] = await Promise.all([root.get(listKey), root.get(`${secrets}licence`)]);
+    assert.equal(list?.text, '{"version":1,"names":["licence"]}');
+    assert.equal(list.modRevision, secret?.modRevision);
+    for (const user of ["dev", "rel"]) {
+      const asked = await run(user, "set", ...prod, "licence=hush-3", "--request", "--reason=r");
+      assert.equal(asked.status, 1);
+      assert.match(asked.err, /licence is a secret/);
+      const { out } = await passes(user, "history", ...prod);
+      assert.match(out, /shop\/prod\/licence {2}••/);
+      assert.equal(out.includes(secrets), user === "rel");
+      assert.doesNotMatch(out + asked.out + (await passes(user, "show", ...prod)).out, /hush/);
+    }
+  });
+
+  test(`releasers who add secrets at once lose no name, and none is refused (${kind})`, async (t) => {
+    const { root, passes } = await teamOn(t, kind);
+    const names = ["a", "b", "c", "d", "e", "f"];
+    await Promise.all(
+      names.map((name, at) =>
+        passes(at % 2 ? "rel" : "ann", "set", ...prod, `${name}=hush`, `--secret=${name}`),
+      ),
+    );
+    assert.deepEqual(await listOf(root), names);
+  });
+}
+
+test("a secret of etcdctl is listed by the next change, or by update-roles, and the doctor names it until then", async (t) => {
+  const { root, run, admin, passes } = await teamOn(t, "quorate");
+  await root.put(`${secrets}a[0]`, "hush");
+  await passes("rel", "set", ...prod, "pool=5");
+  assert.deepEqual(await listOf(root), ["a"]);
+  await root.put(`${secrets}b`, "hush");
+  assert.match((await run("root", "doctor")).out, /not listed.*: secrets\/shop\/prod\/b\n/);
+  await admin("app", "update-roles", "--yes");
+  assert.deepEqual(await listOf(root), ["a", "b"]);
+  assert.doesNotMatch((await run("root", "doctor")).out, /not listed/);
+  assert.equal(await admin("app", "update-roles", "--yes"), "");
+});
+
+test("a user who may write the secrets but not their list still stores one", async (t) => {
+  const { root, passes } = await teamOn(t, "quorate");
+  await root.auth.addRole("vault");
+  await root.auth.allow("vault", "readwrite", { prefix: secrets });
+  await root.auth.grantRole("dev", "vault");
+  await passes("dev", "set", ...prod, "a=hush", "--secret=a");
+  assert.deepEqual([await keysBelow(root, secrets), await listOf(root)], [{ a: "hush" }, []]);
+});
+
+test("only the exact --not-secret takes a name off the list, and only after its secret was deleted", async (t) => {
+  const etcd = await shopOn(t);
+  await outputOf(etcd, "set", ...prod, "a=1", "--secret=a");
+  await outputOf(etcd, "set", ...prod, "a=2", "--not-secret=a");
+  await outputOf(etcd, "set", ...prod, "--delete=a");
+  await outputOf(etcd, "set", ...prod, "a=3", "--not-secret=*");
+  assert.deepEqual(await keysBelow(etcd, "shop/prod/"), { pool: "5" });
+  await outputOf(etcd, "undo", await revisionOf(etcd));
+  assert.deepEqual([await keysBelow(etcd, secrets), await listOf(etcd)], [{}, ["a"]]);
+  await outputOf(etcd, "set", ...prod, "a=4", "--not-secret=a");
+  assert.deepEqual([(await etcd.get("shop/prod/a"))?.text, await listOf(etcd)], ["4", []]);
+});
+
+test("the list outlasts an undo, a revert and its application", async (t) => {
+  const etcd = await shopOn(t);
+  const start = await revisionOf(etcd);
+  await outputOf(etcd, "import", fileOf("a.yaml", "a: hush"), "--prefix=shop/prod/", "--secret=a");
+  await outputOf(etcd, "undo", await revisionOf(etcd));
+  await outputOf(etcd, "revert", "_quorate/", "--prefix", `--to=${start}`);
+  await outputOf(etcd, "app", "delete", "shop", "--yes");
+  assert.deepEqual(await listOf(etcd), ["a"]);
+});
+
+test("a damaged list hides every value, and is left as it is", async (t) => {
+  const etcd = await shopOn(t);
+  await etcd.put(listKey, '{"version":2}');
+  assert.match(await outputOf(etcd, "show", ...prod), /pool {2}••/);
+  assert.match(await refusalOf(etcd, "set", ...prod, "level=x"), /list of secrets .* is damaged/);
+  await outputOf(etcd, "set", ...prod, "a=hush", "--secret=a");
+  assert.equal((await etcd.get(listKey))?.text, '{"version":2}');
+});
+
+test("going back never separates a setting from the secret that changed with it", async (t) => {
+  const etcd = await shopOn(t);
+  await outputOf(
+    etcd,
+    "set",
+    ...prod,
+    "db/user=app1",
+    "db/password=hush-1",
+    "--secret=db/password",
+  );
+  const first = await revisionOf(etcd);
+  await outputOf(etcd, "set", ...prod, "db/user=app2", "db/password=hush-2");
+  const second = await revisionOf(etcd);
+  for (const words of [
+    ["undo", second, "shop/prod/"],
+    ["undo", second, secrets],
+    ["revert", "shop/prod/", "--prefix", `--to=${first}`],
+    ["revert", ...prod, `--to=${first}`],
+  ]) {
+    assert.match(await refusalOf(etcd, ...words), /would separate[^]*--partial/);
+    await outputOf(etcd, ...words, "--partial", "--dry-run");
+  }
+  assert.match(
+    await refusalOf(etcd, "undo", second, "--app=shop", "--env=staging"),
+    /nothing to undo/,
+  );
+  await outputOf(etcd, "undo", second, ...prod);
+  assert.deepEqual(JSON.parse(await outputOf(etcd, "render", ...prod)), {
+    pool: 5,
+    db: { user: "app1", password: "hush-1" },
+  });
+});
+
+test("a revert or an undelete of an environment leaves its secrets alone", async (t) => {
+  const etcd = await shopOn(t);
+  await outputOf(etcd, "set", ...prod, "a=leaked", "--secret=a");
+  const start = await revisionOf(etcd);
+  await outputOf(etcd, "set", ...prod, "a=rotated");
+  await outputOf(etcd, "set", ...prod, "pool=6");
+  await outputOf(etcd, "revert", ...prod, `--to=${start}`);
+  await etcd.delete("shop/prod/pool");
+  await outputOf(etcd, "undelete", ...prod);
+  assert.deepEqual(JSON.parse(await outputOf(etcd, "render", ...prod)), { pool: 5, a: "rotated" });
+  assert.equal((await quorate(etcd, "revert", "shop/prod/", ...prod, `--to=${start}`)).status, 128);
+  assert.equal((await quorate(etcd, "history", "--app=shop")).status, 128);
+});
+
+test("a restore leaves out a setting that has become a secret, and keeps the secret", async (t) => {
+  const etcd = await shopOn(t);
+  await outputOf(etcd, "set", ...prod, "licence=hush");
+  const start = await revisionOf(etcd);
+  await outputOf(etcd, "app", "move-secrets", "shop", "--secret=licence", "--yes");
+  const move = await revisionOf(etcd);
+  assert.deepEqual(await listOf(etcd), ["licence"]);
+  assert.match(await refusalOf(etcd, "undo", move), /has become a secret/);
+  for (const prefix of ["shop/prod/", ""]) {
+    await outputOf(etcd, "set", ...prod, "pool=6");
+    await outputOf(etcd, "revert", prefix, "--prefix", `--to=${start}`);
+    assert.deepEqual(await keysBelow(etcd, "shop/prod/"), { pool: "5" });
+    assert.deepEqual(await keysBelow(etcd, secrets), { licence: "hush" });
+  }
+});
+
+test("an undo of the move that gave an environment its prefix for secrets loses none", async (t) => {
+  const etcd = await serverWith(t, { "prod/licence": "hush", "prod/pool": "5" });
+  await outputOf(etcd, "app", "create", "shop", "--env=prod", "--prefixes=prod/", "--yes");
+  await outputOf(etcd, "app", "move-secrets", "shop", "--secret=licence", "--yes");
+  await outputOf(etcd, "undo", await revisionOf(etcd));
+  assert.deepEqual(JSON.parse(await outputOf(etcd, "render", ...prod)), {
+    licence: "hush",
+    pool: 5,
+  });
+});
+
+test("an approval does not ask what the requester has answered", async (t) => {
+  const { root, release } = await teamOn(t, "quorate");
+  await release("set", ...prod, "password_file=/run/pw", "--not-secret=password_file");
+  assert.equal((await root.get("shop/prod/password_file"))?.text, "/run/pw");
+});
+
+test("the name of an application makes none of its settings look secret", async (t) => {
+  const etcd = await serverWith(t, {});
+  const place = ["--app=api-keys", "--env=prod"];
+  await outputOf(etcd, "app", "create", "api-keys", "--env=prod", "--yes");
+  await outputOf(etcd, "set", ...place, "pool=5", "colour=red");
+  assert.equal((await quorate(etcd, ...applying("pool: 5", ...place, "--check"))).status, 1);
+  for (let run = 0; run < 2; run++)
+    await outputOf(etcd, ...applying("pool: 5", ...place, "--prune"));
+  assert.deepEqual(await keysBelow(etcd, "api-keys/prod/"), { pool: "5" });
+});
+
+test("removing a mark needs an override, and widening one does not", async (t) => {
+  const etcd = await shopOn(t, "--differ=db/host");
+  const edit = (marks: string): string[] => ["app", "edit", "shop", `--differ=${marks}`, "--yes"];
+  assert.match(
+    await refusalOf(etcd, ...edit("mail/host")),
+    /db\/host would no longer differ on purpose/,
+  );
+  await outputOf(etcd, ...edit("db,mail/host"));
+  await outputOf(etcd, ...edit("mail/host"), "--override-check");
+});
+
+test("no hint advises excluding a whole file, or a flag that apply lacks", async (t) => {
+  const etcd = await shopOn(t, "--files=app.conf", "--format=env");
+  const file = (text: string): string[] => [
+    "apply",
+    `app.conf=${fileOf("app.conf", text)}`,
+    ...prod,
+  ];
+  await outputOf(etcd, ...file("password hush"), "--secret=app.conf");
+  const conflict = await refusalOf(etcd, ...file("password changeme"));
+  assert.match(conflict, /--overwrite NAME/);
+  assert.doesNotMatch(conflict, /--exclude/);
+  const expanding = await refusalOf(etcd, ...applyingFile("a.yaml", "from: a$b"));
+  assert.match(expanding, /quorate app edit --definition.*quorate render --refuse-expansion=false/);
+});
