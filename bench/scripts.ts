@@ -17,6 +17,10 @@ export const scripts: Readonly<Record<string, readonly [command: string, about: 
     "everyday/main.ts",
     "waits and rates of three members with mutual TLS, each side alone",
   ],
+  centre: [
+    "centre.ts",
+    "the CPU time of apply, set and the console in large applications, and among many",
+  ],
   events: ["events.ts", "the delay, the idle cost and the memory of quorate events --follow"],
   features: ["features/main.ts", "every feature next to its peer, on a small and a large input"],
   fleet: ["fleet/main.ts", "thousands of clients with leases: starts, restarts, logins and cost"],
