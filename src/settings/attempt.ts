@@ -17,6 +17,8 @@ const attemptShape = v.object({
   name: v.string(),
   /** Stays the same when the process restarts. */
   place: v.string(),
+  /** The same for all machines with the same program or file. Attempts of 0.11.0 have none. */
+  role: v.optional(v.string()),
   /** The end of its key in the queue, or empty if it needed no turn. */
   turn: v.string(),
   /** The revision at which it read the settings. */
@@ -30,6 +32,8 @@ const attemptShape = v.object({
   /** The program was down before, and is not known to be healthy with other settings. So a failure proves nothing. */
   wasDown: v.boolean(),
   failed: v.boolean(),
+  /** Its machine was stopped, or another one has found that it has vanished. It holds without this too. */
+  interrupted: v.optional(v.boolean()),
 });
 
 export type Attempt = Readonly<v.InferOutput<typeof attemptShape>>;

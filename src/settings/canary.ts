@@ -7,7 +7,7 @@ import { compareBytes, encodeUtf8, equalBytes, hasPrefix, latin1FromBytes } from
 import { keyList } from "../io/text/index.ts";
 import { type EnvironmentName, folderOf } from "./application-keys.ts";
 import { layerKeysMax, type Source, type StoredKey } from "./layers.ts";
-import { isName, nameRule } from "./status.ts";
+import { hashOfKey, isName, nameRule } from "./status.ts";
 import { whyInvalid } from "./request-check.ts";
 import {
   bytesField,
@@ -67,6 +67,10 @@ export function isPicked(
 
 export const encodePointer = ({ id, ...fields }: CanaryPointer): Uint8Array =>
   encodeUtf8(JSON.stringify({ version: 1, ...bytesField("request", id), ...fields }));
+
+/** Identifies one start of a canary, without its request's ID, which names keys. */
+export const nameOfCanary = (pointer: CanaryPointer): string =>
+  hashOfKey(encodePointer(pointer)).slice(0, 16);
 
 const pointerShape = v.pipe(
   v.object({

@@ -16,6 +16,7 @@ export {
   type CanaryStatus,
   canaryStatusOf,
   isPicked,
+  nameOfCanary,
   slotOf,
   encodePointer,
   parsePointer,
@@ -24,6 +25,15 @@ export {
   patchedKeys,
   whyNotGroup,
 } from "./canary.ts";
+export {
+  type CanaryFailure,
+  canaryFailuresIn,
+  canaryFailuresMax,
+  digestOfChanges,
+  encodeCanaryFailure,
+  parseCanaryFailure,
+  type StoredCanaryFailure,
+} from "./canary-failure.ts";
 export { isHiddenByPatch, type Reach, reachOfPatch, readsPatch } from "./canary-reach.ts";
 export { combineLayers, type Removal } from "./combine.ts";
 export {
@@ -112,6 +122,8 @@ export {
   targetOf,
 } from "./request-ids.ts";
 export {
+  type CanaryEnding,
+  canaryEndings,
   type ChangeRequest,
   type Decision,
   encodeDecision,

@@ -17,6 +17,10 @@ const recordOnlyVersion = 3;
 const versionOf = (changes: readonly unknown[]): 1 | 2 =>
   changes.length <= version1KeysMax ? 1 : 2;
 
+/** How the canary of an approved request had ended, from the worst to the best. `running` is green without a completed hold. */
+export const canaryEndings = ["failed", "unconfirmed", "skipped", "running", "passed"] as const;
+export type CanaryEnding = (typeof canaryEndings)[number];
+
 /** Who did something, when and why, according to the writer of the key. */
 export interface Statement {
   /** Empty if the connection has no user name. */
@@ -27,6 +31,7 @@ export interface Statement {
   readonly overridesSchema?: true;
   /** The writer approved a request although its canary had failed. */
   readonly overridesCanary?: true;
+  readonly canary?: CanaryEnding | undefined;
 }
 
 interface ReplacedKey {
@@ -113,6 +118,7 @@ export function encodeDecision({
   reason,
   overridesSchema,
   overridesCanary,
+  canary,
   request,
   changes,
 }: Decision): Uint8Array {
@@ -124,6 +130,7 @@ export function encodeDecision({
     reason,
     overridesSchema,
     overridesCanary,
+    canary,
     request,
     changes: changes.map(keyFields),
   };
@@ -259,11 +266,13 @@ const decisionShape = v.pipe(
     changes: listOf(decidedChange),
     request: v.optional(decidedRequest),
     overridesCanary: v.optional(v.unknown()),
+    canary: v.fallback(v.optional(v.picklist(canaryEndings)), undefined),
   }),
   v.check((record) => fitsVersion(record), needsVersion2),
-  v.transform(({ outcome, changes, request, overridesCanary, ...statement }): Decision => ({
+  v.transform(({ outcome, changes, request, overridesCanary, canary, ...statement }): Decision => ({
     ...statementOf(statement),
     ...(overridesCanary === true && { overridesCanary }),
+    ...(canary && { canary }),
     outcome,
     changes,
     request,

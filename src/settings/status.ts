@@ -135,6 +135,8 @@ const statusShape = v.object({
   cluster: v.string(),
   /** True in the last status of a process that was asked to stop. */
   stopped: v.boolean(),
+  /** True in the last status of `run` if nobody had asked its program to stop. */
+  exited: v.optional(v.boolean()),
 });
 
 /** Who a process is. */

@@ -90,6 +90,7 @@ for (const kind of kinds) {
     };
     await queue[0]!.begin(attempt);
     const timesMs: number[] = [];
+    const cpuAtStart = process.cpuUsage();
     for (let at = 0; at < 100; at++) {
       const [last, next] = [queue[at]!, queue[at + 1]!];
       const wakeUp = new Promise<void>((resolve) => (onWake = resolve));
@@ -101,6 +102,10 @@ for (const kind of kinds) {
       assert.ok(await next.begin(attempt));
       timesMs.push(performance.now() - startMs);
     }
+    const { user, system } = process.cpuUsage(cpuAtStart);
+    t.diagnostic(
+      `the machines spend ${((user + system) / 100_000).toFixed(1)} ms of CPU time on it`,
+    );
     assert.deepEqual(
       woken,
       Array.from(timesMs.keys(), (at) => at + 1),

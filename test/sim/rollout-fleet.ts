@@ -1,15 +1,24 @@
-// Machines that take changes in turns, with the check that few of their programs are down at a time.
+// Machines that take changes in turns, with the invariants checked at every step.
 import assert from "node:assert/strict";
 import type { SimClientHost } from "../../sim/client/host.ts";
 import { endpoints, startQuietWorld } from "../../sim/client/quiet-world.ts";
 import { connect } from "../../src/client/index.ts";
+import { Invariants } from "./rollout-invariants.ts";
 import { Machine, settingsKey, type Site } from "./rollout-machine.ts";
 
 export async function startFleet(
   host: SimClientHost,
   options: { endpoints: string[]; atOnce: number; count: number; timeoutMs?: number },
 ) {
-  const site: Site = { timeoutMs: 4000, ...options, host, log: [], errors: [], hasOutage: false };
+  const site: Site = {
+    timeoutMs: 4000,
+    ...options,
+    host,
+    log: [],
+    errors: [],
+    hasOutage: false,
+    invariants: new Invariants(),
+  };
   const etcd = connect({ endpoints: site.endpoints, host, timeoutMs: 100_000 });
   const put = (key: string, value: string) => etcd.put(key, value, { idempotent: true });
   await host.runUntil(put(settingsKey, "good 0"));
@@ -21,11 +30,13 @@ export async function startFleet(
   const story = (): string => site.log.slice(-80).join("\n");
   const step = async (): Promise<void> => {
     await host.step();
-    if (site.errors.length > 0) throw site.errors[0];
-    for (const machine of machines) machine.observe();
-    const down = machines.filter(({ isUp, isExcused }) => !isUp && !isExcused);
-    if (down.length > site.atOnce)
-      assert.fail(`down: ${down.map(({ name }) => name).join()}\n${story()}`);
+    try {
+      if (site.errors.length > 0) throw site.errors[0];
+      for (const machine of machines) machine.observe();
+      site.invariants.checkPrograms(machines, site.atOnce);
+    } catch (cause) {
+      throw new Error(story(), { cause });
+    }
   };
   const until = async (what: string, isTrue: () => boolean, limitMs = 90_000): Promise<void> => {
     for (let ms = 0; ms < limitMs && !isTrue(); ms++) await step();

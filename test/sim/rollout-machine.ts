@@ -11,13 +11,14 @@ import {
 } from "../../src/centre/rollout/index.ts";
 import { connect, type Etcd, EtcdError, type Lease } from "../../src/client/index.ts";
 import { sleep } from "../../src/client/wire/index.ts";
+import type { Invariants } from "./rollout-invariants.ts";
 
 export const folder = "delivery/";
 export const settingsKey = "settings";
 export const canaryKey = "canary";
 /** Where the value of a canary is stored once it is approved. */
 export const approvedKey = "merged";
-const minHealthyMs = 1000;
+export const minHealthyMs = 1000;
 const lateMs = 600;
 /** Of a crash loop, the checks see only these crashes. After the second, there is a gap of more than `minHealthyMs`. */
 const crashesMs = [600, 1500, 3500, 5500, 7500, 9500, 11_500, 13_500];
@@ -29,6 +30,7 @@ export interface Site {
   readonly timeoutMs: number;
   readonly log: string[];
   readonly errors: unknown[];
+  readonly invariants: Invariants;
   /** While a dependency is down, the programs respond, but fail their health checks. */
   hasOutage: boolean;
   /** A program with this in its settings does not need the dependency. */
@@ -64,10 +66,15 @@ export class Machine {
   ownKey: { readonly value: string; readonly version: number } | undefined;
   /** The pause between two reads of the settings. */
   readMs = 500;
+  /** What its program or file is. */
+  role = "web";
+  /** Without a health check, its checks stand for `run`, which sees only whether the program runs. */
+  hasHealthCheck = true;
   readonly name: string;
   readonly #site: Site;
   readonly #takesCanary: boolean;
-  #upAtMs = 0;
+  #upAtMs = -minHealthyMs;
+  #stop = new AbortController();
   #isLoaded = true;
   readonly #saved = new Map<SavedName, Uint8Array | undefined>();
   #kill: (() => void) | undefined;
@@ -80,12 +87,21 @@ export class Machine {
   }
 
   get isUp(): boolean {
-    const upMs = this.#site.host.nowMs() - this.#upAtMs;
+    const { upMs } = this;
     if (this.fault === "gone" || this.loaded === "") return false;
     if (this.loaded.startsWith("late") && upMs > lateMs) return false;
     if (this.loaded.startsWith("loop") && crashesMs.some((ms) => upMs >= ms && upMs < ms + 300))
       return false;
     return !this.loaded.startsWith("bad") && upMs >= 0;
+  }
+
+  /** For how long the program has run since its last start. */
+  get upMs(): number {
+    return this.#site.host.nowMs() - this.#upAtMs;
+  }
+
+  get isStopping(): boolean {
+    return this.#stop.signal.aborted;
   }
 
   get #isInOutage(): boolean {
@@ -99,7 +115,12 @@ export class Machine {
 
   /** Call it at every step of the simulation. */
   observe(): void {
-    if (!this.isRunning || this.#lease?.isAlive === false || this.fault !== "none")
+    if (
+      !this.isRunning ||
+      this.isStopping ||
+      this.#lease?.isAlive === false ||
+      this.fault !== "none"
+    )
       this.isExcused = true;
     else if (this.isUp && this.#isLoaded && this.#lease === undefined)
       this.isExcused &&= this.loaded.startsWith("late");
@@ -112,8 +133,14 @@ export class Machine {
     this.#lease = undefined;
   }
 
+  /** The process is asked to stop, and exits when it is ready. */
+  stop(): void {
+    this.#stop.abort();
+  }
+
   start(): void {
-    const { host, endpoints, atOnce, log, errors } = this.#site;
+    this.#stop = new AbortController();
+    const { host, endpoints, atOnce, log, errors, invariants } = this.#site;
     const etcd = connect({ endpoints, host });
     const life = { isOver: false };
     this.#kill = () => {
@@ -132,11 +159,11 @@ export class Machine {
       if (!life.isOver) this.#lease = undefined;
       return leave();
     };
-    const rollout = new Rollout({
-      name: this.name,
-      place: this.name,
-      timeoutMs: this.#site.timeoutMs,
-      minHealthyMs,
+    invariants.follow(this, turns);
+    const { name, role, hasHealthCheck } = this;
+    const { timeoutMs } = this.#site;
+    const config = { name, place: name, role, hasHealthCheck, timeoutMs, minHealthyMs };
+    const rollout = new Rollout(config, {
       program: this.#program(pause),
       turns,
       readSources: async () => (await this.#read(etcd)).target.sources,
@@ -145,6 +172,7 @@ export class Machine {
         pause,
         log: (message) => void log.push(`${host.nowMs()} ${this.name}: ${message}`),
         onChange() {},
+        onFailedCanary: ({ canary }) => invariants.canaryHasFailed(canary!),
       },
     });
     const follow = async (): Promise<void> => {
@@ -153,7 +181,8 @@ export class Machine {
           if (!(error instanceof EtcdError)) throw error;
         });
     };
-    for (const task of [rollout.run(new AbortController().signal), follow()])
+    const rolledOut = rollout.run(this.#stop.signal).then(() => life.isOver || this.kill());
+    for (const task of [rolledOut, follow()])
       task.catch((error: unknown) => life.isOver || errors.push(error));
   }
 
@@ -189,8 +218,13 @@ export class Machine {
   async #offer(etcd: Etcd, rollout: Rollout): Promise<void> {
     const { target, trial, stateOf } = await this.#read(etcd);
     const isAdmitted = trial !== undefined && rollout.admitsCanary(trial.canary, target.content);
-    this.hasRefusedCanary = isAdmitted && rollout.offer(trial, stateOf).step === "refused";
-    if (!isAdmitted || this.hasRefusedCanary) this.standing = rollout.offer(target, stateOf).step;
+    const offer = (offered: Target): string => {
+      const standing = rollout.offer(offered, stateOf);
+      this.#site.invariants.hasReported(this, offered, standing);
+      return standing.step;
+    };
+    this.hasRefusedCanary = isAdmitted && offer(trial) === "refused";
+    if (!isAdmitted || this.hasRefusedCanary) this.standing = offer(target);
     else this.standing = "canary";
   }
 
@@ -217,7 +251,8 @@ export class Machine {
           );
         this.#saved.set(name, content);
       },
-      deliver: async (content) => {
+      deliver: async (content, { isLastGood }) => {
+        this.#site.invariants.willDeliver(this, textOf(content), { isLastGood });
         await moment();
         if (textOf(content).startsWith("invalid"))
           return { outcome: "check-failed", reason: "invalid" };

@@ -12,7 +12,7 @@ import { quietFleet, startFleet } from "./rollout-fleet.ts";
 import { canaryKey, folder, Machine, settingsKey } from "./rollout-machine.ts";
 
 for (const seed of seedsFrom(1, { count: sampleOr(2, 40) })) {
-  test(`few programs are down at a time, none stays down, and a fix arrives, with seed ${seed}`, async () => {
+  test(`the invariants hold at every step, and a fix arrives, with seed ${seed}`, async () => {
     const world = new World(planOf(seed));
     const host = new SimClientHost(world, seededRandom(seed));
     for (const member of world.members) world.start(member);
@@ -34,12 +34,15 @@ for (const seed of seedsFrom(1, { count: sampleOr(2, 40) })) {
     for (let round = 1; host.nowMs() < world.plan.healAtMs; round++) {
       const kind = pick(["good", "good", "bad", "bad", "late", "invalid"]);
       const busy = machines.find(({ isUp }) => !isUp) ?? pick(machines);
+      const trying = machines.find(({ standing }) => standing === "trying") ?? busy;
       pick([
         () => put(settingsKey, `${kind} ${round}`),
         () => put(settingsKey, `${kind} ${round}`),
         () => put(canaryKey, `${kind} canary ${round}`),
         () => send("stop the canary", etcd.delete(canaryKey, { timeoutMs: 3000 })),
         () => send(`kill ${busy.name}`, Promise.resolve(busy.kill())),
+        () => send(`stop ${trying.name}`, Promise.resolve(trying.stop())),
+        () => machines.find(({ isRunning }) => !isRunning)?.start(),
         () => machines.find(({ isRunning }) => !isRunning)?.start(),
         () => machines.find(({ isRunning }) => !isRunning)?.start(),
         () => [...host.connections][host.source.below(host.connections.size + 1)]?.close(),
@@ -47,6 +50,9 @@ for (const seed of seedsFrom(1, { count: sampleOr(2, 40) })) {
       await fleet.runFor(host.source.below(3000));
     }
     world.heal();
+    await fleet.until("the stops end", () =>
+      machines.every(({ isRunning, isStopping }) => !isRunning || !isStopping),
+    );
     for (const machine of machines) if (!machine.isRunning) machine.start();
     await fleet.runFor(5000);
     await fleet.write(etcd.delete(canaryKey, { idempotent: true }));
@@ -233,4 +239,73 @@ test("a machine that has not read an undo yet does not try the change that it ha
   await fleet.release("good 0");
   await fleet.allHave("good 0");
   assert.equal(fleet.triedBy("bad 1").length, 1);
+});
+
+async function interrupt(value: string, count: number, isDue: (machine: Machine) => boolean) {
+  const fleet = await quietFleet(count);
+  await fleet.allHave("good 0");
+  await fleet.release(value);
+  await fleet.until("the moment of the stop", () => fleet.triedBy(value).some(isDue));
+  const victim = fleet.triedBy(value).find(isDue)!;
+  victim.stop();
+  await fleet.until("it has stopped", () => !victim.isRunning);
+  const others = fleet.machines.filter((each) => each !== victim);
+  const allAre = (standing: string): Promise<void> =>
+    fleet.until(`the others are ${standing}`, () =>
+      others.every((each) => each.standing === standing),
+    );
+  return { ...fleet, victim, others, allAre };
+}
+
+test("a machine that is stopped after a check has passed goes back, and holds nothing", async () => {
+  const { victim, others, allAre } = await interrupt("good 1", 3, ({ upMs }) => upMs > 500);
+  assert.equal(victim.loaded, "good 0");
+  await allAre("healthy");
+  assert.ok(others.every(({ loaded }) => loaded === "good 1"));
+});
+
+test("a machine that is stopped before a check has passed holds the change, until one like it is healthy", async () => {
+  const fleet = await interrupt("good 1", 3, ({ upMs }) => upMs < 0);
+  await fleet.allAre("held");
+  const add = async (name: string, role: string): Promise<void> => {
+    const added = Object.assign(new Machine(fleet.site, name), { role, file: "", loaded: "" });
+    added.start();
+    await fleet.until("it runs", () => added.standing === "healthy");
+    await fleet.runFor(12_000);
+  };
+  await add("worker", "another program");
+  assert.ok(fleet.others.every(({ standing }) => standing === "held"));
+  await add("replacement", "web");
+  await fleet.allAre("healthy");
+});
+
+test("a stop does not release a change that has failed a check, and neither does a replacement that fails", async () => {
+  const fleet = await interrupt("late 1", 3, ({ upMs }) => upMs > 900);
+  Object.assign(new Machine(fleet.site, "replacement"), { file: "", loaded: "" }).start();
+  await fleet.runFor(30_000);
+  assert.deepEqual(fleet.triedBy("late 1"), [fleet.victim]);
+});
+
+test("a machine that was healthy with a change earlier releases it when a later one vanishes", async () => {
+  const fleet = await quietFleet(3);
+  await fleet.release("good 1");
+  const isSecond = (machine: Machine): boolean => machine.upMs < 0;
+  await fleet.until("the second tries it", () => fleet.triedBy("good 1").length === 2);
+  const victim = fleet.machines.find(isSecond)!;
+  victim.kill();
+  await fleet.until("the third has it", () => fleet.triedBy("good 1").length === 3);
+});
+
+test("without a health check, a program that still runs at its stop proves nothing", async () => {
+  const fleet = await quietFleet(2);
+  for (const machine of fleet.machines) {
+    machine.kill();
+    machine.hasHealthCheck = false;
+    machine.start();
+  }
+  await fleet.release("late 1");
+  await fleet.until("it runs", () => fleet.triedBy("late 1").some(({ upMs }) => upMs > 400));
+  fleet.triedBy("late 1")[0]!.stop();
+  await fleet.runFor(20_000);
+  assert.equal(fleet.triedBy("late 1").length, 1);
 });

@@ -23,6 +23,7 @@ import { listOf } from "./flag-findings.ts";
 import { clockFindings, diskFindings, freeSpaceOf } from "./member-findings.ts";
 import { canHeal, repairFindings, repairUnderWay } from "./repair-findings.ts";
 import { checkRoles, type ReadRoles } from "./role-findings.ts";
+import { checkRollouts, type ReadTroubles } from "./rollout-findings.ts";
 import { checkSignOn, signOnTargets } from "./sign-on-findings.ts";
 import { checkTraffic } from "./traffic-findings.ts";
 import { unusedFindings } from "./unused-findings.ts";
@@ -51,6 +52,8 @@ export interface ExamineOptions {
   readonly storage?: BackupStorage | undefined;
   /** Without it, the roles of applications are not examined. */
   readonly readRoles?: ReadRoles | undefined;
+  /** Without it, the machines of applications are not examined. */
+  readonly readTroubles?: ReadTroubles | undefined;
   readonly skip?: readonly CheckName[];
 }
 
@@ -182,7 +185,7 @@ async function checksWithoutCluster(
 
 async function clusterChecks(
   etcd: Etcd,
-  { access, storage, skip, readRoles }: ExamineOptions,
+  { access, storage, skip, readRoles, readTroubles }: ExamineOptions,
   observation: Observation,
   otherEndpoints: readonly EndpointAnswer[],
 ): Promise<Checks> {
@@ -244,6 +247,7 @@ async function clusterChecks(
     "backup-store": () =>
       storage === undefined ? withoutStore(pages) : checkStorage(etcd, members, storage, access),
     roles: () => checkRoles(readRoles),
+    rollouts: () => checkRollouts(readTroubles),
     deletions: () => checkDeletions(members, access),
     restart: () => restartOutcome(members, pages, restartFindings(readings)),
   };

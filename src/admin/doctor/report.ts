@@ -21,6 +21,7 @@ export const checkNames = [
   "restart",
   "deletions",
   "roles",
+  "rollouts",
 ] as const;
 export type CheckName = (typeof checkNames)[number];
 

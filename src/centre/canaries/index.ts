@@ -1,5 +1,6 @@
 // centre/canaries: starts, follows and stops the canaries of a request. It works with any etcd. The rules
 // for what a machine gets are in `settings`, because the machines apply them too, and `delivery` judges them.
+export { greenMsOf } from "./hold.ts";
 export { type Choice, choose, type Offer, planStart, planStop } from "./plan.ts";
 export {
   type Canary,
@@ -10,21 +11,15 @@ export {
   readSlots,
   type SlotVerdict,
   type StoredPointer,
+  withFailures,
 } from "./read.ts";
+export { type CanaryRun, readCanaries, readRunOf, readRuns, type RequestCanaries } from "./runs.ts";
 export {
-  type CanaryRun,
-  greenMsOf,
-  readCanaries,
-  readRunOf,
-  readRuns,
-  type RequestCanaries,
-  watchCanaries,
-} from "./runs.ts";
-export {
-  digestOfChanges,
   type NewVerdict,
+  parsePasses,
   parseVerdicts,
   verdictsKeyOf,
   verdictsSuffix,
   writeVerdict,
 } from "./verdicts.ts";
+export { watchCanaries, type WatchResult } from "./watch.ts";

@@ -8,13 +8,20 @@ import {
   canaryStatusOf,
   type Invalid,
   parsePointer,
+  type StoredCanaryFailure,
   targetOf,
 } from "../../settings/index.ts";
 import { escapeText } from "../values/index.ts";
 import { listRanges } from "../ranges/index.ts";
 import { mayHideKeys, type Permissions, readableParts } from "../permissions/index.ts";
 import { readRequest } from "../requests/index.ts";
-import { parseVerdicts, type StoredVerdict, verdictsSuffix } from "./verdicts.ts";
+import {
+  parsePasses,
+  parseVerdicts,
+  type Pass,
+  type StoredVerdict,
+  verdictsSuffix,
+} from "./verdicts.ts";
 
 /** How many pointers are looked at, and how many records of verdicts. */
 export const pointersMax = 1000;
@@ -57,12 +64,17 @@ export async function readPointer(
   return pair && storedPointerOf(pair);
 }
 
-export interface SlotVerdict extends StoredVerdict, Pick<StoredPointer, "slot" | "label"> {}
+export interface SlotVerdict
+  extends Omit<StoredVerdict, "time">, Pick<StoredPointer, "slot" | "label"> {
+  /** Undefined if a machine has stored it. */
+  readonly time: string | undefined;
+}
 
 export interface Slots {
   /** It has one more than `pointersMax` if there are too many. */
   readonly pointers: readonly StoredPointer[];
   readonly verdicts: readonly SlotVerdict[];
+  readonly passes: readonly (Pass & { readonly slot: string })[];
   /** The slots whose verdicts are damaged. */
   readonly unreadable: readonly string[];
   /** A limit, or roles that are not known in advance, have ended the read. */
@@ -74,7 +86,8 @@ export async function readSlots(etcd: Etcd, { permissions, signal }: ReadOptions
   const pointers: StoredPointer[] = [];
   const verdicts: SlotVerdict[] = [];
   const unreadable: string[] = [];
-  const slots = { pointers, verdicts, unreadable };
+  const passes: Slots["passes"][number][] = [];
+  const slots = { pointers, verdicts, passes, unreadable };
   const ranges = readableParts({ prefix: canariesPrefix }, permissions);
   let recordCount = 0;
   try {
@@ -84,6 +97,7 @@ export async function readSlots(etcd: Etcd, { permissions, signal }: ReadOptions
         const parsed = parseVerdicts(pair.bytes);
         if ("problem" in parsed) unreadable.push(slot);
         else verdicts.push(...parsed.map((each) => ({ ...each, slot, label: labelOfSlot(slot) })));
+        passes.push(...parsePasses(pair.bytes).map((each) => ({ ...each, slot })));
         recordCount++;
       } else pointers.push(storedPointerOf(pair));
       if (Math.max(pointers.length, recordCount) > pointersMax)
@@ -94,6 +108,24 @@ export async function readSlots(etcd: Etcd, { permissions, signal }: ReadOptions
     return { ...slots, hasHiddenSlots: permissions?.kind !== "limited" };
   }
   return { ...slots, hasHiddenSlots: false };
+}
+
+/** Adds the failures that machines have stored, unless a later canary has completed its hold. */
+export function withFailures(
+  { verdicts, passes }: Slots,
+  failures: readonly StoredCanaryFailure[],
+): readonly SlotVerdict[] {
+  let all = verdicts;
+  for (const { slot, digest, name, cause, modRevision } of failures) {
+    const isSame = (each: { slot: string; digest: string }): boolean =>
+      each.slot === slot && each.digest === digest;
+    if (passes.some((pass) => isSame(pass) && pass.revision >= modRevision)) continue;
+    if (all.some((each) => isSame(each) && each.outcome === "failed")) continue;
+    const failure = { slot, digest, label: labelOfSlot(slot), time: undefined };
+    const text = `${name}: ${escapeText(cause.slice(0, 50))}`;
+    all = [...all.filter((each) => !isSame(each)), { ...failure, outcome: "failed", cause: text }];
+  }
+  return all;
 }
 
 /**

@@ -2,9 +2,10 @@
 import { equalBytes, groupBy } from "../../base/index.ts";
 import { type Etcd, isPermissionDenied } from "../../client/index.ts";
 import {
-  aliveTtlSeconds,
   canaryStatusOf,
+  digestOfChanges,
   holdsCanary,
+  nameOfCanary,
   type Process,
   readsPatch,
   targetOf,
@@ -15,13 +16,11 @@ import {
   type FleetOptions,
   type MachineRow,
   nameOrder,
-  polled,
   slotOfProcess,
   type Verdict,
-  type WaitOptions,
 } from "../delivery/index.ts";
 import { readRequest, type RequestReview } from "../requests/index.ts";
-import type { Offer } from "./plan.ts";
+import type { Choice, Offer } from "./plan.ts";
 import {
   type Canary,
   canaryOf,
@@ -29,13 +28,23 @@ import {
   readSlots,
   type Slots,
   type StoredPointer,
+  withFailures,
 } from "./read.ts";
-import { digestOfChanges } from "./verdicts.ts";
+import { hasTried, whyNoCanary } from "./readiness.ts";
 
 export interface CanaryRun extends Canary {
   readonly verdict: Verdict;
   /** Its verdict is recorded under this digest of the request's changes. */
   readonly digest: string;
+  /** The revision of the statuses. */
+  readonly seenAt: number;
+  /** A machine has stored a failure of this start, whatever it reports now. */
+  readonly hasFailed: boolean;
+  readonly isTried: boolean;
+  /** Each of its processes has yet to become healthy with the stored settings, or its program has exited. */
+  readonly isStarting: boolean;
+  /** Says why its machines cannot take it. */
+  readonly whyNotTaken: () => Promise<string | undefined>;
   /** The requested keys that none of its machines reads. */
   readonly unreadKeys: readonly Uint8Array[];
 }
@@ -53,6 +62,7 @@ export interface RequestCanaries extends Slots {
   readonly mayBeMore: boolean;
   /** The user may read at least some statuses. */
   readonly seesStatuses: boolean;
+  readonly whyNoCanary: (choice: Choice) => Promise<string | undefined>;
   /** The cluster's ID, for `planStart`. */
   readonly cluster: string;
 }
@@ -75,8 +85,18 @@ async function runOf(fleet: Fleet, request: Request, canary: Canary): Promise<Ca
   const unread = changes.filter(
     (change) => !sources.some(([first]) => readsPatch(first!.status, [change])),
   );
+  const name = nameOfCanary(pointer);
+  const hasFailed = fleet.canaryFailures.some((each) => each.slot === slot && each.canary === name);
+  const present = members.filter((each) => each.life === "running" || each.modRevision > startedAt);
+  const isStarting = ({ status: { rollout, exited } }: Process): boolean =>
+    exited === true || rollout?.step === "starting";
   return {
     ...canary,
+    seenAt: fleet.revision,
+    hasFailed,
+    isTried: hasFailed || present.some((each) => hasTried(each, pointer.revision)),
+    isStarting: present.length > 0 && present.every(isStarting),
+    whyNotTaken: () => whyNoCanary(fleet, changes, pointer),
     verdict: await fleet.judge(question),
     digest: digestOfChanges(changes),
     unreadKeys: unread.map(({ key }) => key),
@@ -177,7 +197,9 @@ export async function readCanaries(
   const others = running.filter((each) => !isListed(each, judged) && !isListed(each, lingering));
   return {
     ...slots,
-    verdicts: slots.verdicts.filter((each) => each.digest === digest),
+    verdicts: withFailures(slots, fleet.canaryFailures).filter((each) => each.digest === digest),
+    passes: slots.passes.filter((each) => each.digest === digest),
+    whyNoCanary: (choice) => whyNoCanary(fleet, changesOf(request), choice),
     runs,
     offers: offers.toSorted((a, b) => nameOrder.compare(a.label, b.label)),
     unseen: others.filter(({ status }) => status.canary?.holds === revision),
@@ -191,48 +213,4 @@ export async function readCanaries(
     seesStatuses: fleet.revision > 0,
     cluster,
   };
-}
-
-interface WatchResult {
-  /** It is `ended` if the request was closed, or its canaries were stopped or suspended. */
-  readonly outcome: "passed" | "failed" | "ended" | "timeout";
-  readonly runs: readonly CanaryRun[];
-}
-
-/** How long a canary must be green. A process that dies at the end of the hold shows only later. */
-export const greenMsOf = (holdMs: number): number =>
-  holdMs > 0 ? holdMs + aliveTtlSeconds * 1000 : 0;
-
-/** Follows the canaries of a request until all have lasted for `holdMs`, or one fails. It leaves them running. */
-export async function watchCanaries(
-  etcd: Etcd,
-  id: Uint8Array,
-  options: Omit<WaitOptions, "machines"> & {
-    readonly holdMs: number;
-    readonly nowMs: () => number;
-  },
-): Promise<WatchResult> {
-  const { permissions, signal, holdMs, nowMs, onProgress } = options;
-  const read = async (): Promise<readonly CanaryRun[]> => {
-    const request = await readRequest(etcd, id, { signal });
-    return request ? readRuns(etcd, request, { permissions, signal }) : [];
-  };
-  let last: readonly CanaryRun[] = [];
-  let greenSinceMs: number | undefined;
-  for await (const runs of polled(read, options)) {
-    for (const [at, { verdict }] of runs.entries())
-      if (verdict.headline !== last[at]?.verdict.headline) onProgress?.(verdict);
-    last = runs;
-    if (runs.length === 0 || runs.some(({ status }) => status.kind !== "active"))
-      return { outcome: "ended", runs };
-    const outcomes = runs.map(({ verdict }) => verdict.outcome);
-    // A machine that skips or overrides a key will continue to do so.
-    if (outcomes.includes("failed") || outcomes.includes("partial"))
-      return { outcome: "failed", runs };
-    const isGreen = outcomes.every((outcome) => outcome === "delivered");
-    greenSinceMs = isGreen ? (greenSinceMs ?? nowMs()) : undefined;
-    if (greenSinceMs !== undefined && nowMs() - greenSinceMs >= greenMsOf(holdMs))
-      return { outcome: "passed", runs };
-  }
-  return { outcome: "timeout", runs: last };
 }

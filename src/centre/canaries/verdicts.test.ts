@@ -1,11 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { digestOfChanges, type NewVerdict, type StoredVerdict, withVerdict } from "./verdicts.ts";
+import { digestOfChanges } from "../../settings/index.ts";
+import { type NewVerdict, type StoredVerdict, withVerdict } from "./verdicts.ts";
 
 function after(...steps: [string, NewVerdict["outcome"]][]): string[] {
   let stored: StoredVerdict[] = [];
+  const rest = { time: "", cause: "", request: 1, startedAt: 2, revision: 3 };
   for (const [digest, outcome] of steps)
-    stored = withVerdict(stored, { digest, outcome, time: "", cause: "" }) ?? stored;
+    stored = withVerdict(stored, { digest, outcome, ...rest }) ?? stored;
   return stored.map(({ digest, outcome }) => `${digest} ${outcome}`);
 }
 

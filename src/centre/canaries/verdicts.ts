@@ -1,17 +1,10 @@
-// The stored verdicts of canaries that did not pass. Each slot has one key with them, next to its pointer.
+// How the canaries of a slot have ended. Each slot has one key with them, next to its pointer.
 // docs/reference/requests.md describes the format.
-import { createHash } from "node:crypto";
 import * as v from "valibot";
-import { compareBytes, encodeUtf8 } from "../../base/index.ts";
+import { encodeUtf8 } from "../../base/index.ts";
 import { type Etcd, EtcdError, isPermissionDenied } from "../../client/index.ts";
 import { errors } from "../../core/errors/index.ts";
-import {
-  canaryKeyOf,
-  type Invalid,
-  isEnvironmentSchemaKey,
-  parseRecord,
-  type Patch,
-} from "../../settings/index.ts";
+import { canaryKeyOf, type Invalid, parseRecord } from "../../settings/index.ts";
 import { RefusedWrite, tryCommit } from "../writes/index.ts";
 
 /** No name of a group contains "~". */
@@ -28,6 +21,8 @@ const verdictShape = v.object({
   /** The result of `digestOfChanges`. */
   digest: v.string(),
   outcome: v.picklist(["failed", "unconfirmed"]),
+  /** It was not started, because no machine could take it. To 0.11.0, it is only unconfirmed. */
+  isSkipped: v.optional(v.boolean()),
   time: v.pipe(v.string(), v.maxLength(causeLengthMax)),
   cause: v.pipe(v.string(), v.maxLength(causeLengthMax)),
 });
@@ -41,35 +36,55 @@ const recordShape = v.pipe(
 export const parseVerdicts = (bytes: Uint8Array): StoredVerdict[] | Invalid =>
   parseRecord(bytes, recordShape);
 
-/** It covers only what machines get, so a renewal or another request with the same values has the same digest. */
-export function digestOfChanges(changes: Patch): string {
-  const hash = createHash("sha256");
-  const settings = changes.filter(({ key }) => !isEnvironmentSchemaKey(key));
-  for (const { key, value } of settings.toSorted((a, b) => compareBytes(a.key, b.key)))
-    hash
-      .update(`${key.length} ${value?.length ?? "deleted"} `)
-      .update(key)
-      .update(value ?? "");
-  return hash.digest("base64url");
+const passShape = v.object({
+  digest: v.string(),
+  /** The modification revisions of the request and of the pointer. */
+  request: v.number(),
+  startedAt: v.number(),
+  /** The failures that machines have stored up to this revision no longer count. */
+  revision: v.number(),
+});
+export type Pass = v.InferOutput<typeof passShape>;
+
+const passesShape = v.pipe(
+  v.object({ passes: v.pipe(v.array(passShape), v.maxLength(1000)) }),
+  v.transform(({ passes }) => passes),
+);
+
+/** The canaries that have completed their hold, newest first. A record of 0.11.0 has none. */
+export function parsePasses(bytes: Uint8Array | undefined): Pass[] {
+  const parsed = bytes && parseRecord(bytes, passesShape);
+  return Array.isArray(parsed) ? parsed : [];
 }
 
-export type NewVerdict = Omit<StoredVerdict, "outcome"> & {
-  readonly outcome: StoredVerdict["outcome"] | "passed";
-};
+export type NewVerdict = StoredVerdict | (Pass & { readonly outcome: "passed" });
 
 /** Returns the slot's next verdicts, newest first, or undefined if they stay. Only a pass ends a failure. */
 export function withVerdict(
   stored: readonly StoredVerdict[],
-  { outcome, ...verdict }: NewVerdict,
+  verdict: NewVerdict,
 ): StoredVerdict[] | undefined {
   const earlier = stored.find(({ digest }) => digest === verdict.digest);
   const others = stored.filter((each) => each !== earlier);
-  if (outcome === "passed") return earlier && others;
-  if (outcome === "unconfirmed" && earlier?.outcome === "failed") return undefined;
-  const all = [{ ...verdict, outcome, cause: verdict.cause.slice(0, causeLengthMax) }, ...others];
+  if (verdict.outcome === "passed") return earlier && others;
+  if (verdict.outcome === "unconfirmed" && earlier?.outcome === "failed") return undefined;
+  const all = [{ ...verdict, cause: verdict.cause.slice(0, causeLengthMax) }, ...others];
   if (all.length <= verdictsMax) return all;
   const dropped = others.findLast((each) => each.outcome !== "failed") ?? others.at(-1);
   return all.filter((each) => each !== dropped);
+}
+
+/** Returns undefined if the record stays as it is. */
+function nextRecord(bytes: Uint8Array | undefined, verdict: NewVerdict): Uint8Array | undefined {
+  const parsed = bytes && parseVerdicts(bytes);
+  const stored = Array.isArray(parsed) ? parsed : [];
+  const verdicts = withVerdict(stored, verdict);
+  let passes = parsePasses(bytes);
+  if (verdict.outcome === "passed") {
+    const { outcome: _, ...pass } = verdict;
+    passes = [pass, ...passes.filter(({ digest }) => digest !== pass.digest)].slice(0, verdictsMax);
+  } else if (verdicts === undefined) return undefined;
+  return encodeUtf8(JSON.stringify({ version: 1, verdicts: verdicts ?? stored, passes }));
 }
 
 /** A record that cannot be read is replaced. A full cluster refuses this write, but still deletes a pointer. */
@@ -82,12 +97,8 @@ export async function writeVerdict(
   try {
     for (let attempt = 0; attempt < attemptsMax; attempt++) {
       const pair = await etcd.get(key);
-      const stored = pair === undefined ? [] : parseVerdicts(pair.bytes);
-      const verdicts =
-        "problem" in stored ? (withVerdict([], verdict) ?? []) : withVerdict(stored, verdict);
-      if (verdicts === undefined) return "written";
-      const value =
-        verdicts.length > 0 ? encodeUtf8(JSON.stringify({ version: 1, verdicts })) : undefined;
+      const value = nextRecord(pair?.bytes, verdict);
+      if (value === undefined) return "written";
       const writes = [{ key, replaces: pair?.modRevision ?? 0, value }];
       if ("revision" in (await tryCommit(etcd, { writes }))) return "written";
     }

@@ -3,16 +3,20 @@ import { hasPrefix, id64Hex } from "../../base/index.ts";
 import { type Etcd, isPermissionDenied, type Pair } from "../../client/index.ts";
 import { type FoundCanary, readCanary } from "../../client/settings/index.ts";
 import {
+  type Attempt,
   attemptsIn,
   type EnvironmentName,
   holdsCanary,
   layerKeysMax,
+  parseAttempt,
+  parseCanaryFailure,
   type Process,
   processesOf,
   readsPatch,
   replacedAmong,
   reportsPrefix,
   statusesPrefixOf,
+  type StoredCanaryFailure,
   type UnknownProcess,
 } from "../../settings/index.ts";
 import { type Application, readApplications } from "../applications/index.ts";
@@ -82,6 +86,7 @@ export class Fleet {
   readonly revision: number;
   readonly mayBeMore: boolean;
   readonly cluster: string;
+  readonly canaryFailures: readonly StoredCanaryFailure[];
   readonly #etcd: Etcd;
   readonly #options: FleetOptions;
   readonly #processes: readonly Process[];
@@ -89,7 +94,7 @@ export class Fleet {
   readonly #unknown: readonly UnknownProcess[];
   readonly #environments: readonly KnownEnvironment[];
   readonly #memberships = new Map<string, readonly KnownEnvironment[]>();
-  readonly #attempts: ReadonlySet<number>;
+  readonly #attempts: ReadonlyMap<number, Attempt | undefined>;
   readonly #tried = new Set<string>();
   readonly #prefixes = new Map<string, PrefixKeys>();
   readonly #canaries = new Map<string, FoundCanary>();
@@ -107,7 +112,8 @@ export class Fleet {
     this.#replaced = new Set([...replacedAmong(processes)].map(({ key }) => key));
     this.#unknown = unknown;
     const attempts = read.pairs.filter(({ key }) => key.includes(attemptsIn("/")));
-    this.#attempts = new Set(attempts.map(({ modRevision }) => modRevision));
+    this.#attempts = new Map(attempts.map((each) => [each.modRevision, parseAttempt(each.bytes)]));
+    this.canaryFailures = read.pairs.flatMap((pair) => parseCanaryFailure(pair) ?? []);
     this.#environments = options.applications.flatMap(environmentsOf);
     this.revision = read.revision;
     this.mayBeMore = read.mayBeMore;

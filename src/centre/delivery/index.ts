@@ -2,6 +2,7 @@
 // one status, `Fleet` reads them with the keys that they are about, and the pure `judge` decides. It works with any
 // etcd. A status is stored text that anybody with the permission may have written, so it is checked before it is used.
 export { Fleet, type FleetOptions } from "./fleet.ts";
+export { type Trouble, readTroubles } from "./troubles.ts";
 export { type Baseline, baselineOf, type Question } from "./judge.ts";
 export { slotOfProcess } from "./members.ts";
 export {

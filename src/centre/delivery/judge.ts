@@ -220,8 +220,9 @@ export function judge(question: Question, selected: Selected, facts: Facts): Ver
       missing.push(status.name);
     const revision = status.revision > 0 ? `revision ${status.revision}` : "no known revision";
     const detail = lastOf(member, hadIt ? `It had ${subject}.` : `It last had ${revision}.`);
+    const end = status.exited === true ? "exited" : life;
     ended.push(
-      rowOf(shownOf(member), { state: replaced.has(member.key) ? "restarted" : life, detail }),
+      rowOf(shownOf(member), { state: replaced.has(member.key) ? "restarted" : end, detail }),
     );
   }
   const ids = new Set(members.map(({ id }) => id));

@@ -1,6 +1,7 @@
 // The state of one process, for each kind of question. It does no I/O.
 import type { FoundCanary } from "../../client/settings/index.ts";
 import {
+  type Attempt,
   type CanaryPointer,
   type CanaryStatus,
   hasTakenCanary,
@@ -31,8 +32,8 @@ export interface Facts {
   readonly cluster: string;
   readonly prefixes: ReadonlyMap<string, PrefixKeys>;
   readonly canaries: ReadonlyMap<string, FoundCanary>;
-  /** The modification revisions of the stored attempts. */
-  readonly attempts: ReadonlySet<number>;
+  /** The stored attempts, by their modification revisions. */
+  readonly attempts: ReadonlyMap<number, Attempt | undefined>;
 }
 
 /** A process, with the environments whose definitions it must match. */
@@ -140,7 +141,9 @@ function rolloutStateOf(member: Member, facts: Facts, revision = 0): Finding | u
   const lag = lagOf(member, facts, rollout);
   const isOutdated = lag === "behind" || (lag === "unknown" && rollout.revision < revision);
   const isRetried = attempt > 0 && !facts.attempts.has(attempt);
-  return { state: isOutdated || isRetried ? "waiting" : step };
+  if (isOutdated || isRetried) return { state: "waiting" };
+  const isInterrupted = step === "held" && facts.attempts.get(attempt)?.failed === false;
+  return { state: isInterrupted ? "interrupted" : step };
 }
 
 /** Names what the user may not read. */

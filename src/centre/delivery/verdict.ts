@@ -119,7 +119,7 @@ function countOf(counted: Counted, subject: string): string {
 }
 
 function endedTextOf(ended: readonly MachineRow[]): string {
-  const titles = { silent: "Silent", restarted: "Restarted", stopped: "Stopped" };
+  const titles = { silent: "Silent", restarted: "Restarted", exited: "Exited", stopped: "Stopped" };
   const sentences = Object.entries(titles).flatMap(([state, title]) => {
     const names = ended.filter((row) => row.state === state).map(({ name }) => name);
     return names.length > 0 ? [`${title}: ${namesOf(names)}.`] : [];
@@ -129,7 +129,12 @@ function endedTextOf(ended: readonly MachineRow[]): string {
 
 /** True if the machines will not try the change again by themselves. */
 export const isHeldBack = ({ rows }: Verdict): boolean =>
-  rows.some(({ state }) => ["went-back", "still-down", "held"].includes(state));
+  rows.some(({ state }) => ["went-back", "still-down", "held", "interrupted"].includes(state));
+
+/** True if there are machines, and each has died, or has a program that is down. */
+export const isDown = ({ rows, ended }: Verdict): boolean =>
+  rows.every(({ state }) => state === "unhealthy" || state === "still-down") &&
+  (rows.length > 0 || ended.some(({ state }) => state === "silent" || state === "exited"));
 
 const linesMax = 50;
 

@@ -4,7 +4,7 @@ import { Code, type Etcd, EtcdError, isCompacted } from "../../client/index.ts";
 import { reportsPrefix } from "../../settings/index.ts";
 import { Fleet, type FleetOptions } from "./fleet.ts";
 import type { Question } from "./judge.ts";
-import { isHeldBack, type MachineRow, namesOf, type Verdict } from "./verdict.ts";
+import { isDown, type MachineRow, namesOf, type Verdict } from "./verdict.ts";
 import { type State, words } from "./words.ts";
 
 const pollMs = 1000;
@@ -71,7 +71,7 @@ function commandOf(verb: string, { environment }: WaitQuestion): string {
 /** A machine that refuses may still recover by itself, but these do not. */
 function lastingFailureOf(verdict: Verdict, question: WaitQuestion): Failure | undefined {
   const wentBack = namesIn(verdict, "went-back", "still-down");
-  if (isHeldBack(verdict)) {
+  if (wentBack !== "" || namesIn(verdict, "held") !== "") {
     const retry = commandOf("retry", question);
     if (namesIn(verdict, "went-back", "held") === "")
       return {
@@ -86,7 +86,7 @@ function lastingFailureOf(verdict: Verdict, question: WaitQuestion): Failure | u
     return {
       cause:
         wentBack === ""
-          ? "a machine has failed or vanished while it tried them"
+          ? "a machine has failed with them"
           : `the program on ${wentBack} has failed with them`,
       advice:
         `new machines still get these settings, so fix them, or ${undo}\n` +
@@ -100,6 +100,19 @@ function lastingFailureOf(verdict: Verdict, question: WaitQuestion): Failure | u
     cause: `the program on ${outdated} needs a restart`,
     advice: "restart it. With --watch, quorate run does that itself",
   };
+}
+
+/** A machine that replaces the interrupted one ends its hold, so a wait gives that its time. */
+function timeoutOf(verdict: Verdict | undefined, question: WaitQuestion): Failure {
+  if (verdict === undefined) return { cause: "the cluster did not respond", advice: undefined };
+  if (namesIn(verdict, "interrupted") !== "")
+    return {
+      cause: "a machine has stopped or vanished while it tried them, so they are held back",
+      advice: `start it again, or another one like it. To continue without it, run: ${commandOf("retry", question)}`,
+    };
+  if (isDown(verdict))
+    return { cause: "no machine is healthy", advice: "look at their logs, and release a fix" };
+  return { cause: "the time has run out", advice: undefined };
 }
 
 const missingOf = ({ missing }: Verdict, question: WaitQuestion): Failure => ({
@@ -177,6 +190,5 @@ export async function waitForMachines(
   }
   if (last !== undefined && missingPolls > 0)
     return { outcome: "missing", verdict: last, failure: missingOf(last, question) };
-  const cause = last === undefined ? "the cluster did not respond" : "the time has run out";
-  return { outcome: "timeout", verdict: last, failure: { cause, advice: undefined } };
+  return { outcome: "timeout", verdict: last, failure: timeoutOf(last, question) };
 }

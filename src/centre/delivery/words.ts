@@ -43,11 +43,7 @@ export const words = {
     "Its program failed with this, so it gets its last good settings again.",
   ),
   unhealthy: lacks("failed", "not healthy", "Its program fails the health check."),
-  held: lacks(
-    "failed",
-    "held back",
-    "Another machine has failed with this, or has vanished while it tried this.",
-  ),
+  held: lacks("failed", "held back", "Another machine has failed with this."),
   "needs-restart": lacks(
     "failed",
     "needs a restart",
@@ -92,6 +88,11 @@ export const words = {
     "still has it",
     "It has the values of a canary that has ended, or may have them.",
   ),
+  interrupted: lacks(
+    "pending",
+    "held back",
+    "Another machine has stopped or vanished while it tried this, and none like it is healthy with it yet.",
+  ),
   trying: lacks(
     "pending",
     "has the turn",
@@ -119,6 +120,7 @@ export const words = {
   reverted: lacks("unknown", "stored values", "It does not have the request."),
   silent: lacks("pending", "silent", "Its process has died or cannot reach the cluster."),
   restarted: lacks("pending", "restarted", "Its process has exited, and another has started."),
+  exited: lacks("failed", "stopped", "Its program has exited by itself."),
   stopped: lacks("unknown", "stopped", "Its process was stopped."),
 };
 

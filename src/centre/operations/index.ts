@@ -50,6 +50,7 @@ export { revokeLease } from "./leases/revoke.ts";
 export { followServices } from "./services/services.ts";
 
 export { followChange, type UnknownDelivery } from "./delivery/follow-change.ts";
+export { readFailedChange } from "./delivery/failed-change.ts";
 export { forgetMachines, retryChange } from "./delivery/machines.ts";
 export {
   type EnvironmentStatus,

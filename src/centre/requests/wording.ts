@@ -20,13 +20,15 @@ const nameText = (name: string): string =>
 
 function lineOf(
   verb: ReasonLine["verb"],
-  { by, reason, time, overridesSchema, overridesCanary }: Statement,
+  { by, reason, time, overridesSchema, overridesCanary, canary }: Statement,
   author: string | undefined,
 ): ReasonLine {
   const name = author ?? by;
   const remarks = by === "" || by === name ? [] : [`written in the name of ${nameText(by)}`];
   if (overridesSchema) remarks.push("overrode the schema");
   if (overridesCanary) remarks.push("overrode a failed canary");
+  if (canary === "unconfirmed") remarks.push("its canary was not confirmed");
+  if (canary === "skipped") remarks.push("without a canary, because no machine could take one");
   return {
     verb,
     name: nameText(name),

@@ -1,12 +1,6 @@
 // Decides which attempts hold a change back, and which can be deleted. It does no I/O.
 import type { SettingsRead } from "../../client/settings/index.ts";
-import {
-  type Attempt,
-  type CanaryPointer,
-  encodePointer,
-  hashOfKey,
-  type KeyChanges,
-} from "../../settings/index.ts";
+import { type Attempt, hashOfKey, type KeyChanges, nameOfCanary } from "../../settings/index.ts";
 
 /** Settings that a machine should have. */
 export interface Target extends Pick<Attempt, "revision" | "sources" | "canary"> {
@@ -25,8 +19,6 @@ export interface StoredAttempt extends Attempt {
 
 const shortHash = (text: Uint8Array | string): string => hashOfKey(text).slice(0, 16);
 
-export const nameOfCanary = (pointer: CanaryPointer): string => shortHash(encodePointer(pointer));
-
 /** A version consists of revisions and a count, so it reveals nothing about a value. */
 export function sourcesOfRead({ layout, version, modRevisions }: SettingsRead): Target["sources"] {
   const versions = layout.sources.map(({ key }, at) => [
@@ -38,6 +30,10 @@ export function sourcesOfRead({ layout, version, modRevisions }: SettingsRead): 
     ...(Object.fromEntries(versions) as Target["sources"]),
   };
 }
+
+/** The revision of the last write among these sources. */
+export const lastWriteOf = ({ sources }: Pick<Attempt, "sources">): number =>
+  Math.max(1, ...Object.values(sources).map((version) => Number.parseInt(version, 10) || 0));
 
 export function targetOfRead(
   read: SettingsRead,
@@ -58,7 +54,7 @@ export const isSameTarget = (a: AttemptTarget, b: AttemptTarget | undefined): bo
 const sharedSources = (a: AttemptTarget, b: AttemptTarget): string[] =>
   Object.keys(a.sources).filter((source) => Object.hasOwn(b.sources, source));
 
-const differs = (a: AttemptTarget, b: AttemptTarget): boolean =>
+export const differs = (a: AttemptTarget, b: AttemptTarget): boolean =>
   sharedSources(a, b).some((source) => a.sources[source] !== b.sources[source]);
 
 export const changedSources = (target: AttemptTarget, proven: AttemptTarget): string[] =>
@@ -124,3 +120,21 @@ export function obsoleteAmong(
     return !attempt.isLive && differs(attempt, target);
   });
 }
+
+/**
+ * The interrupted attempts that a machine disproves, because it has the same program or file, has received the same
+ * change, and has stayed healthy with it.
+ */
+export const disprovedAmong = (
+  attempts: readonly StoredAttempt[],
+  target: Target,
+  role: string,
+): StoredAttempt[] =>
+  attempts.filter(
+    (attempt) =>
+      !attempt.failed &&
+      !attempt.isLive &&
+      attempt.role === role &&
+      attempt.canary === undefined &&
+      !differs(attempt, target),
+  );

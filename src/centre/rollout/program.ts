@@ -8,9 +8,9 @@ export type Health =
   /** Only the parent of a program knows this. */
   | { readonly kind: "exited"; readonly reason: string };
 
-/** After `check-failed` and `write-failed`, the program still has what it had. */
+/** Only after `reload-failed` can the program have the content. It is `stopped` if it was not started again. */
 export interface DeliveryFailure {
-  readonly outcome: "check-failed" | "write-failed" | "reload-failed";
+  readonly outcome: "check-failed" | "write-failed" | "reload-failed" | "stopped";
   readonly reason: string;
 }
 

@@ -1,9 +1,8 @@
 // The queue in which machines wait for their turn, and their attempts.
-import { type Etcd, type Lease, op, when } from "../../client/index.ts";
+import { type Etcd, isPermissionDenied, type Lease, op, when } from "../../client/index.ts";
 import { followWatch } from "../../client/settings/index.ts";
 import {
   aliveTtlSeconds,
-  type Attempt,
   attemptKeyOf,
   attemptsIn,
   encodeAttempt,
@@ -11,6 +10,7 @@ import {
   turnsIn,
 } from "../../settings/index.ts";
 import type { StoredAttempt } from "./attempts.ts";
+import type { NewAttempt } from "./state.ts";
 
 /** A program may be down while a request is made, so none may take long. */
 const limit = { timeoutMs: 3000 };
@@ -19,8 +19,6 @@ const attemptsMax = 1000;
 const parallelDeletes = 32;
 /** A restore can remove a key without an event, so a waiting machine reads the queue at every so many looks. */
 const looksPerRead = 12;
-
-type NewAttempt = Omit<Attempt, "turn">;
 
 /** Each method but `leave` throws an EtcdError if the cluster fails. All can be repeated. */
 export interface Turns {
@@ -33,6 +31,8 @@ export interface Turns {
   readonly begin: (attempt: NewAttempt) => Promise<boolean>;
   /** Returns the revision of the record. */
   readonly record: (attempt: NewAttempt) => Promise<number>;
+  /** Stores that the machine of this attempt has vanished, unless the attempt has changed since it was read. */
+  readonly markInterrupted: (attempt: StoredAttempt) => Promise<void>;
   readonly remove: (attempts: readonly StoredAttempt[]) => Promise<void>;
 }
 
@@ -161,6 +161,15 @@ export class ClusterTurns implements Turns {
     return (await this.#etcd.txn().then(this.#put(attempt)).commit(limit)).revision;
   }
 
+  async markInterrupted(stored: StoredAttempt): Promise<void> {
+    const { key, modRevision, isLive: _, ...attempt } = stored;
+    await this.#etcd
+      .txn()
+      .if(when.modRevision(key, "=", modRevision))
+      .then(op.put(key, encodeAttempt({ ...attempt, interrupted: true })))
+      .commit(limit);
+  }
+
   async remove(attempts: readonly StoredAttempt[]): Promise<void> {
     const deleteUnchanged = ({ key, modRevision }: StoredAttempt) =>
       this.#etcd
@@ -178,7 +187,7 @@ export class ClusterTurns implements Turns {
   }
 }
 
-/** For a machine without a health check. It always has the turn, and its failures hold back only itself. */
+/** For a machine that does not take turns. It always has the turn, and its failures hold back only itself. */
 export class LocalTurns implements Turns {
   readonly #attempts = new Map<string, StoredAttempt>();
 
@@ -187,6 +196,7 @@ export class LocalTurns implements Turns {
   leave = async (): Promise<void> => {};
   attempts = async (): Promise<StoredAttempt[]> => [...this.#attempts.values()];
   begin = async (): Promise<boolean> => true;
+  markInterrupted = async (): Promise<void> => {};
 
   async record(fields: NewAttempt): Promise<number> {
     const attempt = { ...fields, turn: "" };
@@ -197,5 +207,65 @@ export class LocalTurns implements Turns {
 
   async remove(attempts: readonly StoredAttempt[]): Promise<void> {
     for (const { key } of attempts) this.#attempts.delete(key);
+  }
+}
+
+/** For `run` without a health check. It takes turns if its roles allow that, and otherwise goes first. */
+export class OptionalTurns implements Turns {
+  readonly #cluster: Turns;
+  readonly #local = new LocalTurns();
+  readonly #onDenied: () => void;
+  #goesFirst = false;
+
+  constructor(cluster: Turns, onDenied: () => void) {
+    this.#cluster = cluster;
+    this.#onDenied = onDenied;
+  }
+
+  enter(onChange: () => void): Promise<boolean> {
+    return this.#unlessDenied(this.#cluster.enter(onChange), () => (this.#goesFirst = true));
+  }
+
+  async isMine(): Promise<boolean> {
+    return this.#goesFirst || this.#cluster.isMine();
+  }
+
+  leave(): Promise<void> {
+    this.#goesFirst = false;
+    return this.#cluster.leave();
+  }
+
+  async attempts(): Promise<StoredAttempt[]> {
+    const stored = await this.#unlessDenied(this.#cluster.attempts(), () => []);
+    return [...(await this.#local.attempts()), ...stored];
+  }
+
+  async begin(attempt: NewAttempt): Promise<boolean> {
+    return this.#goesFirst || this.#cluster.begin(attempt);
+  }
+
+  record(attempt: NewAttempt): Promise<number> {
+    return this.#unlessDenied(this.#cluster.record(attempt), () => this.#local.record(attempt));
+  }
+
+  markInterrupted(attempt: StoredAttempt): Promise<void> {
+    return this.#cluster.markInterrupted(attempt);
+  }
+
+  async remove(attempts: readonly StoredAttempt[]): Promise<void> {
+    await this.#local.remove(attempts);
+    const stored = attempts.filter(({ modRevision }) => modRevision > 0);
+    await this.#unlessDenied(this.#cluster.remove(stored), () => {});
+  }
+
+  #unlessDenied<Value>(
+    request: Promise<Value>,
+    otherwise: () => Value | Promise<Value>,
+  ): Promise<Value> {
+    return request.catch((error: unknown) => {
+      if (!isPermissionDenied(error)) throw error;
+      this.#onDenied();
+      return otherwise();
+    });
   }
 }

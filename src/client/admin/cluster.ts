@@ -60,6 +60,19 @@ export class Cluster {
   }
 
   /**
+   * Returns the Raft term, which rises with every election.
+   * @internal
+   */
+  async term(options?: CallOptions): Promise<number> {
+    const { header } = await this.#session.call(
+      methods.memberList,
+      { linearizable: false },
+      options,
+    );
+    return header?.raftTerm ?? (await this.#session.call(methods.status, {}, options)).raftTerm;
+  }
+
+  /**
    * Replaces the client's endpoints with the client URLs of the voting members, and returns them.
    * While none of those is reachable, the client also falls back to the endpoints that it was
    * given. A client that uses TLS skips `http://` URLs.

@@ -3,10 +3,13 @@ import { equalBytes, OperationError } from "../../base/index.ts";
 import { escapeBytes } from "../../io/text/index.ts";
 import {
   canaryKeyOf,
+  digestOfChanges,
   type EnvironmentName,
   isPicked,
+  type KeyChanges,
   type Layer,
   memoized,
+  nameOfCanary,
   type Patch,
   patchedKeys,
   reachOfPatch,
@@ -16,6 +19,7 @@ import {
   targetOf,
 } from "../../settings/index.ts";
 import type { Target } from "../keys.ts";
+import { CanaryFailures } from "./canary-failures.ts";
 import type { CanaryFinding } from "./canary-progress.ts";
 import type { ReportClient } from "./client.ts";
 import type { RenderHost } from "./keep-current.ts";
@@ -37,6 +41,12 @@ interface MemberOptions {
   readonly warn: (message: string) => void;
 }
 
+/** One start of a canary. */
+interface Started {
+  readonly name: string;
+  readonly patch: KeyChanges;
+}
+
 const patchedLayersOf = memoized(({ layout, keys }: SettingsRead, patch: Patch) =>
   layersOf(
     layout,
@@ -46,6 +56,7 @@ const patchedLayersOf = memoized(({ layout, keys }: SettingsRead, patch: Patch) 
 
 export class CanaryMember {
   readonly group: string | undefined;
+  readonly failures = new CanaryFailures();
   readonly #options: MemberOptions;
   readonly #slot: string;
   /** The ID of the request whose changes are watched. */
@@ -54,6 +65,9 @@ export class CanaryMember {
   #lastMessage: string | undefined;
   /** How much of the last canary has reached the program. */
   #reach: { readonly layers: readonly Layer[]; readonly state: string } | undefined;
+
+  /** The canary that the destination has accepted, until the next delivery. */
+  #accepted: Started | undefined;
 
   private constructor(options: MemberOptions, slot: string) {
     this.group = options.group;
@@ -85,6 +99,7 @@ export class CanaryMember {
     const { log, warn } = this.#options;
     const { revision, version, canary = { kind: "none" } } = read;
     const { reading } = receiver;
+    this.#accepted = undefined;
     const findingOf = (state: string): CanaryFinding => ({
       revision: canary.pointer?.revision ?? 0,
       state,
@@ -109,7 +124,10 @@ export class CanaryMember {
     } catch (error) {
       result = refusalOf(error);
     }
+    const started = { name: nameOfCanary(canary.pointer), patch: canary.patch };
     if ("reason" in result) {
+      // A canary is held back only because of another machine.
+      if (result.outcome !== "held") this.fail(started, result.outcome);
       progress.canaryIsNotTaken(findingOf(result.outcome));
       this.#say(warn, `${subject} is refused: ${result.reason}`);
       return undefined;
@@ -118,6 +136,7 @@ export class CanaryMember {
       progress.isDeferred(findingOf("pending"));
       return result;
     }
+    this.#accepted = started;
     if (this.#reach?.layers !== layers)
       this.#reach = { layers, state: reachOfPatch(reading, layers, canary.patch).state };
     const taken = findingOf(this.#reach.state);
@@ -126,6 +145,16 @@ export class CanaryMember {
     progress.fileIsCurrent({ revision, version, reading, content }, taken);
     this.#say(log, `${subject} is in use`);
     return result;
+  }
+
+  /** Has the failure stored, also if the canary ends before the cluster responds. */
+  fail({ name: canary, patch }: Started, cause: string): void {
+    const { name, group } = this.#options;
+    this.failures.add(digestOfChanges(patch), { name, group, canary, cause });
+  }
+
+  reloadHasFailed(): void {
+    if (this.#accepted !== undefined) this.fail(this.#accepted, "reload-failed");
   }
 
   /**

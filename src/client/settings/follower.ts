@@ -7,7 +7,7 @@ import { keepCurrent, type RenderHost } from "./keep-current.ts";
 import { DeliveryProgress } from "./progress.ts";
 import { followWatch } from "./read-layers.ts";
 import type { SettingsReader } from "./reader.ts";
-import { Reporter, type ReportOptions } from "./reporter.ts";
+import { type Ending, Reporter, type ReportOptions } from "./reporter.ts";
 import type { RenderResult, ScheduleOptions } from "./schedule.ts";
 import { targetOfSource } from "./source-keys.ts";
 
@@ -63,7 +63,8 @@ export class Follower {
       this.requestRender();
     };
     const state = () => this.#progress.state;
-    this.#reporter = report && new Reporter(report, { ...host, state, onLost });
+    const failures = options.reader.canary?.failures;
+    this.#reporter = report && new Reporter(report, { ...host, state, onLost, failures });
   }
 
   /** Has the sources read again, as if they had changed. */
@@ -95,7 +96,11 @@ export class Follower {
       log: destination.log ?? host.log,
       subscribe: (onChange) => (this.#onChange = onChange),
       render: () => destination.render(progress).finally(() => this.#updateWatches(signal)),
-      reload: async () => await destination.reload?.(progress),
+      async reload() {
+        const failure = await destination.reload?.(progress);
+        if (failure !== undefined && !signal.aborted) reader.canary?.reloadHasFailed();
+        return failure;
+      },
       onStatus: (status) => {
         progress.stepIsDone(status);
         this.#reporter?.notify();
@@ -105,7 +110,7 @@ export class Follower {
   }
 
   /** Waits for the watches to end, and writes the last report. */
-  async close(ending: { readonly isOrderly: boolean }): Promise<void> {
+  async close(ending: Ending): Promise<void> {
     await Promise.all(this.#tasks);
     await this.#reporter?.close(ending);
   }

@@ -12,9 +12,11 @@ import {
   type Identity,
   placeOf,
   reportsPrefix,
+  type Status,
   statusesIn,
   statusesPrefixOf,
 } from "../../settings/index.ts";
+import type { CanaryFailures } from "./canary-failures.ts";
 import { isLeaseNotFound, isPermissionDenied, op, type ReportClient } from "./client.ts";
 import { removeOldStatuses } from "./old-statuses.ts";
 
@@ -27,6 +29,7 @@ const stopTimeoutMs = 2000;
 interface ReporterHost {
   /** Returns undefined while there is nothing to report. */
   readonly state: () => DeliveryState | undefined;
+  readonly failures?: CanaryFailures | undefined;
   /** Called when the stored status is not the last one that was written, as after a restore. */
   readonly onLost: () => void;
   /** Returns early when the signal aborts. */
@@ -40,6 +43,24 @@ export interface ReportOptions {
   readonly environment: EnvironmentName | undefined;
   /** If false, the status ends with its process. */
   readonly outlastsProcess: boolean;
+  /** While this is true, the process may be a short job, which leaves no status and replaces no other process. */
+  readonly mayBeJob?: (() => boolean) | undefined;
+}
+
+export interface Ending {
+  /** Any other exit shows as silent. */
+  readonly isOrderly: boolean;
+  /** The program that this process has started has exited by itself. */
+  readonly hasExited?: boolean;
+}
+
+interface Written {
+  /** Absent once the write must be repeated. */
+  state?: DeliveryState;
+  readonly revision: number;
+  readonly cluster: string;
+  readonly lease: Lease;
+  readonly isLasting: boolean;
 }
 
 export class Reporter {
@@ -52,8 +73,8 @@ export class Reporter {
   readonly #siblingsPrefix: string;
   #aliveLease: Lease | undefined;
   #statusLease: Lease | undefined;
-  /** The last write that succeeded. It has no `state` once it must be repeated. */
-  #written: { state?: DeliveryState; revision: number; cluster: string; lease: Lease } | undefined;
+  /** The last write that succeeded. */
+  #written: Written | undefined;
   /** Undefined until it has been read, and whenever the cluster may have been replaced. */
   #cluster: string | undefined;
   /** The state of the last write, whether or not it succeeded. */
@@ -75,6 +96,11 @@ export class Reporter {
     this.#siblingsPrefix = aliveKeysIn(this.#folder) + place;
     this.#statusKey = statusesIn(this.#folder) + id;
     this.#aliveKey = aliveKeysIn(this.#folder) + id;
+    if (host.failures !== undefined) host.failures.onAdd = () => this.#wakeUp.abort();
+  }
+
+  get #isLasting(): boolean {
+    return this.#options.outlastsProcess && this.#options.mayBeJob?.() !== true;
   }
 
   /** Call it when the state may have changed. */
@@ -101,6 +127,8 @@ export class Reporter {
       try {
         if (this.#host.state() !== undefined) await this.#verify(signal);
         const state = this.#unwrittenState();
+        // A failure is stored before the status that shows it.
+        await this.#host.failures?.store(this.#options.etcd, this.#folder, writes.signal);
         if (state !== undefined) await this.#write(state, writes.signal);
         if (this.#written?.state !== undefined) this.#logFailure(undefined);
         await this.#removeOld(signal);
@@ -112,13 +140,15 @@ export class Reporter {
     }
   }
 
-  /** Writes the last status after `run` has returned. Any exit but an orderly one shows as silent. */
-  async close({ isOrderly }: { isOrderly: boolean }): Promise<void> {
+  /** Writes the last status after `run` has returned. */
+  async close({ isOrderly, hasExited }: Ending): Promise<void> {
     const signal = AbortSignal.timeout(stopTimeoutMs);
     const state = this.#host.state() ?? this.#lastState;
     try {
-      if (state !== undefined && this.#options.outlastsProcess) {
-        await this.#write(state, signal, { stopped: isOrderly });
+      await this.#host.failures?.store(this.#options.etcd, this.#folder, signal);
+      if (state !== undefined && this.#isLasting) {
+        const exit = hasExited === true && { exited: true };
+        await this.#write(state, signal, { stopped: isOrderly, ...exit });
         await this.#removeOld(signal);
       }
       await this.#aliveLease?.revoke({ signal });
@@ -136,7 +166,8 @@ export class Reporter {
 
   #unwrittenState(): DeliveryState | undefined {
     const state = this.#host.state();
-    return JSON.stringify(state) === JSON.stringify(this.#written?.state) ? undefined : state;
+    if (this.#written?.isLasting !== this.#isLasting) return state;
+    return JSON.stringify(state) === JSON.stringify(this.#written.state) ? undefined : state;
   }
 
   async #clusterId(signal: AbortSignal): Promise<string> {
@@ -173,16 +204,17 @@ export class Reporter {
   async #write(
     state: DeliveryState,
     signal: AbortSignal,
-    ending = { stopped: false },
+    ending: Pick<Status, "stopped" | "exited"> = { stopped: false },
   ): Promise<void> {
-    const { etcd, identity, outlastsProcess } = this.#options;
+    const { etcd, identity } = this.#options;
+    const isLasting = this.#isLasting;
     this.#lastState = state;
     const cluster = await this.#clusterId(signal);
     const grant = async (held: Lease | undefined, ttlSeconds: number): Promise<Lease> =>
       held?.isAlive === true ? held : await etcd.lease({ ttlSeconds, signal });
     const lease = await grant(this.#aliveLease, aliveTtlSeconds);
     this.#aliveLease = lease;
-    if (outlastsProcess) this.#statusLease = await grant(this.#statusLease, statusTtlSeconds);
+    if (isLasting) this.#statusLease = await grant(this.#statusLease, statusTtlSeconds);
     const text = encodeStatus({ ...identity, ...state, cluster, ...ending });
     const puts = [op.put(this.#statusKey, text, { lease: this.#statusLease ?? lease })];
     if (this.#written?.state === undefined || this.#written.lease !== lease)
@@ -192,7 +224,7 @@ export class Reporter {
         .txn()
         .then(...puts)
         .commit({ signal });
-      this.#written = { state, revision, cluster, lease };
+      this.#written = { state, revision, cluster, lease, isLasting };
     } catch (error) {
       if (!isLeaseNotFound(error)) throw error;
       for (const held of [lease, this.#statusLease])
@@ -204,7 +236,7 @@ export class Reporter {
 
   /** A failure only leaves the work to the next process. */
   async #removeOld(signal: AbortSignal): Promise<void> {
-    if (this.#hasRemovedOld || this.#written === undefined) return;
+    if (this.#hasRemovedOld || this.#written === undefined || this.#options.mayBeJob?.()) return;
     this.#hasRemovedOld = true;
     const owner = { folder: this.#folder, lease: this.#written.lease.id };
     await removeOldStatuses(this.#options.etcd, owner, signal).catch(() => {});

@@ -203,8 +203,9 @@ test("a canary, its verdicts and a forged decision are events", async (t) => {
   const { etcd, since } = await shop(t);
   const slot = "+shop/prod/canary";
   await etcd.put(canaryKeyOf(slot), encodePointer({ id: Buffer.from("shop/prod/1"), revision: 2 }));
+  const fields = { digest: "d", time: "", cause: "", request: 2, startedAt: 3, revision: 3 };
   for (const outcome of ["unconfirmed", "failed", "passed"] as const)
-    await writeVerdict(etcd, slot, { digest: "d", outcome, time: "", cause: "" });
+    await writeVerdict(etcd, slot, { ...fields, outcome });
   await etcd.delete(canaryKeyOf(slot));
   for (const value of ["a", "b"]) await etcd.put("_quorate/decisions/shop/prod/1", value);
   const events = await eventsOf(etcd, since, "--app=shop");

@@ -67,7 +67,7 @@ for (const kind of kinds) {
     const last = await request("shop/prod/pool", "70");
     assert.match(await said(1, "approve", ...last), blocked);
     await said(0, "canary", ...last, "--machine=large", "--hold=0s");
-    assert.equal(await root.get(verdictsKey), undefined);
+    assert.match((await root.get(verdictsKey))!.text, /"verdicts":\[\]/);
     assert.doesNotMatch(await said(0, "approve", ...last), /canary/);
   });
 
@@ -121,6 +121,8 @@ test("the approver of a shared setting learns of its canary, or that it is hidde
   await saidTo("root", 1, "canary", ...named, "--machine=web1");
   assert.match(await saidTo("eve", 1, "approve", ...named), blocked);
 
+  // A machine of 0.11.0 stores no failure of its own.
+  await root.delete({ prefix: "_quorate/delivery/+shop/prod/~failed-canary-" });
   const { text } = (await root.get(verdictsKey))!;
   await root.put(verdictsKey, "{");
   assert.match(await said(0, "show", named[0]), /warning: it is unknown whether .* is damaged/);
@@ -147,5 +149,5 @@ test("a full cluster does not keep a failed canary running", async (t) => {
   }
   await fill(etcd);
   await outputOf(etcd, "request", "canary", "prod/1", "--stop");
-  assert.equal(await etcd.count({ prefix: "_quorate/canaries/" }), 0);
+  assert.equal(await etcd.get("_quorate/canaries/first"), undefined);
 });

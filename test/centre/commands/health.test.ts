@@ -198,7 +198,11 @@ async function reportsRun(t: TestContext): Promise<void> {
   assert.equal(await worker.status, "SIGTERM");
 
   // The shell stays the parent, and does not pass SIGTERM on.
-  const watched = shop.start(1, "--watch", `sh -c 'python3 -S web.py ${shop.ports[1]}; exit $?'`);
+  const watched = shop.start(
+    1,
+    "--watch --min-healthy 5s",
+    `sh -c 'python3 -S web.py ${shop.ports[1]}; exit $?'`,
+  );
   assert.equal((await shop.app("status", "--wait")).status, 0);
   await serves(shop.ports[1]!, "two");
   await shop.release("bad");

@@ -27,6 +27,13 @@ async function followOwnCanary(page: Page, url: string): Promise<void> {
   await press(listed.getByRole("link"));
 }
 
+/** Only a completed hold clears the failure of an earlier canary. */
+async function approveAfterFailure(page: Page): Promise<void> {
+  await press(button(page, "Approve"));
+  await dialog(page).getByLabel("Override the check").check();
+  await confirm(page, "Approve anyway");
+}
+
 test("an edit becomes a request, a canary and then a release", async () => {
   await using fleet = await startCanaryFleet(backingKind);
   const { url, etcd, space } = fleet;
@@ -91,8 +98,7 @@ test("an edit becomes a request, a canary and then a release", async () => {
   await confirm(page, "Request");
   await start();
   await sees(page.locator(".dot.good"), "2 of 2 running machines have the canary.");
-  await press(button(page, "Approve"));
-  await confirm(page, "Approve");
+  await approveAfterFailure(page);
   await sees(page.locator(".dot.good"), "3 of 3 running machines have this change.");
   assert.equal(web3.value["pool"], 500);
   assert.deepEqual(problems, []);

@@ -89,7 +89,8 @@ export async function startCanaryFleet(kind: Kind) {
         "preview",
         request,
       );
-      await act(request.action, { ...request.args, override: effects?.overrideToken });
+      return (await act(request.action, { ...request.args, override: effects?.overrideToken }))
+        .revision;
     },
     reject: async (id: string) => act("rejectRequest", { ...(await reviewOf(id)), reason: "No" }),
     judges: (id: string, ...expected: string[]) =>

@@ -72,7 +72,9 @@ async function followsItsRequest(kind: Kind): Promise<void> {
   await fleet.start("prod/2");
   await judges("prod/2", "green", "web delivered", "1 unchanged");
   const reloads = space.read("reloads");
-  await shows(await fleet.approve("prod/2"), "2 of 2");
+  // Its reload has failed before, and only a completed hold clears that.
+  await assert.rejects(fleet.approve("prod/2"), /The canary on first has failed/);
+  await shows(await fleet.approveAnyway("prod/2"), "2 of 2");
   assert.deepEqual([space.read("reloads"), rest.value], [reloads, { a: 6, b: 1, d: 5 }]);
   assert.deepEqual(await ask(fleet.url, "canaries", {}), { items: [], isTruncated: false });
 }

@@ -148,3 +148,39 @@ describe("statuses", { concurrency: 2 }, () => {
   test("dead pods are limited by their number, and one with a canary is spared", limitsDeadPods);
   test("a running process with a status of another format is unknown", doubtsOtherFormats);
 });
+
+test("a program counts while it may still be a job, and leaves a status only if it is none", async () => {
+  await using fleet = await startFleet("quorate");
+  const { etcd } = fleet;
+  const identity = { kind: "program", name: "job", host: "a", file: "run(job)" } as const;
+  const reading = {
+    prefixes: ["prod/"],
+    keyHashes: [],
+    format: "env",
+    separator: "/",
+    keepsCase: false,
+  };
+  const state = {
+    ...reading,
+    revision: 2,
+    contentRevision: 2,
+    keyCounts: [2],
+    stale: null,
+    reloadFailed: false,
+  };
+  for (const isJob of [true, false]) {
+    let isYoung = true;
+    const stop = new AbortController();
+    const reporter = new Reporter(
+      { etcd, identity, environment: undefined, outlastsProcess: true, mayBeJob: () => isYoung },
+      { state: () => state, onLost() {}, pause, log: (message) => assert.fail(message) },
+    );
+    const running = reporter.run(stop.signal);
+    await untilTrue("it is alive", async () => (await etcd.count(reports)) === 2);
+    isYoung = isJob;
+    stop.abort();
+    await running;
+    await reporter.close({ isOrderly: true });
+    assert.equal(await etcd.count(reports), isJob ? 0 : 1);
+  }
+});

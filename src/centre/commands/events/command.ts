@@ -3,12 +3,20 @@ import { type CommandSpec, exactly, flags } from "../../../io/command-line/index
 
 const { bool, string } = flags;
 
-export const eventKinds = ["change", "definition", "request", "decision", "canary", "gap"];
+export const eventKinds = [
+  "change",
+  "definition",
+  "request",
+  "decision",
+  "canary",
+  "rollout",
+  "gap",
+];
 
 export const events: CommandSpec = {
   use: "events [options]",
   short: "Print what happens to applications as lines of JSON, or post it to a webhook",
-  long: `Print a line of JSON for each change, request, decision and canary of an application, or post it to a webhook.
+  long: `Print a line of JSON for each change, request, decision, canary and failed rollout of an application, or post it to a webhook.
 Without --since, it begins at the oldest revision, or with --follow or a webhook at the next one.`,
   example: "  quorate events --app shop --follow --state events.json --webhook-file chat.url",
   suggestFor: ["audit", "notify"],

@@ -70,6 +70,7 @@ export function eventJson(event: FeedEvent, { consoleUrl, summary }: Style): Eve
     reasons,
     request,
     link,
+    machine: event.machine,
     keyCount: event.keys.length,
     keys: listed(changesJson(event, hasValues)),
     text: eventText(event) + (link === undefined ? "" : `\n${link}`),

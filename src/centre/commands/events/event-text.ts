@@ -23,11 +23,18 @@ const phrases: Readonly<Record<string, string>> = {
   "decision deleted": "Decisions were deleted",
   "canary started": "A canary was started",
   "canary stopped": "A canary was stopped",
+  "canary passed": "A canary has passed",
+  "canary skipped": "A canary was skipped, because no machine could take it",
   "canary failed": "A canary has failed",
   "canary unconfirmed": "A canary has ended without being confirmed",
   "canary cleared": "A canary's earlier failure no longer counts",
   "canary damaged": "A canary's record cannot be read",
+  "rollout failed": "The stored settings have failed",
+  "rollout interrupted": "The stored settings are held back, because their trial was interrupted",
+  "rollout resumed": "No failed or interrupted attempt holds the settings back any more",
 };
+
+const failureAdvice = "New machines still get them, so fix or undo the last change";
 
 /** Slack acts on `<!channel>`, and Mattermost on `@channel` and `[text](address)`. */
 const chatText = (text: string): string =>
@@ -60,9 +67,11 @@ function sentencesOf(event: FeedEvent): string[] {
       `Events continue at revision ${revision}`,
     ];
   const names = keys.length > 0 && kind !== "definition" ? `: ${keyList(keys)}` : "";
+  const place = event.machine === undefined ? "" : ` on ${escapeForTerminal(event.machine)}`;
   const writer = author && author.kind !== "unknown" ? `, by ${describeAuthor(author)}` : "";
   return [
-    `${phrases[`${kind} ${action}`]}${names} (revision ${revision}${reasons.length > 0 ? "" : writer})`,
+    `${phrases[`${kind} ${action}`]}${place}${names} (revision ${revision}${reasons.length > 0 ? "" : writer})`,
+    ...(kind === "rollout" && action === "failed" ? [failureAdvice] : []),
     ...reasons.map(({ verb, name, isVerified, remarks, reason }) => {
       const notes = isVerified ? remarks : ["unverified", ...remarks];
       const who = notes.length > 0 ? `${name} (${notes.join(", ")})` : name;

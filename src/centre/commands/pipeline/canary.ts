@@ -53,7 +53,15 @@ function print(call: Call, outcome: string, runs: Judgement["runs"] = []): void 
   if (isJson(call)) call.out(jsonLine({ request: call.arguments[0], outcome, canaries }));
 }
 
-/** Returns the revision of the start, or undefined if no canary is needed. */
+function warnOfSkip(call: Call, cause: string): void {
+  print(call, "skipped");
+  call.err(
+    `warning: the canary is skipped, because ${cause}. The request can be approved without one, ` +
+      "and its decision will say so\n",
+  );
+}
+
+/** Returns the revision of the start, or undefined if there is no canary to follow. */
 async function start(call: Call, centre: Centre): Promise<number | undefined> {
   const planFor = (given: Centre, named: NamedRequest) =>
     startCanary(given, {
@@ -63,11 +71,18 @@ async function start(call: Call, centre: Centre): Promise<number | undefined> {
       endsOther: call.flags.bool("replace"),
       willBeJudged: true,
     });
-  const plan = await planFor(centre, namedRequest(call));
-  if (plan === undefined) return undefined;
+  let plan = await planFor(centre, namedRequest(call));
+  if (plan === undefined) {
+    print(call, "skipped");
+    call.err("no canary is needed, because the request changes nothing that a machine reads\n");
+    return undefined;
+  }
   if (plan.occupant !== undefined) checkRefusal(plan, "to end that one, add --replace");
-  const replan = async (named: NamedRequest) => (await planFor(centre.renewed(), named))!;
-  return release(call, { plan, verb: "started", replan });
+  const replan = async (named: NamedRequest) => (plan = (await planFor(centre.renewed(), named))!);
+  const startedAt = await release(call, { plan, verb: "started", replan });
+  if (plan.whySkipped === undefined) return startedAt;
+  warnOfSkip(call, plan.whySkipped);
+  return undefined;
 }
 
 /** After an approval, by a person or by an earlier run, the job must get to its later steps. */
@@ -86,7 +101,7 @@ const failures = {
 
 async function judge(call: Call, centre: Centre, startedAt: number): Promise<number> {
   using trap = call.trapSignals?.();
-  const { outcome, runs, wasStopped, findings } = await judgeCanary(centre, {
+  const { outcome, runs, whySkipped, wasStopped, findings } = await judgeCanary(centre, {
     id: namedRequest(call).id,
     startedAt,
     holdMs: call.flags.durationMs("hold"),
@@ -100,6 +115,11 @@ async function judge(call: Call, centre: Centre, startedAt: number): Promise<num
     throw error;
   });
   if (outcome === "ended" && (await acceptsApproval(call, centre))) return 0;
+  if (outcome === "skipped") {
+    printFindings(call, findings);
+    warnOfSkip(call, whySkipped!);
+    return 0;
+  }
   const signalCode = trap?.exitCode();
   print(call, signalCode === undefined ? outcome : "interrupted", runs);
   if (outcome === "passed") {
@@ -131,8 +151,6 @@ async function runCanary(call: Call, centre: Centre): Promise<number | void> {
   if (await acceptsApproval(call, centre)) return 0;
   const startedAt = await start(call, centre);
   if (startedAt !== undefined) return judge(call, centre, startedAt);
-  print(call, "skipped");
-  call.err("no canary is needed, because the request changes nothing that a machine reads\n");
 }
 
 export function canary(call: Call): Promise<number | void> {

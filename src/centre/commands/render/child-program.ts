@@ -26,13 +26,12 @@ interface ChildOptions {
   readonly content: Uint8Array;
   /** Without one, a program is healthy while it runs. */
   readonly healthCheck: HealthCheck | undefined;
-  readonly stopTimeoutMs: number;
   readonly onExit: () => void;
 }
 
 /** The program ends with this process, so the last good settings need not be saved. */
 export function childProgram(child: Foreground, options: ChildOptions): Program {
-  const { base, healthCheck, stopTimeoutMs, onExit } = options;
+  const { base, healthCheck, onExit } = options;
   let { content } = options;
   /** Returns a signal for the checks of this start, so that one that hangs does not delay the end of `run`. */
   const followStart = (): AbortSignal => {
@@ -48,12 +47,13 @@ export function childProgram(child: Foreground, options: ChildOptions): Program 
     inspect: async () => ({ content, isLoaded: child.exit === undefined }),
     async check() {
       if (child.exit !== undefined) return healthOfExit(child.exit);
+      child.noteDescendants();
       const health = await healthCheck?.(environmentWith(base, content), exited);
       return child.exit === undefined ? (health ?? { kind: "healthy" }) : healthOfExit(child.exit);
     },
     async deliver(next) {
-      if (!child.stopRequest.aborted) await child.stop(stopTimeoutMs);
-      if (child.stopRequest.aborted) return undefined;
+      if (!child.stopRequest.aborted) await child.end();
+      if (child.stopRequest.aborted) return { outcome: "stopped", reason: "run was asked to stop" };
       content = next;
       child.start(environmentWith(base, content));
       exited = followStart();

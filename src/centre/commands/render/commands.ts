@@ -20,8 +20,12 @@ const watchFlags = [
     "a URL or a shell command that succeeds while the program is healthy; machines then take changes in turns",
   ),
   duration("health-timeout", "how long the program has to become healthy after a change", 90_000),
-  duration("min-healthy", "how long the program must stay healthy before a change counts", 5000),
-  flags.int("at-once", "with --health, how many machines may take a change at the same time", {
+  duration(
+    "min-healthy",
+    "how long the program must stay healthy before a change counts; 30s for run --app without --health",
+    5000,
+  ),
+  flags.int("at-once", "how many machines that take turns may take a change at the same time", {
     default: 1n,
   }),
   string(
@@ -83,7 +87,7 @@ A later prefix overrides an earlier one. --allow or --env-prefix must say which 
     bool("watch", "restart the program when its variables change"),
     duration(
       "stop-timeout",
-      "how long a restart waits after SIGTERM, before it sends SIGKILL",
+      "how long the program, and then the processes that it has started, each have to end",
       30_000,
     ),
     ...watchFlags,

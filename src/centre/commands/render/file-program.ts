@@ -4,9 +4,10 @@ import { join, resolve } from "node:path";
 import { escapeForTerminal } from "../../../base/index.ts";
 import type { Health, Program, SavedName } from "../../rollout/index.ts";
 import { OperationError } from "../../../connection/index.ts";
-import { type Call, childEnvironment } from "../../../io/command-line/index.ts";
+import type { Call } from "../../../io/command-line/index.ts";
 import { digestOf, readRegularFile } from "./digests.ts";
 import { CheckFailedError, type OutputFile } from "./output-file.ts";
+import { programEnvironment } from "./program-environment.ts";
 import { writePrivateFile } from "./replace-file.ts";
 import { stateDirectory } from "./state-directory.ts";
 
@@ -32,7 +33,7 @@ export function fileProgram(
   let hasWarned = false;
   return {
     inspect: () => file.read(),
-    check: () => healthCheck({ ...childEnvironment(environment), QUORATE_FILE: output }),
+    check: () => healthCheck({ ...programEnvironment(call), QUORATE_FILE: output }),
     async deliver(content, { isLastGood }) {
       try {
         const { outcome } = await file.update(content, { skipsCheck: isLastGood });

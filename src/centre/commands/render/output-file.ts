@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { rm, writeFile } from "node:fs/promises";
 import { escapeForTerminal } from "../../../base/index.ts";
-import { type Call, childEnvironment } from "../../../io/command-line/index.ts";
+import type { Call } from "../../../io/command-line/index.ts";
 import { OperationError } from "../../../connection/index.ts";
 import {
   cachedDigestOfFile,
@@ -11,6 +11,7 @@ import {
   digestOfFile,
   readRegularFile,
 } from "./digests.ts";
+import { programEnvironment } from "./program-environment.ts";
 import { type FileAccess, followLinks, replaceFile, siblingOf } from "./replace-file.ts";
 import { runShellCommand } from "./shell-command.ts";
 import { StateFile } from "./state-file.ts";
@@ -212,7 +213,7 @@ export class OutputFile {
     const { flags } = this.#call;
     if (flags.string(flag) === "") return undefined;
     const failure = await runShellCommand(flags.string(flag), {
-      environment: { ...childEnvironment(this.#call.environment), QUORATE_FILE: path },
+      environment: { ...programEnvironment(this.#call), QUORATE_FILE: path },
       timeoutMs: flags.durationMs("exec-timeout"),
       timeoutFlag: "--exec-timeout",
       signal: this.#signal,

@@ -1,5 +1,7 @@
 // quorate render.
 import { resolve } from "node:path";
+import { equalBytes, escapeForTerminal } from "../../../base/index.ts";
+import { isPermissionDenied } from "../../../client/index.ts";
 import {
   type DeliveryProgress,
   type Destination,
@@ -11,11 +13,18 @@ import {
   SettingsReader,
 } from "../../../client/settings/index.ts";
 import { renderLayers, type RenderOptions } from "../../render/index.ts";
+import { holdAmong, readAttempts, type Target, targetOfRead } from "../../rollout/index.ts";
 import { OperationError } from "../../../connection/index.ts";
 import { interruption } from "../../../terminal/connection/index.ts";
 import { withEtcd } from "../../command-support/index.ts";
 import { type Call, ExitError } from "../../../io/command-line/index.ts";
-import { type Layer, memoized, type Reading, reportedSourcesOf } from "../../../settings/index.ts";
+import {
+  type Layer,
+  memoized,
+  type Reading,
+  reportedSourcesOf,
+  statusesPrefixOf,
+} from "../../../settings/index.ts";
 import { fileProgram, writeFailureOf } from "./file-program.ts";
 import { type HealthCheck, healthCheckOf } from "./health.ts";
 import {
@@ -41,6 +50,21 @@ interface Rendered {
   readonly revision: number;
 }
 
+/** Returns the name of the machine whose attempt holds these settings back. */
+async function holderOf(
+  { etcd, selection: { environment } }: Job,
+  target: Target,
+): Promise<string | undefined> {
+  if (environment === undefined) return undefined;
+  const attempts = await readAttempts(etcd, statusesPrefixOf(environment)).catch(
+    (error: unknown) => {
+      if (isPermissionDenied(error)) return [];
+      throw error;
+    },
+  );
+  return holdAmong(attempts, target, { place: "", proven: undefined })?.name;
+}
+
 export function render(call: Call): Promise<number | void> {
   const { flags } = call;
   checkOutputFlags(call);
@@ -49,7 +73,7 @@ export function render(call: Call): Promise<number | void> {
   // Mistakes in the flags are reported before the cluster is asked, as far as they can be known.
   if (selection.environment === undefined || format !== undefined) renderOptionsOf(call);
   const healthCheck = healthCheckOf(call);
-  if (healthCheck === undefined) refuseFlags(call, ["min-healthy"], "--health");
+  if (healthCheck === undefined) refuseFlags(call, ["min-healthy", "at-once"], "--health");
   const identity = identityOf(call, selection, {
     kind: "file",
     file: resolve(flags.string("output")),
@@ -92,10 +116,11 @@ function contentOf(
   return content;
 }
 
-async function readContent(job: Job, signal?: AbortSignal): Promise<Rendered> {
-  const { revision, layout, keys } = await new SettingsReader(job.etcd, job.selection).read(signal);
+async function readContent(job: Job, signal?: AbortSignal): Promise<Target> {
+  const read = await new SettingsReader(job.etcd, job.selection).read(signal);
+  const { layout, keys } = read;
   const content = contentOf(job, layersOf(layout, keys), optionsOf(job, layout), "stored");
-  return { content, revision };
+  return targetOfRead(read, { content, origin: "stored" });
 }
 
 async function update(
@@ -112,7 +137,16 @@ async function writeOnce(job: Job): Promise<void> {
   using trap = job.call.trapSignals?.();
   const signal = trap?.signal ?? new AbortController().signal;
   const file = await OutputFile.open(job.call, signal);
-  const { outcome, needsReload } = await update(job, file, await readContent(job, signal));
+  const target = await readContent(job, signal);
+  const { content: present = new Uint8Array() } = await file.read();
+  const wouldReplace = present.length > 0 && !equalBytes(present, target.content);
+  const holder = wouldReplace ? await holderOf(job, target) : undefined;
+  if (holder !== undefined)
+    return job.call.err(
+      `warning: ${file.name} is left as it is. The stored settings are held back, because ` +
+        `${escapeForTerminal(holder)} has failed or vanished while it tried them\n`,
+    );
+  const { outcome, needsReload } = await update(job, file, target);
   if (outcome === "unchanged") job.call.err(`${file.name} is already up to date\n`);
   const failure = needsReload ? await file.reload() : undefined;
   if (failure !== undefined)

@@ -10,7 +10,7 @@ import {
 } from "../../../client/settings/index.ts";
 import { type VariableOptions, variablesOf } from "../../render/index.ts";
 import { OperationError } from "../../../connection/index.ts";
-import { type Call, childEnvironment } from "../../../io/command-line/index.ts";
+import type { Call } from "../../../io/command-line/index.ts";
 import { type Layer, memoized } from "../../../settings/index.ts";
 import { escapeBytes } from "../../values/index.ts";
 import { pause } from "../../../terminal/connection/index.ts";
@@ -19,6 +19,7 @@ import { childProgram, environmentWith } from "./child-program.ts";
 import { type Exit, exitLike, Foreground } from "./foreground.ts";
 import { type HealthCheck, healthCheckOf } from "./health.ts";
 import { refuseFlags, selectionOf, variableOptionsOf, wrongUsage } from "./options.ts";
+import { programEnvironment } from "./program-environment.ts";
 import { identityOf, readingOf } from "./report.ts";
 import { type ContentSource, Watcher, type WatchJob } from "./watcher.ts";
 
@@ -27,15 +28,6 @@ const jobMsMax = 3000;
 
 /** Linux's MAX_ARG_STRLEN, which counts `NAME=value` and a final zero byte. */
 const variableBytesMax = 128 * 1024;
-
-/** The program must not get the login, with which it could read every key that is not allowed. */
-const loginVariables = [
-  "ETCDCTL_USER",
-  "ETCDCTL_PASSWORD",
-  "ETCDCTL_AUTH_JWT_TOKEN",
-  "ETCDCTL_TOKEN_FILE",
-  "ETCDCTL_TOKEN_COMMAND",
-];
 
 const namingOf = memoized((call: Call, { application }: SettingsRead["layout"]) =>
   variableOptionsOf(call, application?.definition),
@@ -93,8 +85,12 @@ async function report(started: Started): Promise<void> {
   const { call, child, content, reading, sourceOf } = started;
   const watcher = new Watcher(started);
   void child.exited.then(() => watcher.stop());
-  await pause(jobMsMax, watcher.signal);
-  if (watcher.signal.aborted) return;
+  let isJob = true;
+  void pause(jobMsMax, watcher.signal).then(() => {
+    if (watcher.signal.aborted) return;
+    isJob = false;
+    watcher.requestRender();
+  });
   let isCurrent = true;
   const receiverOf = (read: SettingsRead, progress: DeliveryProgress): Receiver => {
     const source = sourceOf(read);
@@ -114,7 +110,10 @@ async function report(started: Started): Promise<void> {
   const render = (progress: DeliveryProgress) =>
     watcher.render(progress, (read) => receiverOf(read, progress));
   await watcher
-    .follow({ name: "the program's status", reading, render }, { isInProgram: true })
+    .follow(
+      { name: "the program's status", reading, render },
+      { isInProgram: true, mayBeJob: () => isJob },
+    )
     .catch(logFailure(call));
 }
 
@@ -122,15 +121,16 @@ async function report(started: Started): Promise<void> {
 async function supervise(started: Started, healthCheck: HealthCheck | undefined): Promise<void> {
   const { call, child, reading, sourceOf } = started;
   const watcher = new Watcher(started);
-  const stopTimeoutMs = call.flags.durationMs("stop-timeout");
   const onExit = (): void => rollout.wake();
-  const rollout = watcher.rolloutOf(
-    childProgram(child, { ...started, healthCheck, stopTimeoutMs, onExit }),
-  );
+  const rollout = watcher.rolloutOf(childProgram(child, { ...started, healthCheck, onExit }));
   const destination = { name: "the program", reading, render: watcher.offering(rollout, sourceOf) };
-  const followed = watcher.follow(destination, { isInProgram: true }).catch(logFailure(call));
+  const followed = watcher
+    .follow(destination, { isInProgram: true, hasExited: () => !child.stopRequest.aborted })
+    .catch(logFailure(call));
   await rollout.run(child.stopRequest).catch(logFailure(call));
   await child.exited;
+  // Whatever starts `run` again needs the port, and must not find a process with the old settings.
+  if (!child.stopRequest.aborted) await child.end();
   watcher.stop();
   await followed;
 }
@@ -151,7 +151,9 @@ export async function run(call: Call): Promise<number> {
         "--env-prefix APP_. Otherwise a key such as LD_PRELOAD could take over the program",
     );
   const { flags } = call;
-  if (!flags.bool("watch")) refuseFlags(call, ["settle", "stop-timeout", "min-healthy"], "--watch");
+  if (!flags.bool("watch")) refuseFlags(call, ["settle", "min-healthy"], "--watch");
+  if (!flags.bool("watch") || !flags.isChanged("app") || flags.bool("no-report"))
+    refuseFlags(call, ["at-once"], "--watch and --app, without --no-report");
   if (flags.durationMs("settle") < 0 || flags.durationMs("stop-timeout") < 0)
     wrongUsage("--settle and --stop-timeout cannot be negative");
   const healthCheck = healthCheckOf(call);
@@ -161,8 +163,7 @@ export async function run(call: Call): Promise<number> {
     file: `run(${basename(command[0])})`,
   });
   call.treatOutputAsLog?.();
-  const base = childEnvironment(call.environment);
-  for (const name of loginVariables) Reflect.deleteProperty(base, name);
+  const base = programEnvironment(call);
   const sourceOf = contentSources(call);
   const isFollowed = flags.bool("watch") || identity !== undefined;
   let child: Foreground | undefined;
@@ -174,13 +175,15 @@ export async function run(call: Call): Promise<number> {
       const { reading, contentOf, note } = sourceOf(read);
       const content = contentOf(layers);
       note(layers, "stored");
-      child = new Foreground(command);
+      child = new Foreground(command, flags.durationMs("stop-timeout"));
       child.start(environmentWith(base, content));
       if (!isFollowed) return;
       const started = { call, etcd, selection, identity, child, base, content, reading, sourceOf };
       await (flags.bool("watch") ? supervise(started, healthCheck) : report(started));
     });
     exit = await child!.exited;
+    if (!(await child!.stopped()))
+      call.err("warning: some processes of the program are still running after --stop-timeout\n");
   } finally {
     child?.[Symbol.dispose]();
   }

@@ -15,9 +15,6 @@ import {
   SettingsReader,
 } from "../../../client/settings/index.ts";
 import {
-  ClusterTurns,
-  LocalTurns,
-  nameOfCanary,
   patchStateIn,
   type Program,
   Rollout,
@@ -25,8 +22,9 @@ import {
   targetOfRead,
 } from "../../rollout/index.ts";
 import type { Call } from "../../../io/command-line/index.ts";
-import { hashOfKey, type Identity, placeOf, statusesPrefixOf } from "../../../settings/index.ts";
+import { type Identity, nameOfCanary } from "../../../settings/index.ts";
 import { pause } from "../../../terminal/connection/index.ts";
+import { rolloutConfigOf, turnsOf } from "./turn-flags.ts";
 
 export interface WatchJob {
   readonly call: Call;
@@ -39,6 +37,13 @@ export interface WatchJob {
 export type ContentSource = Pick<Receiver, "reading" | "contentOf"> & {
   readonly note: (...args: Parameters<Receiver["accept"]>) => void;
 };
+
+interface Following {
+  readonly isInProgram: boolean;
+  /** Only `run` has these: whether its program may still turn out to be a short job, and has exited by itself. */
+  readonly mayBeJob?: () => boolean;
+  readonly hasExited?: () => boolean;
+}
 
 export class Watcher {
   readonly reader: SettingsReader;
@@ -90,16 +95,17 @@ export class Watcher {
   /** Runs until `stop`, and then writes the last status. */
   async follow(
     destination: Destination,
-    options: { readonly isInProgram: boolean },
+    { isInProgram, mayBeJob, hasExited }: Following,
   ): Promise<void> {
     const { call, etcd, selection, identity } = this.#job;
+    const { environment } = selection;
     const outlastsProcess = !call.flags.bool("no-record");
     const follower = new Follower(destination, {
-      ...options,
+      isInProgram,
       etcd,
       reader: this.reader,
       settleMs: call.flags.durationMs("settle"),
-      report: identity && { etcd, identity, environment: selection.environment, outlastsProcess },
+      report: identity && { etcd, identity, environment, outlastsProcess, mayBeJob },
       host: this.#host,
     });
     this.#follower = follower;
@@ -108,32 +114,23 @@ export class Watcher {
     } finally {
       const isOrderly = this.signal.aborted;
       this.stop();
-      await follower.close({ isOrderly });
+      await follower.close({ isOrderly, hasExited: hasExited?.() === true });
     }
   }
 
   rolloutOf(program: Program): Rollout {
-    const { call, etcd, selection, identity } = this.#job;
-    const { flags } = call;
-    const { environment } = selection;
-    // Replicas that `run` starts on one host differ only in such things.
-    const instance = identity?.kind === "program" ? [flags.string("health"), process.cwd()] : [];
-    return new Rollout({
-      name: identity?.name ?? "this machine",
-      place: hashOfKey(JSON.stringify([identity && placeOf(identity), ...instance])).slice(0, 16),
-      timeoutMs: flags.durationMs("health-timeout"),
-      minHealthyMs: flags.durationMs("min-healthy"),
+    const { etcd, selection } = this.#job;
+    return new Rollout(rolloutConfigOf(this.#job), {
       program,
       readSources: () =>
         new SettingsReader(etcd, selection).read(this.signal).then(sourcesOfRead, () => undefined),
-      turns:
-        environment !== undefined && flags.isChanged("health")
-          ? new ClusterTurns(etcd, {
-              folder: statusesPrefixOf(environment),
-              atOnce: flags.integer("at-once"),
-            })
-          : new LocalTurns(),
-      host: { ...this.#host, onChange: () => this.#follower?.refresh() },
+      turns: turnsOf(this.#job),
+      host: {
+        ...this.#host,
+        onChange: () => this.#follower?.refresh(),
+        onFailedCanary: ({ canary, patch }, cause) =>
+          this.reader.canary?.fail({ name: canary!, patch: patch! }, cause),
+      },
     });
   }
 

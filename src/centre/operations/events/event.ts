@@ -15,8 +15,17 @@ export type Happening =
     }
   | {
       readonly kind: "canary";
-      readonly action: "started" | "stopped" | "failed" | "unconfirmed" | "cleared" | "damaged";
+      readonly action:
+        | "started"
+        | "stopped"
+        | "passed"
+        | "failed"
+        | "unconfirmed"
+        | "skipped"
+        | "cleared"
+        | "damaged";
     }
+  | { readonly kind: "rollout"; readonly action: "failed" | "interrupted" | "resumed" }
   | { readonly kind: "gap"; readonly action: "compacted" | "restored" | "permissions" };
 
 /** An application, with an environment unless all of it is meant. */
@@ -33,6 +42,8 @@ export type Facts = Happening & {
   /** The keys that were written, or that a request or a decision names. */
   readonly keys: readonly { readonly key: Uint8Array }[];
   readonly request?: Uint8Array | undefined;
+  /** The machine that has failed, or was interrupted. */
+  readonly machine?: string;
   readonly reasons?: readonly ReasonLine[] | undefined;
   /** Of a gap: the last revision that was read before it. `revision` is the first after it. */
   readonly lastRevision?: number;

@@ -1,9 +1,10 @@
 // Turns what one revision did to keys into what happened to applications.
-import type { Pair, PutEvent, WatchEvent } from "../../../client/index.ts";
+import type { PutEvent, WatchEvent } from "../../../client/index.ts";
 import {
   canariesPrefix,
   decisionKeyOf,
   decisionsPrefix,
+  isReportKey,
   parseDecision,
   parsePointer,
   parseRequest,
@@ -11,7 +12,7 @@ import {
   type Statement,
 } from "../../../settings/index.ts";
 import type { Application } from "../../applications/index.ts";
-import { parseVerdicts, verdictsSuffix } from "../../canaries/index.ts";
+import { verdictsSuffix } from "../../canaries/index.ts";
 import type { AuthorReader } from "../../history/index.ts";
 import { mayHideKeys } from "../../permissions/index.ts";
 import { isAppliedKey, isRecordKey } from "../../ranges/index.ts";
@@ -23,8 +24,10 @@ import {
 } from "../../requests/index.ts";
 import type { Centre } from "../centre.ts";
 import { kindOfEvent, pairAfter, pairBefore } from "../history/shown-event.ts";
+import { actionOfVerdicts, machineFailureFacts } from "./canary-endings.ts";
 import { isDefinitionKey, scopesOf } from "./definitions.ts";
 import type { Facts, Happening, Scope } from "./event.ts";
+import type { RolloutFacts } from "./rollouts.ts";
 
 export type Found = Facts & {
   /** The events whose values are shown. */
@@ -94,26 +97,25 @@ function decisionFacts(revision: Revision, event: PutEvent, checked: CheckedDeci
   return [{ ...facts, action, reasons: decisionLines(checked) }];
 }
 
-/** A slot's verdicts are newest first. A later pass removes one, and so does whoever deletes the key. */
-function verdictOf(event: WatchEvent): Extract<Happening, { kind: "canary" }>["action"] {
-  const verdictsIn = (pair: Pair | undefined) => (pair ? parseVerdicts(pair.bytes) : []);
-  const [before, after] = [verdictsIn(pairBefore(event)), verdictsIn(pairAfter(event))];
-  if ("problem" in after) return "damaged";
-  const isShorter = !("problem" in before) && after.length < before.length;
-  return isShorter ? "cleared" : (after[0]?.outcome ?? "cleared");
-}
-
-function canaryFacts(revision: Revision, event: WatchEvent): Found {
+async function canaryFacts(
+  centre: Centre,
+  revision: Revision,
+  event: WatchEvent,
+): Promise<Found[]> {
   const [, app, env] = /^\+([^/]+)\/([^/]+)\//.exec(event.key.slice(canariesPrefix.length)) ?? [];
   const scopes = app === undefined ? [] : [{ app, env }];
   const facts = { ...positionOf(event), kind: "canary", keys: [], scopes } as const;
-  if (event.key.endsWith(verdictsSuffix)) return { ...facts, action: verdictOf(event) };
+  if (event.key.endsWith(verdictsSuffix)) {
+    const ending = await actionOfVerdicts(centre, event);
+    return ending === undefined ? [] : [{ ...facts, action: ending }];
+  }
   const pointer = parsePointer(lastVersionOf(event));
   const action = event.type === "put" ? "started" : "stopped";
-  if ("problem" in pointer) return { ...facts, action: event.type === "put" ? "damaged" : action };
+  if ("problem" in pointer)
+    return [{ ...facts, action: event.type === "put" ? "damaged" : action }];
   // A group of machines with plain prefixes has no environment of its own.
   const reached = scopes.length > 0 ? scopes : scopesOfKeys(revision, [{ key: pointer.id }]);
-  return { ...facts, action, request: pointer.id, scopes: reached };
+  return [{ ...facts, action, request: pointer.id, scopes: reached }];
 }
 
 /** One event for all of these keys, if there are any. */
@@ -127,7 +129,7 @@ function together(
 export async function factsOf(
   centre: Centre,
   revision: Revision,
-  authors: Authors,
+  { authors, rollouts }: { readonly authors: Authors; readonly rollouts: RolloutFacts },
 ): Promise<Found[]> {
   const { etcd, signal } = centre;
   const { permissions } = await centre.identify();
@@ -135,7 +137,10 @@ export async function factsOf(
   const below = (prefix: string): WatchEvent[] =>
     events.filter(({ key }) => key.startsWith(prefix));
   const own = events.filter(({ keyBytes }) => {
-    const scopes = isRecordKey(keyBytes) ? [] : scopesOf(revision.applications, keyBytes);
+    const scopes =
+      isRecordKey(keyBytes) || isReportKey(keyBytes)
+        ? []
+        : scopesOf(revision.applications, keyBytes);
     return scopes.length > 0 && isWanted(revision, scopes);
   });
   const settings = own.filter(({ key }) => !isDefinitionKey(key));
@@ -155,6 +160,8 @@ export async function factsOf(
   );
   const isDecisionHidden = ({ keyBytes }: WatchEvent): boolean =>
     mayHideKeys(decisionKeyOf(keyBytes.subarray(requestsPrefix.length)), permissions);
+  const canaries = below(canariesPrefix).map((event) => canaryFacts(centre, revision, event));
+  const ofCanaries = (await Promise.all(canaries)).flat();
   return [
     ...own
       .filter(({ key }) => isDefinitionKey(key))
@@ -181,6 +188,8 @@ export async function factsOf(
       reasons: reason && decisionLines(reason),
       request: hasRequest ? reason.id : undefined,
     }),
-    ...below(canariesPrefix).map((event) => canaryFacts(revision, event)),
+    ...ofCanaries,
+    ...(await machineFailureFacts(centre, events)),
+    ...(await rollouts.of(centre, events)),
   ].filter(({ scopes }) => isWanted(revision, scopes));
 }

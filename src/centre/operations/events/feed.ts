@@ -21,6 +21,7 @@ import {
   positionAfterRestore,
   withEvent,
 } from "./position.ts";
+import { isFailureKey, RolloutFacts } from "./rollouts.ts";
 import { type FoundIn, idOf, keptAuthors, showEvents } from "./show.ts";
 import { LiveWindows, type Pause, storedWindow, type Window } from "./windows.ts";
 
@@ -99,6 +100,7 @@ class Feed {
   #hasStarted = false;
   /** The failure that ended the last pass. */
   #failure: string | undefined;
+  #rollouts = new RolloutFacts();
   #isRolledBack = false;
 
   constructor(asked: FeedQuestion, position: Position, authors: Authors) {
@@ -193,6 +195,7 @@ class Feed {
       scopes: app === undefined ? [] : [{ app }],
     }));
     yield { events: gaps.map((gap) => ({ ...gap, id: idOf(position, gap) })), position };
+    this.#rollouts = new RolloutFacts();
     // The revisions after the last event have none, unless the roles have grown, or a restore has replaced them.
     this.#cursor = Math.max(position.eventRevision, oldest - 1);
     this.#applications = await definitionsAt(centre, ranges, Math.max(this.#cursor, oldest));
@@ -201,8 +204,12 @@ class Feed {
     return now;
   }
 
-  #isOfInterest({ keyBytes }: WatchEvent): boolean {
-    return isRecordKey(keyBytes) || scopesOf(this.#applications, keyBytes).length > 0;
+  #isOfInterest({ key, keyBytes }: WatchEvent): boolean {
+    return (
+      isFailureKey(key) ||
+      isRecordKey(keyBytes) ||
+      scopesOf(this.#applications, keyBytes).length > 0
+    );
   }
 
   async #warnOfMissing(centre: Centre): Promise<void> {
@@ -220,7 +227,10 @@ class Feed {
       const after = (this.#applications = definitionsAfter(before, events));
       const applications = after === before ? after : [...new Set([...before, ...after])];
       const source = { events, applications, app: this.#asked.app };
-      for (const facts of await factsOf(centre, source, this.#authors))
+      for (const facts of await factsOf(centre, source, {
+        authors: this.#authors,
+        rollouts: this.#rollouts,
+      }))
         found.push({ ...facts, applications });
     }
     if (this.#applications !== first) await this.#warnOfMissing(centre);

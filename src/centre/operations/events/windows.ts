@@ -5,6 +5,7 @@ import { isReportKey } from "../../../settings/index.ts";
 import { historyOf, type RangeSet } from "../../ranges/index.ts";
 import type { Centre } from "../centre.ts";
 import { pairAfter, pairBefore } from "../history/shown-event.ts";
+import { isFailureKey } from "./rollouts.ts";
 
 /** A window ends with the revision in which it reaches this size. Each event counts at least `eventBytes`. */
 const windowBytesMax = 4 * 1024 * 1024;
@@ -16,6 +17,9 @@ export interface Window {
   /** The last revision that the window covers. */
   readonly last: number;
 }
+
+const isStatus = ({ key, keyBytes }: WatchEvent): boolean =>
+  isReportKey(keyBytes) && !isFailureKey(key);
 
 const sizeOf = (event: WatchEvent): number =>
   eventBytes +
@@ -42,7 +46,7 @@ export async function storedWindow(
     if (revision > now) break;
     if (bytes > windowBytesMax && revision !== events.at(-1)!.modRevision)
       return windowOf(events, revision - 1);
-    if (isReportKey(event.keyBytes)) continue;
+    if (isStatus(event)) continue;
     events.push(event);
     bytes += sizeOf(event);
   }
@@ -133,7 +137,7 @@ export class LiveWindows implements Disposable {
 
   async #collect(watch: Watch): Promise<void> {
     for await (const { events } of watch.batches()) {
-      for (const event of events.filter(({ keyBytes }) => !isReportKey(keyBytes))) {
+      for (const event of events.filter((each) => !isStatus(each))) {
         this.#events.push(event);
         this.#bytes += sizeOf(event);
         if (this.#bytes > windowBytesMax / 2 || this.#options.isUrgent(event))

@@ -5,7 +5,7 @@ import type { Finding } from "../../review/index.ts";
 import { commit } from "../../writes/index.ts";
 import { approvalFindings, recordOfApproval } from "../apply/approval.ts";
 import { type Centre, statementOf } from "../centre.ts";
-import { canaryFindings, outcomeOf, recordVerdicts } from "./canary-verdicts.ts";
+import { canaryEndingOf, canaryFindings, outcomeOf, recordVerdicts } from "./canary-verdicts.ts";
 import { planRelease, type Releasing, type RequestPlan } from "./release.ts";
 import { readReviewed } from "./stored.ts";
 
@@ -31,6 +31,7 @@ export async function planApprovalOf(
       const approval = planApproval(request, {
         ...(await statementOf(centre, { reason: asked.reason, overrides })),
         ...(overridden.some(isOfCanary) && { overridesCanary: true }),
+        canary: canaryEndingOf(request, canaries),
       });
       await recordVerdicts(centre, canaries.runs, outcomeOf);
       const recorded = await recordOfApproval(knowledge, request, snapshot);

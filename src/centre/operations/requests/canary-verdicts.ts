@@ -1,6 +1,6 @@
 // What the canaries of a request mean for its approval. Whatever ends a canary records its verdict first.
 import { escapeForTerminal } from "../../../base/index.ts";
-import { canaryKeyOf, slotOf } from "../../../settings/index.ts";
+import { canaryKeyOf, type CanaryEnding, canaryEndings, slotOf } from "../../../settings/index.ts";
 import { readersOf } from "../../applications/index.ts";
 import {
   type CanaryRun,
@@ -20,9 +20,10 @@ import { type Centre, statementOf } from "../centre.ts";
 
 type Outcome = NewVerdict["outcome"];
 
-/** Undefined if the canary is suspended, so that its machines say nothing about the request. */
-export function outcomeOf({ status, verdict }: CanaryRun): Outcome | undefined {
+/** It is `passed` while the canary is green, and undefined if it is suspended, so that its machines say nothing. */
+export function outcomeOf({ status, verdict, hasFailed }: CanaryRun): Outcome | undefined {
   if (status.kind !== "active") return undefined;
+  if (hasFailed) return "failed";
   if (verdict.outcome === "delivered") return "passed";
   return verdict.outcome === "failed" ? "failed" : "unconfirmed";
 }
@@ -52,15 +53,39 @@ function findingsOfRun(run: CanaryRun): Finding[] {
   return outcome === "passed" ? [] : [findingOf(slot, stateOf(outcome), `. ${causeOf(run)}`)];
 }
 
-/** A running canary replaces the recorded verdict, but a failure counts until that canary has passed. */
+/** A running canary replaces the recorded verdict, but a failure counts until a canary has completed its hold. */
 function stillCounts({ slot, outcome }: SlotVerdict, runs: readonly CanaryRun[]): boolean {
   const run = runs.find((each) => each.slot === slot);
-  const now = run && outcomeOf(run);
-  return now === undefined || (now === "unconfirmed" && outcome === "failed");
+  if (run?.status.kind !== "active") return true;
+  return outcome === "failed" && outcomeOf(run) !== "failed";
+}
+
+function findingOfVerdict({ slot, outcome, isSkipped, time, cause }: SlotVerdict): Finding {
+  const source = time === undefined ? "as its machine has recorded" : `as recorded at ${time}`;
+  const state = isSkipped === true ? "was skipped" : stateOf(outcome);
+  return findingOf(slot, state, escapeForTerminal(`, ${source}. ${cause}`));
+}
+
+/** What a decision records: the worst ending in any slot. Undefined if the request has had no canary. */
+export function canaryEndingOf(
+  request: RequestReview,
+  { runs, verdicts, passes }: RequestCanaries,
+): CanaryEnding | undefined {
+  const ownPasses = passes.filter((pass) => pass.request === request.revision);
+  const endingOfRun = (run: CanaryRun): CanaryEnding => {
+    const outcome = outcomeOf(run) ?? "unconfirmed";
+    const isHeld = ownPasses.some(({ startedAt }) => startedAt === run.startedAt);
+    return outcome === "passed" && !isHeld ? "running" : outcome;
+  };
+  const endings = new Set<CanaryEnding>(runs.map(endingOfRun));
+  for (const verdict of verdicts.filter((each) => stillCounts(each, runs)))
+    endings.add(verdict.isSkipped === true ? "skipped" : verdict.outcome);
+  if (ownPasses.length > 0) endings.add("passed");
+  return canaryEndings.find((ending) => endings.has(ending));
 }
 
 /** The slots in which a canary of the request may have run. */
-async function slotsOf(
+export async function slotsOf(
   centre: Centre,
   { changes }: RequestReview,
   { runs, offers }: RequestCanaries,
@@ -84,11 +109,7 @@ export async function canaryFindings(
 ): Promise<Finding[]> {
   const { runs, verdicts, unreadable, hasHiddenSlots } = canaries;
   const { permissions } = await centre.identify();
-  const recorded = verdicts
-    .filter((verdict) => stillCounts(verdict, runs))
-    .map(({ slot, outcome, time, cause }) =>
-      findingOf(slot, stateOf(outcome), escapeForTerminal(`, as recorded at ${time}. ${cause}`)),
-    );
+  const recorded = verdicts.filter((verdict) => stillCounts(verdict, runs)).map(findingOfVerdict);
   const unknown = [...(await slotsOf(centre, request, canaries))].flatMap((slot) => {
     const hidden = [canaryKeyOf(slot), verdictsKeyOf(slot)].filter((key) =>
       mayHideKeys(key, permissions),
@@ -106,12 +127,12 @@ export async function canaryFindings(
   return [...runs.flatMap(findingsOfRun), ...recorded, ...unknown];
 }
 
-function unrecorded({ slot, label }: CanaryRun, why: "denied" | "no-space"): Finding {
+function unrecorded({ slot }: { readonly slot: string }, why: "denied" | "no-space"): Finding {
   const cause =
     why === "denied"
       ? `you may not write ${escapeBytes(verdictsKeyOf(slot))}`
       : "the cluster is full";
-  const text = `the approver will not learn that the canary on ${label} did not pass, because ${cause}`;
+  const text = `the approver will not learn that the canary on ${labelOfSlot(slot)} did not pass, because ${cause}`;
   return { kind: "canary", blocks: false, text };
 }
 
@@ -143,10 +164,41 @@ export async function recordVerdicts(
   const warnings: Finding[] = [];
   for (const run of runs) {
     const outcome = judge(run);
-    if (outcome === undefined) continue;
+    // Green at one moment is no pass.
+    if (outcome === undefined || outcome === "passed") continue;
     const verdict = { digest: run.digest, outcome, time, cause: causeOf(run) };
     const result = await writeVerdict(centre.etcd, run.slot, verdict);
-    if (result !== "written" && outcome !== "passed") warnings.push(unrecorded(run, result));
+    if (result !== "written") warnings.push(unrecorded(run, result));
+  }
+  return warnings;
+}
+
+/** Only this clears an earlier failure. */
+export async function recordPasses({ etcd }: Centre, runs: readonly CanaryRun[]): Promise<void> {
+  for (const { slot, digest, pointer, startedAt, seenAt } of runs) {
+    const pass = { digest, request: pointer.revision, startedAt, revision: seenAt };
+    await writeVerdict(etcd, slot, { ...pass, outcome: "passed" });
+  }
+}
+
+/** Records for the approval that no canary could begin. */
+export async function recordSkip(
+  centre: Centre,
+  { slots, digest, cause }: { readonly slots: Iterable<string>; digest: string; cause: string },
+): Promise<Finding[]> {
+  const { time } = await statementOf(centre, {});
+  const sentence = cause.charAt(0).toUpperCase() + cause.slice(1);
+  const verdict = {
+    digest,
+    outcome: "unconfirmed",
+    isSkipped: true,
+    time,
+    cause: sentence,
+  } as const;
+  const warnings: Finding[] = [];
+  for (const slot of slots) {
+    const result = await writeVerdict(centre.etcd, slot, verdict);
+    if (result !== "written") warnings.push(unrecorded({ slot }, result));
   }
   return warnings;
 }

@@ -1,5 +1,5 @@
 // Starts and stops the canaries of a request.
-import { isEnvironmentSchemaKey } from "../../../settings/index.ts";
+import { digestOfChanges, isEnvironmentSchemaKey } from "../../../settings/index.ts";
 import {
   type CanaryRun,
   type Choice,
@@ -18,7 +18,7 @@ import { missingGrants } from "../../requests/index.ts";
 import { commit, RefusedWrite } from "../../writes/index.ts";
 import { type Centre, statementOf } from "../centre.ts";
 import { type Outcome, type Plan, planOf, type Refusal } from "../plan.ts";
-import { recordVerdicts, unrecordedFindings } from "./canary-verdicts.ts";
+import { recordSkip, recordVerdicts, slotsOf, unrecordedFindings } from "./canary-verdicts.ts";
 import { planRelease, type Releasing, type RequestPlan } from "./release.ts";
 import {
   absenceError,
@@ -74,13 +74,15 @@ interface Starting extends Releasing {
   readonly shown?: ShownSlot | undefined;
   /** The canary of another request may be ended. */
   readonly endsOther?: boolean | undefined;
-  /** `judgeCanary` follows, and no canary passes there while a status is hidden. */
+  /** `judgeCanary` follows, where no canary passes while a status is hidden, and none should wait for unhealthy machines. */
   readonly willBeJudged?: boolean;
 }
 
 interface CanaryPlan extends RequestPlan {
   /** The canary of another request that this start ends, as a sentence. */
   readonly occupant: string | undefined;
+  /** Set if the machines cannot take a canary. The plan then only records that for the approval. */
+  readonly whySkipped?: string;
 }
 
 /** Returns undefined if the request needs no canary, because it changes nothing that a machine reads. */
@@ -104,11 +106,26 @@ export async function startCanary(
   const unseen = needsStatuses ? missingGrants("seeReports", request.id, permissions) : undefined;
   const refusal =
     refusalsOf(request, permissions).approve ?? deniedSlot ?? forbiddenBy(unseen, "start a canary");
-  const { choice } = asked;
-  const selections =
-    refusal === undefined
-      ? choose(offers, typeof choice === "function" ? choice(offers) : choice)
-      : [];
+  const pick = (): Choice =>
+    typeof asked.choice === "function" ? asked.choice(offers) : asked.choice;
+  const choice = refusal === undefined ? pick() : undefined;
+  const whySkipped = choice && asked.willBeJudged ? await canaries.whyNoCanary(choice) : undefined;
+  if (whySkipped !== undefined) {
+    const skip = await planRelease(centre, request, asked, {
+      verb: "start a canary",
+      findings: [],
+      async write() {
+        const digest = digestOfChanges(
+          request.changes.map(({ key, wanted }) => ({ key, value: wanted?.value })),
+        );
+        const slots = await slotsOf(centre, request, canaries);
+        await recordSkip(centre, { slots, digest, cause: whySkipped });
+        return request.revision;
+      },
+    });
+    return { ...skip, occupant: undefined, whySkipped };
+  }
+  const selections = choice === undefined ? [] : choose(offers, choice);
   const chosen = selections.map(({ offer }) => offer);
   const slots = chosen.map(({ slot }) => slot);
   const occupant = chosen.find((offer) => offer.occupant !== undefined)?.occupant;

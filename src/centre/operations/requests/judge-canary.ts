@@ -5,12 +5,19 @@ import {
   planStop,
   readRuns,
   watchCanaries,
+  type WatchResult,
 } from "../../canaries/index.ts";
 import type { WaitOptions } from "../../delivery/index.ts";
 import type { Finding } from "../../review/index.ts";
 import { tryCommit } from "../../writes/index.ts";
 import type { Centre } from "../centre.ts";
-import { finalOutcomeOf, outcomeOf, recordVerdicts } from "./canary-verdicts.ts";
+import {
+  finalOutcomeOf,
+  outcomeOf,
+  recordPasses,
+  recordSkip,
+  recordVerdicts,
+} from "./canary-verdicts.ts";
 import { readOpen } from "./stored.ts";
 
 interface Judging extends Pick<WaitOptions, "pause" | "onProgress"> {
@@ -24,10 +31,7 @@ interface Judging extends Pick<WaitOptions, "pause" | "onProgress"> {
   readonly interruption?: AbortSignal | undefined;
 }
 
-export interface Judgement {
-  /** It is `ended` if the request was closed, or its canaries were stopped or suspended. */
-  readonly outcome: "passed" | "failed" | "ended" | "timeout";
-  readonly runs: readonly CanaryRun[];
+export interface Judgement extends WatchResult {
   readonly wasStopped: boolean;
   readonly findings: readonly Finding[];
 }
@@ -54,18 +58,31 @@ function earlyOutcomeOf(run: CanaryRun): ReturnType<typeof outcomeOf> {
     : "unconfirmed";
 }
 
+/** The verdict that was seen counts, even if the machines have recovered since. */
+async function record(centre: Centre, result: WatchResult, startedAt: number): Promise<Finding[]> {
+  const { outcome, runs, whySkipped } = result;
+  const own = runs.filter((run) => run.startedAt === startedAt);
+  if (outcome === "passed") {
+    await recordPasses(centre, own);
+    return [];
+  }
+  if (whySkipped !== undefined) {
+    const slots = own.map(({ slot }) => slot);
+    return recordSkip(centre, { slots, digest: runs[0]!.digest, cause: whySkipped });
+  }
+  const judged = runs.filter((run) => own.includes(run) || outcomeOf(run) === "failed");
+  return recordVerdicts(centre, judged, earlyOutcomeOf);
+}
+
 export async function judgeCanary(centre: Centre, asked: Judging): Promise<Judgement> {
   const { etcd, signal } = centre;
-  const { outcome, runs } = await watch(centre, asked);
+  const result = await watch(centre, asked);
   const isOwn = ({ startedAt }: CanaryRun): boolean => startedAt === asked.startedAt;
-  // The verdict that was seen counts, even if the machines have recovered since.
-  const judge = outcome === "passed" ? outcomeOf : earlyOutcomeOf;
-  const judged = runs.filter((run) => isOwn(run) || outcomeOf(run) === "failed");
-  const findings = await recordVerdicts(centre, judged, judge);
-  if (outcome === "passed") return { outcome, runs, wasStopped: false, findings };
+  const findings = await record(centre, result, asked.startedAt);
+  if (result.outcome === "passed") return { ...result, wasStopped: false, findings };
   const { permissions } = await centre.identify();
   const request = await readOpen(centre, asked.id);
   const own = request ? (await readRuns(etcd, request, { permissions, signal })).filter(isOwn) : [];
   const wasStopped = own.length > 0 && "revision" in (await tryCommit(etcd, planStop(own)));
-  return { outcome, runs, wasStopped, findings };
+  return { ...result, wasStopped, findings };
 }

@@ -1,7 +1,16 @@
 // One page of the open requests or of the decisions, for the targets that the user may read.
 import { isPermissionDenied, type Pair } from "../../../client/index.ts";
-import { type ChangeRequest, parseDecision } from "../../../settings/index.ts";
-import { digestOfChanges, readSlots } from "../../canaries/index.ts";
+import {
+  canaryFailuresIn,
+  type ChangeRequest,
+  digestOfChanges,
+  parseCanaryFailure,
+  parseDecision,
+  statusesPrefixOf,
+  type StoredCanaryFailure,
+} from "../../../settings/index.ts";
+import { readersOf } from "../../applications/index.ts";
+import { readSlots, withFailures } from "../../canaries/index.ts";
 import { namedKeysMax } from "../../values/index.ts";
 import type { Moment } from "../../history/index.ts";
 import { grantedParts, type Limits, mayHideKeys } from "../../permissions/index.ts";
@@ -80,6 +89,30 @@ async function hasChangedKey(
   }
 }
 
+/** The failures that the machines of the request's environments have stored. */
+async function readFailures(
+  centre: Centre,
+  { changes }: ChangeRequest,
+  digest: string,
+): Promise<StoredCanaryFailure[]> {
+  const { etcd, known, permissions, signal } = await centre.knowledge();
+  const folders = changes
+    .flatMap(({ key }) => readersOf(known.applications, key))
+    .map(({ application, environment }) =>
+      statusesPrefixOf({ app: application.name, env: environment.name }),
+    );
+  const keys = [...new Set(folders)]
+    .map((folder) => canaryFailuresIn(folder) + digest)
+    .filter((key) => !mayHideKeys(key, permissions));
+  const pairs = await Promise.all(keys.map((key) => etcd.get(key, { signal }))).catch(
+    (error: unknown) => {
+      if (!isPermissionDenied(error)) throw error;
+      return [];
+    },
+  );
+  return pairs.flatMap((pair) => (pair && parseCanaryFailure(pair)) ?? []);
+}
+
 async function openSummaries(
   centre: Centre,
   pairs: readonly Pair[],
@@ -89,7 +122,7 @@ async function openSummaries(
   const { etcd, signal } = centre;
   const { permissions } = await centre.identify();
   const versions = pairs.map((pair) => ({ key: pair.keyBytes, revision: pair.modRevision }));
-  const [authors, { verdicts }] = await Promise.all([
+  const [authors, slots] = await Promise.all([
     writersOf(etcd, versions, { signal }),
     readSlots(etcd, { permissions, signal }),
   ]);
@@ -100,6 +133,7 @@ async function openSummaries(
       const summary = openSummaryOf({ id, revision, request, author: authors[at] });
       if ("problem" in request) return summary;
       const digest = digestOfChanges(request.changes);
+      const verdicts = withFailures(slots, await readFailures(centre, request, digest));
       const failed = verdicts.filter((each) => each.digest === digest && each.outcome === "failed");
       return {
         ...summary,

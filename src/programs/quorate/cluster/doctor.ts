@@ -1,5 +1,6 @@
 import { escapeForTerminal, terminalSafeJson, variableOfFlag } from "../../../base/index.ts";
 import { readDifferingRoles } from "../../../centre/access/index.ts";
+import { readTroubles } from "../../../centre/delivery/index.ts";
 import {
   type Check,
   type CheckName,
@@ -23,8 +24,13 @@ export const doctor = (call: Call): Promise<number | void> =>
           planRestore: (peerUrls: readonly string[]) => planPlainRestore(call, peerUrls),
         }
       : undefined;
-    const readRoles = () => readDifferingRoles(etcd);
-    const report = await examine(etcd, { access, storage, readRoles, skip: skippedChecks(call) });
+    const report = await examine(etcd, {
+      access,
+      storage,
+      readRoles: () => readDifferingRoles(etcd),
+      readTroubles: () => readTroubles(etcd),
+      skip: skippedChecks(call),
+    });
     const { findings, checks } = report;
     if (call.flags.string("write-out") === "json") call.out(`${terminalSafeJson(report)}\n`);
     else if (call.flags.bool("json")) call.out(`${terminalSafeJson(findings)}\n`);

@@ -5,11 +5,18 @@ import {
   findApplication,
   followChange,
   type RangeSet,
+  readFailedChange,
   readLingering,
   readStatus,
   type UnknownDelivery,
 } from "../../../operations/index.ts";
-import { escapeBytes, escapeText, namedKeysMax, unescaped } from "../../../values/index.ts";
+import {
+  escapeBytes,
+  escapeText,
+  keyList,
+  namedKeysMax,
+  unescaped,
+} from "../../../values/index.ts";
 import { arg, checked, nameShape } from "../arguments.ts";
 import { centreOf } from "../centre.ts";
 import { type Context, currentRevision, rangeOf } from "../context.ts";
@@ -68,7 +75,10 @@ export const machineSummaryOf = (status: EnvironmentStatus) => ({
   ...shownVerdictOf(status.verdict),
 });
 
-export type MachineSummary = ReturnType<typeof machineSummaryOf>;
+export type MachineSummary = ReturnType<typeof machineSummaryOf> & {
+  /** Only on an application's own page. */
+  readonly failedChange?: { readonly revision: number; readonly keys: string };
+};
 
 /** Null if the user may read no statuses, or there is no such application. */
 export const applicationMachines = checked(nameShape, async (context, { name }) => {
@@ -76,7 +86,14 @@ export const applicationMachines = checked(nameShape, async (context, { name }) 
   const found = await findApplication(centre, name);
   if (found === undefined || "problem" in found) return null;
   const status = await readStatus(centre, { app: name, envs: [] });
-  return status.isReadable ? status.environments.map(machineSummaryOf) : null;
+  if (!status.isReadable) return null;
+  const summaries = status.environments.map(async (each): Promise<MachineSummary> => {
+    const failed = each.isHeldBack ? await readFailedChange(centre, each) : undefined;
+    if (failed === undefined) return machineSummaryOf(each);
+    const keys = keyList(failed.keys.map((key) => ({ key })));
+    return { ...machineSummaryOf(each), failedChange: { revision: failed.revision, keys } };
+  });
+  return Promise.all(summaries);
 });
 
 export const lingering = checked(v.object({ id: arg.optionalText }), async (context, { id }) =>

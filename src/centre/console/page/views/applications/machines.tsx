@@ -16,6 +16,26 @@ export const MachineCount = ({ summary }: { summary: MachineSummary | undefined 
     </span>
   );
 
+function FailedChange({ summary }: { summary: MachineSummary }) {
+  if (summary.failedChange === undefined) return null;
+  const { revision, keys } = summary.failedChange;
+  return (
+    <div class="row">
+      <p class="grow">
+        Revision {revision} is held back{keys && `, which changes ${keys}`}. New machines still get
+        it.
+      </p>
+      {keys && (
+        <Action
+          action="undo"
+          args={{ selection: { prefix: "" }, within: environmentOf(summary), revision }}
+          title={`Undo revision ${revision}`}
+        />
+      )}
+    </div>
+  );
+}
+
 export function MachineList({ summaries }: { summaries: readonly MachineSummary[] | null }) {
   if (summaries === null)
     return (
@@ -41,11 +61,12 @@ export function MachineList({ summaries }: { summaries: readonly MachineSummary[
               />
             )}
           </div>
+          <FailedChange summary={summary} />
           <MachineRows
             {...summary.exceptions}
             isDetailed
             actionOf={({ name, state }) =>
-              (state === "silent" || state === "stopped") && (
+              ["silent", "stopped", "exited"].includes(state) && (
                 <Action
                   action="forgetMachines"
                   title={`Forget ${name}`}

@@ -1,0 +1,83 @@
+// Follows the canaries of a request until they pass or fail. It leaves them running.
+import type { Etcd } from "../../client/index.ts";
+import { polled, type WaitOptions } from "../delivery/index.ts";
+import { readRequest } from "../requests/index.ts";
+import { type Hold, isComplete, withReading } from "./hold.ts";
+import { type CanaryRun, readRuns } from "./runs.ts";
+
+/** A machine stores a failure before its status explains it, so the status gets this many reads to follow. */
+const reportReadsMax = 10;
+
+export interface WatchResult {
+  /**
+   * It is `ended` if the request was closed, or its canaries were stopped or suspended, and `skipped` if its
+   * machines have turned out to be unable to take it.
+   */
+  readonly outcome: "passed" | "failed" | "ended" | "timeout" | "skipped";
+  readonly runs: readonly CanaryRun[];
+  readonly whySkipped?: string;
+}
+
+/** An exit counts against a canary, unless the program was still starting with the stored settings. */
+async function whySkippedOf(
+  run: CanaryRun,
+  last: CanaryRun | undefined,
+): Promise<string | undefined> {
+  if (run.verdict.exited.length === 0) return run.whyNotTaken();
+  const wasStarting = run.isStarting || last?.isStarting === true;
+  return wasStarting ? "its program keeps exiting with the stored settings" : undefined;
+}
+
+export async function watchCanaries(
+  etcd: Etcd,
+  id: Uint8Array,
+  options: Omit<WaitOptions, "machines"> & {
+    readonly holdMs: number;
+    readonly nowMs: () => number;
+  },
+): Promise<WatchResult> {
+  const { permissions, signal, holdMs, nowMs, onProgress } = options;
+  let unfinishedReads = 0;
+  let isTried = false;
+  let last: readonly CanaryRun[] = [];
+  const read = async () => {
+    unfinishedReads++;
+    const request = await readRequest(etcd, id, { signal });
+    const runs = request ? await readRuns(etcd, request, { permissions, signal }) : [];
+    const term = await etcd.cluster.term({ signal });
+    isTried ||= runs.some((run) => run.isTried);
+    const causes = isTried
+      ? []
+      : await Promise.all(runs.map((run, at) => whySkippedOf(run, last[at])));
+    const followsFailedRead = unfinishedReads > 1;
+    unfinishedReads = 0;
+    return {
+      runs,
+      term,
+      followsFailedRead,
+      whySkipped: causes.every(Boolean) ? causes[0] : undefined,
+    };
+  };
+  let hold: Hold | undefined;
+  let readsSinceFailure = 0;
+  for await (const { runs, whySkipped, ...reading } of polled(read, options)) {
+    for (const [at, { verdict }] of runs.entries())
+      if (verdict.headline !== last[at]?.verdict.headline) onProgress?.(verdict);
+    last = runs;
+    if (runs.length === 0 || runs.some(({ status }) => status.kind !== "active"))
+      return { outcome: "ended", runs };
+    if (whySkipped !== undefined) return { outcome: "skipped", runs, whySkipped };
+    const outcomes = runs.map(({ verdict }) => verdict.outcome);
+    // A machine that skips or overrides a key will continue to do so.
+    if (outcomes.includes("failed") || outcomes.includes("partial"))
+      return { outcome: "failed", runs };
+    const isGreen = outcomes.every((outcome) => outcome === "delivered");
+    if (runs.some(({ hasFailed }) => hasFailed)) {
+      if (++readsSinceFailure > reportReadsMax) return { outcome: "failed", runs };
+      continue;
+    }
+    hold = withReading(hold, { ...reading, isGreen, nowMs: nowMs() });
+    if (isComplete(hold, holdMs)) return { outcome: "passed", runs };
+  }
+  return { outcome: "timeout", runs: last };
+}
