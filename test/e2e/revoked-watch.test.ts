@@ -221,6 +221,54 @@ test("behind Go's proxy, another user's watches get an error, and a new one work
   assert.equal((await take(anew, 1))[0]!.key, "open/ours/a");
 });
 
+for (const route of ["a member", "our proxy"]) {
+  test(`behind Go's proxy and ${route}, a replica that watches again before another has left gets events`, async (t) => {
+    const { endpoint, root, watchers } = await start(t);
+    const next =
+      route === "a member" ? endpoint : (await startProxy(t, "quorate", endpoint)).address;
+    const { address } = await startProxy(t, "etcd", next);
+    const before = await watchersOn(endpoint);
+    await (await new BareClient(t, address).login("ann")).watch().create(under("open/"));
+    const watchAfter = async (revision: number): Promise<BareWatch> => {
+      const watch = (await new BareClient(t, address).login("root")).watch();
+      await watch.create({ ...under("secret/"), startRevision: revision + 1 });
+      return watch;
+    };
+    // This replica never reacts to the error, so the proxy keeps its cancelled group.
+    const slow = await watchAfter((await root.put("open/a", "1")).revision);
+    await watchers(before + 2);
+    await root.auth.deleteUser("ann");
+    await revocationOf(slow);
+    await watchers(before);
+    const again = await watchAfter((await root.put("secret/db", "read")).revision);
+    await again.reach((await root.put("secret/db", "rotated")).revision);
+  });
+}
+
+for (const route of ["a member", "our proxy"]) {
+  test(`at ${route}, a revocation has a header revision only with the options of Go's proxy`, async (t) => {
+    const { endpoint, root, revoke } = await start(t);
+    const address =
+      route === "a member" ? endpoint : (await startProxy(t, "quorate", endpoint)).address;
+    const watch = (await new BareClient(t, address).login("ann")).watch();
+    const variants = [
+      {},
+      { prevKv: true },
+      { progressNotify: true },
+      { prevKv: true, progressNotify: true },
+    ];
+    for (const options of variants) await watch.create({ ...under("secret/"), ...options });
+    await revoke();
+    await root.put("secret/db", "rotated");
+    for (const id of variants.keys()) await revocationOf(watch, id);
+    const cancellations = watch.responses.filter(({ canceled }) => canceled);
+    assert.deepEqual(
+      cancellations.toSorted((a, b) => a.watchId - b.watchId).map(({ header }) => header?.revision),
+      [0, 0, 0, 2 ** 52],
+    );
+  });
+}
+
 test("an expired token, a new password and a grant that is given again end nothing", async (t) => {
   const { endpoint, root, revoke } = await start(t, "--auth-token-ttl=1");
   await root.auth.addRole("rest");

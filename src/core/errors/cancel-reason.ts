@@ -25,3 +25,17 @@ export function errorOfStatusText(reason: string): EtcdError {
   const named = Object.values(Code).find((known) => codeName(known) === name);
   return new EtcdError(named ?? errorByMessage(text)?.code ?? Code.Unknown, text);
 }
+
+/** No cluster reaches this revision, and the next one is still a safe integer in JavaScript. */
+const unreachableRevision = 2 ** 52;
+
+/**
+ * Returns the header revision of the response that revokes a watcher. It is 0, as for a compaction,
+ * unless the watcher has both options that Go's proxy always sets. That proxy keeps the clients of a
+ * revoked watcher together, and adds every new client that starts after this revision to them, where
+ * it would never get an event.
+ */
+export const revocationRevision = (options: {
+  readonly prevKv: boolean;
+  readonly progressNotify: boolean;
+}): number => (options.prevKv && options.progressNotify ? unreachableRevision : 0);

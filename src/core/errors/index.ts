@@ -5,4 +5,4 @@
 export { errorByMessage, errors, watchCancelReasons } from "./catalog.ts";
 export { Code, codeName } from "./code.ts";
 export { EtcdError, statusText } from "./etcd-error.ts";
-export { errorOfStatusText, isRevocation } from "./cancel-reason.ts";
+export { errorOfStatusText, isRevocation, revocationRevision } from "./cancel-reason.ts";

@@ -116,6 +116,12 @@ export class WatchStream {
     return { key: bytesFromLatin1(key), rangeEnd: bytesFromLatin1(end === openEnd ? "\0" : end) };
   }
 
+  /** Returns two options of an existing watcher, in the form of its request. */
+  optionsOf(watchId: WatchId): { prevKv: boolean; progressNotify: boolean } {
+    const watcher = this.#watchers.get(watchId)!;
+    return { prevKv: watcher.has(option.previous), progressNotify: watcher.has(option.progress) };
+  }
+
   /** Cancels a watcher and frees its ID. Returns false if there is no watcher with that ID. */
   cancel(watchId: WatchId): boolean {
     this.#host.assertQuiet();

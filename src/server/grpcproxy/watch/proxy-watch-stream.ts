@@ -1,4 +1,9 @@
-import { Code, isRevocation, watchCancelReasons } from "../../../core/errors/index.ts";
+import {
+  Code,
+  isRevocation,
+  revocationRevision,
+  watchCancelReasons,
+} from "../../../core/errors/index.ts";
 import * as proto from "../../../core/proto/index.ts";
 import type { ByteAccount } from "../../../io/byte-account/index.ts";
 import { type RequestSink, type ServerCall, whenCancelled } from "../../../io/grpc/index.ts";
@@ -142,7 +147,7 @@ export class ProxyWatchStream implements RequestSink, WatcherOwner {
     const { cancelReason } = response;
     const compactRevision = Math.max(response.compactRevision, watcher.through + 1);
     this.#detach(watcher, "ended");
-    const header = { ...this.#header, revision: 0 };
+    const header = { ...this.#header, revision: revocationRevision(watcher.request) };
     this.#respond(watcher.idField!, { header, canceled: true, compactRevision, cancelReason });
   }
 

@@ -1,5 +1,10 @@
 // etcdserverpb.Watch: connects each bidirectional stream to the watch hub.
-import { Code, errors, watchCancelReasons } from "../../../core/errors/index.ts";
+import {
+  Code,
+  errors,
+  revocationRevision,
+  watchCancelReasons,
+} from "../../../core/errors/index.ts";
 import {
   decodeWatchRequest,
   encodeResponseHeader,
@@ -229,7 +234,8 @@ class WatchCall implements WatchSink {
       if (this.#withheld?.size === 0) this.#withheld = undefined;
       this.#access.forget(watchId);
       this.#accounts?.remove(watchId);
-      this.#answer(watchId, { canceled: true, compactRevision, cancelReason }, 0);
+      const revision = revocationRevision(this.#watchers.optionsOf(watchId));
+      this.#answer(watchId, { canceled: true, compactRevision, cancelReason }, revision);
       return true;
     });
   }
