@@ -132,25 +132,31 @@ export class Faults {
     else member.crashAtOperation(operations, crash);
   }
 
-  /** Stops a member in the order of server/embed: no new calls, the last answers, the hand-over. */
   #stop({ member: index, ms }: FaultOf<"stop">): void {
-    const world = this.#world;
     const member = this.#member(index);
     if (member?.isReady !== true) return;
+    const { process } = member;
+    const exit = (): void => {
+      if (member.process === process) this.#world.crash(member, { power: false, restartMs: ms });
+    };
+    this.stopInOrder(member, () => this.#later(0, exit));
+  }
+
+  /** Stops a member in the order of server/embed: no new calls, the last answers, the hand-over. */
+  stopInOrder(member: SimMember, done: () => void): void {
+    const world = this.#world;
     const { server, process } = member;
     member.isReady = false;
+    server!.unreadyReason = "the member is stopping";
     const endUs = world.loop.nowUs + stopGraceUs;
-    const exit = (): void => {
-      if (member.process === process) world.crash(member, { power: false, restartMs: ms });
-    };
     const stop = (): void => {
       this.#stopped.add(server!);
-      server!.stop(() => this.#later(0, exit));
+      server!.stop(done);
     };
     const drain = (): void => {
-      if (world.clients.isCalling(member) && world.loop.nowUs < endUs) {
-        world.loop.after(1000, process, "drain", drain);
-      } else server!.duties.leadership.handOver(stop);
+      const isCalled = member.openCalls > 0 || world.clients.isCalling(member);
+      if (isCalled && world.loop.nowUs < endUs) world.loop.after(1000, process, "drain", drain);
+      else server!.duties.leadership.handOver(stop);
     };
     world.loop.after(0, process, "SIGTERM", drain);
   }

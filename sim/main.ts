@@ -24,6 +24,7 @@ const { values } = parseArgs({
     operator: { type: "boolean", default: false },
     neighbours: { type: "boolean", default: false },
     impatient: { type: "boolean", default: false },
+    "full-disks": { type: "boolean", default: false },
     mutant: { type: "string" },
     hunt: { type: "string" },
     "crash-suite": { type: "boolean", default: false },
@@ -97,6 +98,12 @@ async function run(): Promise<boolean> {
     const from = number(values.seed) ?? Number(values.from);
     const seeds = values.seed === undefined ? (number(values.seeds) ?? 20) : 1;
     return runImpatientSeeds({ from, seeds }, print);
+  }
+  if (values["full-disks"]) {
+    const { runFullDiskSeeds } = await import("./full-disks/scenario.ts");
+    const from = number(values.seed) ?? Number(values.from);
+    const seeds = values.seed === undefined ? (number(values.seeds) ?? 20) : 1;
+    return runFullDiskSeeds({ from, seeds }, print);
   }
   if (values.autopilot) {
     const { runAutopilotSeeds } = await import("./autopilot/scenario.ts");

@@ -3,7 +3,7 @@ import { assert } from "../src/base/index.ts";
 import type { EtcdMember } from "../src/server/member/index.ts";
 import type { SimMember } from "./member/member.ts";
 import { ByteNetwork } from "./network/rafthttp/network.ts";
-import { type ClusterPlan, faultlessNetwork } from "./plan.ts";
+import { type ClusterPlan, faultlessNetwork, type ThresholdsPlan } from "./plan.ts";
 import { planFrom } from "./swarm.ts";
 import { World } from "./world.ts";
 
@@ -16,6 +16,7 @@ export interface QuietOptions {
   readonly catchUpEntries?: number;
   /** Further settings of the members. */
   readonly settings?: Partial<ClusterPlan>;
+  readonly thresholds?: ThresholdsPlan;
 }
 
 export class QuietCluster {
@@ -30,12 +31,14 @@ export class QuietCluster {
     electionMs = 1000,
     catchUpEntries = 5000,
     settings = {},
+    thresholds,
   }: QuietOptions) {
     const plan = planFrom({ seed, members, registers: true });
     const { leaseCheckpointMs: _, labelsLike: __, ...cluster } = plan.cluster;
     const delayUs = 500 * roundTripMs;
     this.world = new World({
       ...plan,
+      ...(thresholds && { thresholds }),
       cluster: {
         ...cluster,
         catchUpEntries,

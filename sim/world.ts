@@ -4,6 +4,7 @@ import { type Id64, seededRandom } from "../src/base/index.ts";
 import { DiskError } from "../src/io/host/index.ts";
 import { isWalError } from "../src/io/wal/index.ts";
 import type { Message } from "../src/core/raft/index.ts";
+import { FullDiskExit } from "../src/server/member/index.ts";
 import { Clients } from "./load/clients.ts";
 import { Connections } from "./network/connections.ts";
 import { Faults } from "./faults.ts";
@@ -56,6 +57,8 @@ export class World implements Stage {
   /** The number of writes in the history that took effect but got no response. */
   unanswered = 0;
   isHealed = false;
+  /** The supervisor's delay before it restarts a member that has exited by itself. */
+  restartMs = 500;
 
   constructor(plan: Plan) {
     this.plan = plan;
@@ -120,6 +123,7 @@ export class World implements Stage {
           return peer && !this.network.isBlocked(from.index, peer.index) ? peer.server : undefined;
         },
         stopped: (stopped, error) => this.#stopped(stopped, error),
+        stopInOrder: (stopping, done) => this.faults.stopInOrder(stopping, done),
       },
       joining,
     );
@@ -298,15 +302,14 @@ export class World implements Stage {
       this.trace.line(this.loop.nowUs, member.name, "finds damage", error.message);
       return this.crash(member, { power: false, restartMs: 10 });
     }
-    const isFull = error.message.endsWith("the other members continue without this one");
-    if (isFull) member.scaling?.crossed.add("a member exits for a full disk");
+    const isFull = error instanceof FullDiskExit;
     // A start wraps some disk errors in its own.
-    const isDisk =
-      isFull || !member.isUp || error instanceof DiskError || isWalError(error, "failed");
+    const isOfStart = !member.isUp && !(error instanceof TypeError);
+    const isDisk = isFull || isOfStart || error instanceof DiskError || isWalError(error, "failed");
     if (!member.hasFailedDisk || !isDisk) throw failed(member.name, error);
     this.trace.line(this.loop.nowUs, member.name, "stops", error.message);
     // Crash it in a later event, because its code is still on the stack.
-    const restartMs = 500;
+    const { restartMs } = this;
     this.loop.after(0, undefined, "exit", () => {
       this.crash(member, { power: this.faults.nextIsPower(), restartMs });
     });

@@ -1,6 +1,7 @@
 // One member of the simulated cluster. Its disk persists, and each start (a "life") runs the real
 // server on it. This file gives the server its simulated ports, and connects it to the judges.
 import { type Id64, type Job, type RandomSource, seededRandom } from "../../src/base/index.ts";
+import { ClusterRecords } from "../../src/core/apply/index.ts";
 import { type MemoryStorage, type Message, snapshotIndex } from "../../src/core/raft/index.ts";
 import { calledBack, type Host, repeatableRandom } from "../../src/io/host/index.ts";
 import type { Snapshotter } from "../../src/io/snap/index.ts";
@@ -57,6 +58,8 @@ export interface MemberScope {
   readonly reach?: (from: SimMember, id: Id64) => EtcdMember | undefined;
   /** The process ended by itself; `error` says why. */
   readonly stopped: (member: SimMember, error: Error) => void;
+  /** Stops a member that serves clients, and then calls `done`. Without it, the member ends at once. */
+  readonly stopInOrder?: (member: SimMember, done: () => void) => void;
 }
 
 /** How a member comes into the cluster. */
@@ -135,6 +138,8 @@ export class SimMember implements Endpoint {
    * publishes at each start.
    */
   isReady = false;
+  /** The calls of a scenario's own clients, for which a stop waits. */
+  openCalls = 0;
 
   /** The index that its state reflects, whether applied or restored from disk. */
   get stateIndex(): number {
@@ -202,7 +207,8 @@ export class SimMember implements Endpoint {
     const files = yield* openingFiles(deps);
     this.#snapshotter = files.snapshotter;
     const reach = (url: string): EtcdMember | undefined => {
-      const peer = this.#built!.cluster.members().find(({ peerUrls }) => peerUrls.includes(url));
+      const known = this.#built?.cluster ?? new ClusterRecords(files.backend.host.backend);
+      const peer = known.members().find(({ peerUrls }) => peerUrls.includes(url));
       return peer && this.#scope.reach?.(this, peer.id);
     };
     const finished = (sender: EtcdMember): void =>
@@ -222,6 +228,11 @@ export class SimMember implements Endpoint {
       starts: (server, booted) => this.#observe(server, booted),
       ready: () => {
         if (!process.isDead) this.#ready();
+      },
+      leave: (reason) => {
+        const { stopInOrder } = this.#scope;
+        if (this.isReady && stopInOrder) stopInOrder(this, () => deps.fail(reason));
+        else if (!this.#built!.unreadyReason) deps.fail(reason);
       },
     });
     yield* starting({ ...deps, ...files, healer }, ports);
@@ -345,6 +356,7 @@ export class SimMember implements Endpoint {
     this.server = undefined;
     this.#built = undefined;
     this.isReady = false;
+    this.openCalls = 0;
     this.booted = undefined;
     this.clock = undefined;
     this.witness.raft = undefined;

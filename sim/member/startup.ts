@@ -51,6 +51,8 @@ export const simStartDeps = ({ config, segmentBytes, ...deps }: SimStart): Start
 
 export interface SimHooks extends Pick<StartPorts<void>, "ask" | "ready"> {
   readonly cluster?: FirstCluster;
+  /** Required if the disk can fill. */
+  readonly leave?: (reason: Error) => void;
   readonly connect?: (booted: Booted) => MemberPorts;
   readonly built?: (member: EtcdMember) => void;
   /** How long the services take to open. Peers can reach the member meanwhile. */
@@ -90,6 +92,11 @@ export function simPorts(hooks: SimHooks): StartPorts<void> {
       hooks.starts(member, booted);
     },
     ready: hooks.ready,
+    leave:
+      hooks.leave ??
+      ((reason) => {
+        throw reason;
+      }),
   };
 }
 

@@ -43,6 +43,7 @@ const suites: Readonly<Record<Mutant["net"], { flags: readonly string[]; seedsMa
   authors: { flags: ["--authors"], seedsMax: 300 },
   neighbours: { flags: ["--neighbours"], seedsMax: 300 },
   "impatient clients": { flags: ["--impatient"], seedsMax: 300 },
+  "full disks": { flags: ["--full-disks"], seedsMax: 100 },
   operator: { flags: ["--operator"], seedsMax: 3000 },
   centre: { flags: [], seedsMax: 100 },
   autopilot: { flags: ["--autopilot"], seedsMax: 100 },

@@ -20,6 +20,7 @@ export interface Mutant {
     | "authors"
     | "neighbours"
     | "impatient clients"
+    | "full disks"
     | "operator"
     | "centre"
     | "autopilot";

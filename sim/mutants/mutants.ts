@@ -17,6 +17,7 @@ import { cancellationMutants } from "./mutants-cancellation.ts";
 import { catchUpMutants } from "./mutants-catch-up.ts";
 import { centreMutants } from "./mutants-centre.ts";
 import { earlyCommitMutants } from "./mutants-early-commit.ts";
+import { fullDiskMutants } from "./mutants-full-disk.ts";
 import { foundingMutants, healingMutants } from "./mutants-healing.ts";
 import { leaseMutants } from "./mutants-leases.ts";
 import { loadMutants } from "./mutants-load.ts";
@@ -43,5 +44,6 @@ export const mutants: readonly Mutant[] = [
   ...operatorMutants,
   ...loadMutants,
   ...cancellationMutants,
+  ...fullDiskMutants,
   ...centreMutants,
 ];

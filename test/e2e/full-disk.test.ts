@@ -1,16 +1,14 @@
 // etcd exits on a full disk and cannot restart. Quorate serves reads, refuses writes, and
-// recovers when space is freed. In a cluster the other members keep writing. Needs root, to mount a small
-// file system.
+// recovers when space is freed. Needs root, to mount a small file system.
 import assert from "node:assert/strict";
-import { rmSync, statSync, truncateSync } from "node:fs";
+import { mkdtempDisposableSync, readFileSync, rmSync, statSync, truncateSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { etcdctl, run } from "./command.ts";
 import { databaseOf, inspectDatabase } from "./directory.ts";
-import { lightWhenIdle, PutLoad } from "./put-load.ts";
 import { ServerProcess } from "./server-process.ts";
 import { enlarge, fill, megabyte, putBytes, sizeMegabytes, smallDisk } from "./small-disk.ts";
-import { steadyLeader, TestCluster } from "./test-cluster.ts";
 import { connect } from "../../src/client/index.ts";
 import { fill as fillQuota, outputOf, refusalOf } from "../support/quorate.ts";
 import { projectRoot } from "../support/project-root.ts";
@@ -34,7 +32,10 @@ test("a full disk refuses writes, answers reads, and recovers when space is free
   const disk = await smallDisk(t);
   if (disk === undefined) return;
   try {
-    await using server = await ServerProcess.start({ kind: "quorate", parent: disk });
+    using logs = mkdtempDisposableSync(join(tmpdir(), "quorate-audit-"));
+    const auditLog = join(logs.path, "audit.log");
+    const flags = [`--quorate-audit-log=${auditLog}`];
+    await using server = await ServerProcess.start({ kind: "quorate", parent: disk, flags });
     const put = (key: string): Promise<{ code: number | null; stderr: string }> =>
       etcdctl(server.endpoint, ["put", key, "value"]);
     const get = async (key: string): Promise<string> => {
@@ -66,7 +67,13 @@ test("a full disk refuses writes, answers reads, and recovers when space is free
       assert.equal(await get("after"), "value");
     }
     await server.end("SIGTERM");
+    const refusals = readFileSync(auditLog, "utf8")
+      .split("\n")
+      .filter((line) => line.includes("database space exceeded"));
+    assert.ok(refusals.length > 0);
+    for (const line of refusals) assert.match(line, /"result":"refused"/);
     await inspectDatabase(databaseOf(server.dataDirectory));
+    flags.length = 0;
     await server.handOver("etcd");
     assert.equal(await get("before"), "value");
   } finally {
@@ -181,36 +188,6 @@ test("space recover needs no room for a copy of the history that it discards (Go
 
     leave(5);
     assert.match(await refusalOf(etcd, "space", "recover"), /delete its unfinished copy/);
-  } finally {
-    await run("umount", ["-l", disk]);
-    rmSync(disk, { recursive: true, force: true });
-  }
-});
-
-test("a leader whose disk is full steps down, and the other members keep writing", async (t) => {
-  const disk = await smallDisk(t);
-  if (disk === undefined) return;
-  try {
-    await using cluster = await TestCluster.start(["quorate", "quorate", "quorate"], {
-      parents: [disk],
-      flags: [steadyLeader],
-    });
-    const [full, ...others] = cluster.members;
-    await cluster.moveLeader(full!);
-    await using load = new PutLoad(() => others.map(({ endpoint }) => endpoint), lightWhenIdle);
-    await load.more(50);
-    const ballast = fill(disk);
-    const { code } = await full!.exited;
-    assert.equal(code, 1);
-    assert.match(full!.log, /no space left on device; the other members continue without this one/);
-    await load.more(50);
-    await load.stop();
-    t.diagnostic(`${Math.round(load.longestGapMilliseconds)} ms without a write at most`);
-    rmSync(ballast);
-    await full!.restart();
-    await load.check(full!.endpoint);
-    await cluster.sameHash();
-    assert.equal(await cluster.ctl("alarm", "list"), "");
   } finally {
     await run("umount", ["-l", disk]);
     rmSync(disk, { recursive: true, force: true });

@@ -98,15 +98,12 @@ for (const small of ["all", "log", "database"] as const) {
       const [full, away, other] = cluster.members;
       await away!.end("SIGTERM");
       await accepts(full!);
-      await fillUnderLoad([full!], site.disks.slice(0, 1), 8000);
+      await fillUnderLoad([full!], site.disks.slice(0, 1), 2000);
       const { stderr } = await etcdctl(full!.endpoint, ["put", "refused", "1"]);
       assert.match(stderr, /database space exceeded/);
       await away!.restart();
       for (const member of [away!, other!]) await accepts(member);
-      await untilTrue("the full member exits", async () => {
-        await putBytes(other!, "meanwhile", 1);
-        return hasExited(full!);
-      });
+      assert.equal((await full!.exited).code, 1);
       for (const member of [away!, other!]) await accepts(member);
       await recovers(site);
     },
@@ -121,7 +118,7 @@ for (const order of [
     const site = await start(t);
     if (site === undefined) return;
     await using cluster = site.cluster;
-    await fillUnderLoad(cluster.members, site.disks, 16_000);
+    await fillUnderLoad(cluster.members, site.disks, 6000);
     const exits = await Promise.all(cluster.members.map(hasExited));
     assert.ok(exits.filter(Boolean).length <= 1, "a quorum keeps running");
     for (const member of cluster.members) {

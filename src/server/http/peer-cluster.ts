@@ -1,10 +1,11 @@
 // Peer endpoints for the member list, the downgrade state and promoting a learner
-// (etcdserver/api/etcdhttp/peer.go). Only the leader knows a learner's progress.
+// (etcdserver/api/etcdhttp/peer.go). Only the leader knows a learner's progress. One more endpoint,
+// which etcd lacks, tells a member with a full disk whether this one has space.
 import { id64Hex } from "../../base/index.ts";
 import { EtcdError, errors } from "../../core/errors/index.ts";
 import { type Member, memberJson } from "../../core/membership/index.ts";
 import type { IncomingMessage, ServerResponse } from "../../io/http/index.ts";
-import type { EtcdMember, OwningCall } from "../member/index.ts";
+import { type EtcdMember, type OwningCall, spacePeerPath } from "../member/index.ts";
 import { type Handler, onlyGet, replyError, replyJson } from "./reply.ts";
 
 const promotePath = "/members/promote/";
@@ -13,6 +14,7 @@ export const clusterRoutes = (member: EtcdMember): [string, Handler][] => [
   ["/members", onlyGet(members(member))],
   ["/downgrade/enabled", onlyGet(downgradeEnabled(member))],
   [promotePath, promote(member)],
+  [spacePeerPath, onlyGet(space(member))],
 ];
 
 /** Returns the route for a URL, without a trailing member id. */
@@ -30,6 +32,14 @@ const members =
   (_request, response) => {
     tellCluster(member, response);
     replyJson(response, membersText(member.cluster.members()));
+  };
+
+const space =
+  (member: EtcdMember): Handler =>
+  (_request, response) => {
+    tellCluster(member, response);
+    response.setHeader("Content-Type", "text/plain");
+    response.end(member.fullDisk.ownSpace());
   };
 
 const downgradeEnabled =

@@ -79,8 +79,8 @@ export interface BackendHost {
   /** The allocated size, which Status reports as `dbSize`. */
   sizeBytes(): number;
   inUseBytes(): number;
-  /** Whether the database's disk is full or nearly full. */
-  isDiskFull?(): boolean;
+  /** Whether the database's disk is full or nearly full. `ageMsMax` limits the result's age. */
+  isDiskFull?(ageMsMax?: number): boolean;
   readonly durable: DurableBackend;
   readonly checkpoints?: CheckpointFile | undefined;
 }

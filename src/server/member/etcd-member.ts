@@ -85,8 +85,7 @@ export class EtcdMember implements MemberState {
   /** Proposes the writes that need space. */
   readonly writes = new GuardedWrites(this);
   readonly fullDisk: FullDiskPolicy;
-  /** The store's count of puts at the end of the last turn. */
-  #puts = 0;
+  #isPublished = false;
   #stopAutoCompaction: Cancel = () => {};
   #publishing: Publishing | undefined;
   #isRemoved = false;
@@ -162,6 +161,11 @@ export class EtcdMember implements MemberState {
 
   get longReads(): LongReads {
     return this.database.longReads;
+  }
+
+  /** Whether the member has caught up since its start or its repair, and is not stopping. */
+  get isServing(): boolean {
+    return this.#isPublished && !this.raft.abstains && this.unreadyReason === undefined;
   }
 
   #openAuthors(): AuthorRecord | undefined {
@@ -254,7 +258,10 @@ export class EtcdMember implements MemberState {
     if (this.cluster.isRemoved(this.memberId)) this.#removed();
     const { options, cluster, clusterId, loop } = this;
     schedulePublish(() => {
-      this.#publishing = publish({ ...options, cluster, clusterId, loop, clock, log }, ready);
+      this.#publishing = publish({ ...options, cluster, clusterId, loop, clock, log }, () => {
+        this.#isPublished = true;
+        ready();
+      });
     });
     this.duties.start(booted.members ?? known);
     this.#stopAutoCompaction = compactByRetention(this);
@@ -364,9 +371,7 @@ export class EtcdMember implements MemberState {
     this.header.setTerm(this.loop.term);
     const nowMs = this.clock.nowMs();
     this.hub.tick(nowMs);
-    const { puts } = this.store.counts;
-    this.fullDisk.poll({ hasWrites: puts !== this.#puts || this.#isBacklogged() });
-    this.#puts = puts;
+    this.fullDisk.poll();
     this.#deps.endTurn();
     this.#snapshots.applied(this.loop.appliedIndex);
     this.#commitSteps.endTurn(this.backend.durable, nowMs);
@@ -374,7 +379,7 @@ export class EtcdMember implements MemberState {
 
   /**
    * Whether a few more megabytes would make all writes wait for the database's commit. On a full disk,
-   * writes are refused instead.
+   * they must not wait, because the member may have to refuse them.
    */
   get isNearBacklog(): boolean {
     return this.backend.durable.isNearBacklog && !this.fullDisk.isFull;

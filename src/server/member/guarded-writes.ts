@@ -12,11 +12,12 @@ import {
   type TxnRequest,
 } from "../../core/proto/index.ts";
 import type { Proposal } from "./turn/proposal.ts";
+import { fullDiskRefusal } from "./upkeep/full-disk.ts";
 import type { MemberState } from "./member-state.ts";
 
 type Guarded = Pick<
   MemberState,
-  "loop" | "log" | "options" | "memberId" | "isOverQuota" | "fullDisk" | "alarms"
+  "loop" | "log" | "options" | "memberId" | "isOverQuota" | "fullDisk"
 >;
 
 interface EncodedWrite {
@@ -50,12 +51,9 @@ export class GuardedWrites {
   }
 
   #submit({ bytes, info }: EncodedWrite, proposal: Proposal, cost: number): void {
-    const { alarms, fullDisk, loop } = this.#member;
-    if (cost > 0 && fullDisk.isFull) {
-      // During the alarm no other member would take the write, and ending the alarm needs this one.
-      if (!alarms.isRaised(AlarmType.NOSPACE)) fullDisk.refused();
-      proposal.finish(errors.noSpace());
-    } else if (cost > 0 && this.#member.isOverQuota(cost))
+    const { fullDisk, loop } = this.#member;
+    if (cost > 0 && fullDisk.refusesWrites()) proposal.finish(fullDiskRefusal);
+    else if (cost > 0 && this.#member.isOverQuota(cost))
       this.raiseNoSpace(() => proposal.finish(errors.noSpace()));
     else loop.proposer.submit(proposal, bytes, info);
   }

@@ -55,6 +55,8 @@ export { answerRenewalBatch, renewalBatchPath } from "./leases/renewal-batches.t
 export type { OwningCall } from "./turn/owner.ts";
 export type { Proposal, ProposalKind } from "./turn/proposal.ts";
 export type { ChangeRequest } from "./cluster/membership-changes.ts";
+export { FullDiskExit, fullDiskRefusal } from "./upkeep/full-disk.ts";
+export { askOthersSpace, type OthersSpace, spacePeerPath } from "./upkeep/peers-space.ts";
 export { correctMembers } from "./snapshot/old-members.ts";
 export { askVersions, oldestHeldVersion } from "./cluster/version-monitor.ts";
 export type { ProviderTokens, TokenCaller } from "./credentials.ts";

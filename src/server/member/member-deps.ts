@@ -65,6 +65,15 @@ export interface ServerOptions extends LeaseOptions, CorruptionOptions {
   readonly initialElectionTickAdvance?: boolean;
 }
 
+/** See upkeep/full-disk.ts. */
+export interface FullDiskPorts {
+  readonly ask: AskPeer;
+  /** Checks the log's disk, if it has its own. `ageMsMax` limits the result's age. */
+  readonly isLogDiskLow: ((ageMsMax?: number) => boolean) | undefined;
+  /** Must send the clients elsewhere, stop the member, and then report `reason` as its failure. */
+  readonly leave: (reason: Error) => void;
+}
+
 export interface MemberDeps {
   readonly options: ServerOptions;
   readonly booted: Booted;
@@ -88,6 +97,8 @@ export interface MemberDeps {
   readonly sha1?: Sha1 | undefined;
   /** Makes plain HTTP requests to the peer ports of other members. */
   readonly ask?: AskPeer | undefined;
+  /** Without it, a member whose disk is full always stays. */
+  readonly fullDisk?: FullDiskPorts | undefined;
   /** Makes any use of a replaced database fail an assertion. Tests and the simulator set it. */
   readonly verifies?: boolean | undefined;
   /** Called when the member has been removed from the cluster. The process should then exit cleanly. */

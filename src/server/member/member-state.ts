@@ -17,7 +17,7 @@ import type { ServerOptions } from "./member-deps.ts";
 interface FullDisk {
   /** Whether the log or the database lacks space. */
   readonly isFull: boolean;
-  refused(): void;
+  refusesWrites(): boolean;
 }
 
 export interface MemberState {

@@ -5,7 +5,8 @@
 // 2. Lock and check the data directory, and open the database (files/open-files.ts).
 // 3. Ask the peers about the cluster, if the member has no log (join.ts).
 // 4. Open or create the log, and bring the database into line with it (log/recover.ts).
-// 5. Defragment the database, if a flag asks for that (files/defragment.ts).
+// 5. Defragment the database, if a flag asks for that (files/defragment.ts). If the disk is full,
+//    exit unless the other members need this one (full-disk.ts).
 // 6. Build the member, and compare its history and its hashes with those of its peers.
 // 7. Prepare the services, and start Raft.
 // 8. Publish the member to the cluster, which needs a quorum.
@@ -22,11 +23,12 @@ import type { AuthorsLocation } from "../extensions/authors/index.ts";
 import { type Booted, EtcdMember, type MemberDeps } from "../member/index.ts";
 import { type RecoveryDeps, recovering } from "./log/recover.ts";
 import { defragmentingAtStart } from "./files/defragment.ts";
+import { checkingSpace, logDiskCheck } from "./full-disk.ts";
 import type { FirstCluster } from "./start-deps.ts";
 
 /** The member's transport, and its other connections to the program around it. */
 export type MemberPorts = Partial<
-  Omit<MemberDeps, "options" | "booted" | "databaseFile" | "snapshotter" | "authors">
+  Omit<MemberDeps, "options" | "booted" | "databaseFile" | "snapshotter" | "authors" | "fullDisk">
 > & { readonly authors?: Omit<AuthorsLocation, "disk" | "path"> };
 
 /** The steps that involve the network, in the order in which a start takes them. */
@@ -41,6 +43,8 @@ export interface StartPorts<Served> {
   readonly openingServices: (member: EtcdMember, booted: Booted) => Job<Served>;
   /** The member has published itself to the cluster, which needs a quorum, and may serve clients. */
   readonly ready: (served: Served) => void;
+  /** See `FullDiskPorts.leave`. */
+  readonly leave: (reason: Error) => void;
 }
 
 /** Ends when Raft runs, which is before the member is ready. */
@@ -49,7 +53,9 @@ export function* starting<Served>(deps: RecoveryDeps, ports: StartPorts<Served>)
   const { ask } = ports;
   const booted = yield* recovering(deps, ports.findingCluster);
   yield* defragmentingAtStart(backend, config.bootstrapDefragMegabytes, { ...host, log });
-  const member = buildMember(deps, booted, yield* ports.connecting(booted));
+  yield* checkingSpace(deps, booted, ask);
+  const fullDisk = { ask, leave: ports.leave, isLogDiskLow: logDiskCheck(deps) };
+  const member = buildMember(deps, booted, { ...(yield* ports.connecting(booted)), fullDisk });
   ports.built(member);
   // These two checks decide whether this member's log may meet those of its peers.
   const refusal = yield* calledBack<Error | undefined>((done) =>
@@ -65,7 +71,11 @@ export function* starting<Served>(deps: RecoveryDeps, ports: StartPorts<Served>)
   return served;
 }
 
-function buildMember(deps: RecoveryDeps, booted: Booted, ports: MemberPorts): EtcdMember {
+function buildMember(
+  deps: RecoveryDeps,
+  booted: Booted,
+  ports: MemberPorts & Pick<MemberDeps, "fullDisk">,
+): EtcdMember {
   const { config, options, host, log, sha1, fail, failpoint, backend, snapshotter } = deps;
   const authorsPath = join(config.dataDirectory, "member", "db.authors");
   const member = new EtcdMember({

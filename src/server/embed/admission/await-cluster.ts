@@ -157,7 +157,7 @@ const autopilotRoutes =
       } else {
         autopilot.expectRemoval();
         void drain
-          .begin("the member is being removed", { isRemoval: true })
+          .begin("the member is being removed", { isFinal: true })
           .then(() => response.writeHead(204).end());
       }
       return true;

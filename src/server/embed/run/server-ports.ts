@@ -30,7 +30,7 @@ export interface ServerDeps
     Omit<TransportDeps, "booted">,
     MemberFiles,
     Pick<Failpoints, "hold" | "watchFailpoints">,
-    Pick<StartPorts<Started>, "built" | "ready"> {
+    Pick<StartPorts<Started>, "built" | "ready" | "leave"> {
   readonly run: MemberRun;
   readonly metrics: ServerMetrics;
   readonly peers: PeerListeners;
@@ -81,6 +81,7 @@ export function serverPorts(deps: ServerDeps): StartPorts<Started> {
       return { member, booted, times, methods, serving };
     },
     ready: deps.ready,
+    leave: deps.leave,
   };
 }
 

@@ -35,7 +35,7 @@ import type { Serving } from "../listen/serving.ts";
 import { serverPorts } from "./server-ports.ts";
 import { startDepsOf } from "./server-deps.ts";
 import { logStarting } from "./log-lines.ts";
-import { stopMember } from "../stop/stop.ts";
+import { stopsOf } from "../stop/stop.ts";
 import { type RunningServer, Supervisor } from "./supervisor.ts";
 
 export interface StartOptions {
@@ -91,6 +91,8 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
   const signOn = await loadSignOn(run, options);
   let built: EtcdMember | undefined = undefined;
   let drain: ClientDrain | undefined = undefined;
+  // A member that is not ready yet has no clients to send away.
+  let leave = run.fail;
   const listening = await listenContext(config, log);
   const admitted = await awaitCluster(run, listening, dialer, {
     member: () => built,
@@ -117,6 +119,7 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
     credentials: { ...login.credentials, providerTokens: signOn?.tokens },
     signOn,
     built: (member) => (built = member),
+    leave: (reason) => leave(reason),
     ready: ({ member, serving }) => rootLogin.enable(member, () => becomeReady(serving)),
   });
   const started = await finished(host.clock, starting(deps, memberPorts));
@@ -144,7 +147,9 @@ async function startRun(run: MemberRun, options: RunOptions): Promise<RunningSer
     opened: [peers, probes, login, times, history, ...(signOn ? [signOn] : [])],
     ...files,
   };
-  return { member, stop: (how) => stopMember(listening, parts, how) };
+  const stops = stopsOf(listening, parts, run.fail);
+  leave = stops.leave;
+  return { member, stop: stops.stop };
 }
 
 /** The backup's code is loaded only if a flag enables it. */

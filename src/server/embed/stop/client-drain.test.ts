@@ -97,7 +97,7 @@ test("many clients get GOAWAYs and then lose streams in steps, unless the member
       clients: crowd as unknown as Listeners,
       account: { progress: 0 },
       thread: { isStarved: false },
-    }).begin("stopping", { isRemoval });
+    }).begin("stopping", { isFinal: isRemoval });
     clock.advance(7000);
     await drained;
     return seen;

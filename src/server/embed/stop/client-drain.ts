@@ -67,15 +67,15 @@ export class ClientDrain {
    * have finished and been cleaned up, or else after the grace period and any transfer that is
    * still making progress. Remaining calls continue until `close`.
    */
-  begin(reason: string, { isRemoval = false } = {}): Promise<void> {
+  begin(reason: string, { isFinal = false } = {}): Promise<void> {
     return (this.#drained ??= new Promise((resolve) => {
       const { member, served, grpc, clients, thread } = this.#parts;
       member.unreadyReason = reason;
       served.health.shutdown();
       const closed = clients.drain();
-      // Drain without steps if the member is removed, because it will not return. Do the same for
+      // Drain without steps if the member will not return, as after its removal. Do the same for
       // the only member, whose clients have nowhere else to go.
-      const isQuick = isRemoval || member.cluster.members().length <= 1;
+      const isQuick = isFinal || member.cluster.members().length <= 1;
       const drainAll = (): void => {
         // On starved members a failover takes seconds, which only a lease that was just renewed can spare.
         served.openCalls.drain({ afterRenewal: !isQuick && this.#canRenew && thread.isStarved });

@@ -21,8 +21,24 @@ interface Parts {
   readonly directoryLock: DiskLock;
 }
 
-/** See `RunningServer.stop`. */
-export async function stopMember(
+interface Stops {
+  /** See `RunningServer.stop`. */
+  readonly stop: (how?: "in order" | "at once") => Promise<void>;
+  /** See `FullDiskPorts.leave`. */
+  readonly leave: (reason: Error) => void;
+}
+
+/** The member stops once, for the first reason that arises. */
+export function stopsOf(context: ListenContext, parts: Parts, fail: (error: Error) => void): Stops {
+  let stopped: Promise<void> | undefined;
+  const stop: Stops["stop"] = (how) => (stopped ??= stopMember(context, parts, how));
+  const leave = (reason: Error): void => {
+    if (stopped === undefined) stop().then(() => fail(reason), fail);
+  };
+  return { stop, leave };
+}
+
+async function stopMember(
   { config, log }: ListenContext,
   {
     member,
@@ -39,7 +55,11 @@ export async function stopMember(
 ): Promise<void> {
   const isOrderly = how === "in order";
   const { autopilot } = admitted;
-  if (isOrderly && autopilot) await new Promise<void>((done) => autopilot.awaitStop(done));
+  // A member with a full disk knows that the others do not need it, and may be unable to complete
+  // any request. It has begun to transfer the leadership.
+  const { isLeaving } = member.fullDisk;
+  if (isOrderly && !isLeaving && autopilot)
+    await new Promise<void>((done) => autopilot.awaitStop(done));
   const fields = closingFields(config);
   log.info("closing etcd server", fields);
   admitted.stop?.();
@@ -48,8 +68,8 @@ export async function stopMember(
     new Promise((done) => member.duties.leadership.handOver(done));
   // Transfer the leadership first. Many reconnecting clients can keep the other members so busy
   // that an election fails.
-  if (isOrderly && member.loop.isLeader && drain.hasManyConnections) await handOver();
-  await (isOrderly ? drain.begin("the member is stopping") : drain.close());
+  if (isOrderly && !isLeaving && member.loop.isLeader && drain.hasManyConnections) await handOver();
+  await (isOrderly ? drain.begin("the member is stopping", { isFinal: isLeaving }) : drain.close());
   await backup?.stop();
   if (isOrderly) await handOver();
   times.anchor();

@@ -3,7 +3,7 @@ import { concatBytes, emptyBytes, type Id64, ownBytes } from "../../../base/inde
 import { Code, EtcdError, errors } from "../../../core/errors/index.ts";
 import { AlarmType, decodeCompactionResponse, MalformedError } from "../../../core/proto/index.ts";
 import { type MethodHandler, type ServerCall, type Status } from "../../../io/grpc/index.ts";
-import type { EtcdMember, Settled } from "../../member/index.ts";
+import { type EtcdMember, fullDiskRefusal, type Settled } from "../../member/index.ts";
 import { currentUser } from "../../rpc/index.ts";
 import type { AuditFile } from "./audit-file.ts";
 import { auditedMethods, type Describe, type Description } from "./audited-methods.ts";
@@ -115,9 +115,11 @@ const success = (answer: Uint8Array | undefined): Fields => ({
   revision: (answer && decodeCompactionResponse(answer).header?.revision) || undefined,
 });
 
-function failure({ code, message }: Status, wasFull = false): Fields {
+function failure(status: Status, wasFull = false): Fields {
+  const { code, message } = status;
   // etcd applies the write that exceeds the quota, and still responds with NOSPACE.
-  const crossedQuota = !wasFull && message === errors.noSpace().message;
+  const crossedQuota =
+    !wasFull && status !== fullDiskRefusal && message === errors.noSpace().message;
   const isOpen = undecided.has(code) || crossedQuota;
   return { result: isOpen ? "unknown" : "refused", error: message.slice(0, 1024) };
 }

@@ -32,7 +32,7 @@ test("a full disk refuses writes without an alarm, for exactly as long as it is 
   const test = leadingServer({}, { backend });
   assert.ok(isDone(put(test)));
   isFull = true;
-  assert.equal(put(test), errors.noSpace());
+  assert.deepEqual(put(test), errors.noSpace());
   let applied: unknown = "nothing";
   const accepted = encodePutRequest(makePutRequest({ key: Buffer.of(1) }));
   test.server.loop.propose("upkeep", "put", accepted, (outcome) => (applied = outcome));

@@ -6,6 +6,7 @@ import type { Host, Thresholds } from "../../../io/host/index.ts";
 import type { BackendHost, DatabaseFile, ReceivedReader } from "../../member/index.ts";
 import type { Snapshotter } from "../../../io/snap/index.ts";
 import { whenUnlocked } from "./locks.ts";
+import { lowSpaceCheck } from "./low-space.ts";
 import type { StartDeps } from "../start-deps.ts";
 
 /** Opens a database. One received with a snapshot gets its checksums when it is installed. */
@@ -78,12 +79,13 @@ export class OpenedBackend implements DatabaseFile {
 
   #hostOf(file: FileBackend): BackendHost {
     const path = this.#path;
+    const isLow = lowSpaceCheck(path, this.#deps);
     return {
       backend: file,
       path,
       sizeBytes: () => file.sizeBytes(),
       inUseBytes: () => file.inUseBytes(),
-      isDiskFull: diskFullCheck(file, path, this.#deps),
+      isDiskFull: (ageMsMax) => isLow(ageMsMax) || file.fullError !== undefined,
       durable: file,
       checkpoints: this.#indexFileOf(file),
     };
@@ -129,27 +131,5 @@ export function* openingBackend(
   return opened;
 }
 
-/** Writes are refused below this free space. It is reserved for the member's own records. */
-const reservedBytes = 16 * 1024 * 1024;
-const freeSpaceAgeMsMax = 200;
 /** The longest wait of a small batch that keeps growing, unless a flag sets the interval. */
 const smallBatchIntervalMs = 1000;
-
-/** Returns a function that checks for a full disk. It caches the free space briefly. */
-function diskFullCheck(
-  file: FileBackend,
-  path: string,
-  { disk, clock, thresholds }: FileDeps,
-): () => boolean {
-  let askedMs = Number.NEGATIVE_INFINITY;
-  let isLow = false;
-  return () => {
-    const nowMs = clock.nowMs();
-    if (nowMs - askedMs > freeSpaceAgeMsMax) {
-      askedMs = nowMs;
-      isLow = disk.freeBytes(path) < (thresholds?.diskReservedBytes ?? reservedBytes);
-      if (isLow) thresholds?.crossed("free space falls below the reserve");
-    }
-    return isLow || file.fullError !== undefined;
-  };
-}
