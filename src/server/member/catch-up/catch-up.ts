@@ -47,7 +47,10 @@ export class CatchUp implements OlderLog {
   readonly #sizes: CatchUpSizes;
   readonly #lagging = new Map<Id64, Lagging>();
   readonly #past = new Past();
-  /** Set from a failed read until no member lags. Entries then stay in memory, so that a snapshot helps. */
+  /**
+   * Set from when the files have failed to serve a member until no member lags. Entries then stay in
+   * memory, so that a snapshot helps.
+   */
   #hasFailed = false;
   #damagedSequence = -1;
   #isKeepingFiles = false;
@@ -169,6 +172,8 @@ export class CatchUp implements OlderLog {
     const lagging = this.#lagging.get(to)!;
     lagging.replay?.stop();
     lagging.replay = undefined;
+    // The disk had room when these entries left the memory, but no longer when their files were purged.
+    if (reason === filesAreGone && this.#isRecent(lagging.index)) this.#hasFailed = true;
     this.counts.snapshot++;
     const entries = raft.committed - lagging.index;
     log.info("catching up a member with a snapshot", { to: id64Hex(to), entries, reason });
