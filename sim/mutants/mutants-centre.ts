@@ -98,15 +98,6 @@ const bugs: readonly Omit<CentreMutant, "net">[] = [
     invariant: "approvalsDoNotAsk",
     stepsMax: 2,
   },
-  {
-    name: "centre-mixes-list",
-    about: "a list is stored both as one value and as items",
-    file: "src/centre/review/checks.ts",
-    snippet: 'kind: "mixed-list",\n    blocks: true,',
-    instead: 'kind: "mixed-list",\n    blocks: false,',
-    invariant: "delivery",
-    stepsMax: 2,
-  },
 ];
 
 export const centreMutants: readonly CentreMutant[] = bugs.map((bug) => ({

@@ -222,3 +222,18 @@ test("no hint advises excluding a whole file, or a flag that apply lacks", async
   const expanding = await refusalOf(etcd, ...applyingFile("a.yaml", "from: a$b"));
   assert.match(expanding, /quorate app edit --definition.*quorate render --refuse-expansion=false/);
 });
+
+test("a whole file stays open if its password is a secret in a file of its own", async (t) => {
+  const etcd = await shopOn(t, "--files=prometheus.yml");
+  const text = "scrape_configs:\n  - basic_auth: { password_file: /etc/node-password }\n";
+  const file = `prometheus.yml=${fileOf("prometheus.yml", text)}`;
+  await outputOf(etcd, "apply", file, ...prod, "--not-secret=prometheus.yml");
+  await outputOf(etcd, "set", ...prod, "node-password=hush", "--secret=node-password");
+  const rendered = (key: string): Promise<string> =>
+    outputOf(etcd, "render", ...prod, "--format=raw", key);
+  assert.deepEqual(
+    [await rendered("prometheus.yml"), await rendered("node-password")],
+    [text, "hush"],
+  );
+  assert.deepEqual(await listOf(etcd), ["node-password"]);
+});

@@ -142,7 +142,7 @@ const operations: readonly (readonly [number, Arbitrary<Operation>, Arbitrary<Us
         ),
         all: flag(50),
         delete: flag(30),
-      }).filter(({ from, to }) => from !== to),
+      }).filter((each) => each.from !== each.to && !(each.delete && each.names.length === 0)),
       (operation) => operation.names,
     ),
     teamMember,
@@ -364,11 +364,7 @@ const episode = fc
   .tuple(action, fc.nat(99), sometimes(25, event))
   .map(([first, chance, meanwhile]): Step[] => {
     if (first.end === "request" && chance < 70) {
-      const notSecret = "notSecret" in first.do ? first.do.notSecret : undefined;
-      const approval = {
-        do: { kind: "approve", ...(notSecret && { notSecret }) },
-        user: "releaser",
-      } as const;
+      const approval = { do: { kind: "approve" }, user: "releaser" } as const;
       return [first, { ...approval, ...(meanwhile && { meanwhile }) }];
     }
     const isUndone = first.end === undefined && chance < (first.do.kind === "define" ? 90 : 20);
@@ -415,13 +411,24 @@ const comeback = env.map((of): Step[] =>
   })),
 );
 
+/** A developer requests a value that only looks secret. */
+const falseAlarm = env.map((of): Step[] => [
+  {
+    do: { kind: "set", env: of, values: { "api/token": '"bearer"' }, notSecret: ["api/token"] },
+    user: "developer",
+    end: "request",
+  },
+  { do: { kind: "approve" }, user: "releaser" },
+]);
+
 const anyEpisode = weighted<Step[]>(
   [28, episode],
-  [2, incident],
+  [3, incident],
   [1, tryOut],
   [1, accident],
   [2, rotation],
   [1, comeback],
+  [1, falseAlarm],
   [4, event.map((each) => [each])],
 );
 

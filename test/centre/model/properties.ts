@@ -148,8 +148,8 @@ function* onlyWhatWasAsked(trial: Trial): Iterable<Breach> {
 
 /** Once it has a record, `apply` changes a value that no file has given only if the step names it. */
 function* hotfixesSurvive(trial: Trial): Iterable<Breach> {
-  const { action, state, before, after } = trial;
-  const operation = action.do;
+  const { action, subject, state, before, after } = trial;
+  const operation = action.do.kind === "approve" ? subject.request!.made : action.do;
   if (operation.kind !== "apply" || !before.stored.has(recordKey(operation.env))) return;
   const { env, file, overwrite = [] } = operation;
   for (const key of changedSettingsOf(trial).filter((each) => !isSecretKey(each))) {
