@@ -48,8 +48,9 @@ export class FullDiskJudge {
   readonly #tooFew = new Period();
   /** The members that serve and can write their logs are a quorum, and the others do not run. */
   readonly #readable = new Period();
-  /** When each member's log first failed to write, in its current life. */
+  /** When each member last became unable to write, and those that still are. */
   readonly #stuckMs = new Map<SimMember, number>();
+  readonly #stuck = new Set<SimMember>();
   /** The running members, and whether each has served clients. */
   readonly #running = new Map<SimMember, boolean>();
 
@@ -86,9 +87,10 @@ export class FullDiskJudge {
     );
     const hasServed = this.#running.get(member);
     if (process !== undefined) {
-      if (hasServed === undefined) this.#stuckMs.delete(member);
       const isStuck = booted?.wal.isFull === true || server?.backend.durable.isBacklogged === true;
-      if (isStuck && !this.#stuckMs.has(member)) this.#stuckMs.set(member, this.#nowMs);
+      if (!isStuck) this.#stuck.delete(member);
+      else if (!this.#stuck.has(member)) this.#stuckMs.set(member, this.#nowMs);
+      if (isStuck) this.#stuck.add(member);
       this.#running.set(member, hasServed === true || isReady);
       return;
     }

@@ -9,8 +9,8 @@ export const fullDiskMutants: readonly Mutant[] = mutantsOf("full disks", [
     "full-member-always-refuses",
     "a full member refuses writes although the others have space",
     policy,
-    'return this.#state === "refuses" && this.#isFullNow();',
-    "return this.isFull;",
+    "this.#leave(others.ids);",
+    "this.#refuse();",
   ],
   [
     "full-member-never-refuses",
