@@ -63,7 +63,9 @@ export class Holdings<Owner> {
 
   /** When the timeline's last changes before the time were stored, and its first ones after it. */
   uploadsAround(timeline: string, timeMs: number): [beforeMs: number, afterMs: number] {
-    const times = this.#changesOf(timeline).map(({ atMs }) => atMs);
+    // A writer repeats an upload whose response was lost. That tells the store nothing new.
+    const byName = Map.groupBy(this.#changesOf(timeline), ({ object }) => object.name);
+    const times = [...byName.values()].map(([first]) => first!.atMs);
     return [
       times.findLast((atMs) => atMs <= timeMs) ?? -Infinity,
       times.find((atMs) => atMs > timeMs) ?? Infinity,

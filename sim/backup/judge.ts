@@ -4,7 +4,6 @@ import type { Timeline } from "../../src/backup/index.ts";
 import { listAll } from "../../src/backup/store/object-store.ts";
 import { hold } from "../judge/violation.ts";
 import type { State } from "./ledger.ts";
-import { changesUsersAtLeap } from "./life-judge.ts";
 import { newCluster } from "./restore-checks.ts";
 import { blamesClock, historiesIn, type Restored, tryRestore } from "./restored-state.ts";
 import type { QuietMoment, Script } from "./script.ts";
@@ -144,8 +143,6 @@ async function judgeMoments(script: Script, timelines: readonly Timeline[]): Pro
       const isExcused =
         typeof result === "string" &&
         (script.isBeforeLeap(moment) ||
-          (result.startsWith("users or roles changed while") &&
-            changesUsersAtLeap(script, moment)) ||
           (blamesClock.test(result) && script.isNearLeap(moment, timeline.id)));
       hold(
         isExcused || isDeepStrictEqual(result, state),

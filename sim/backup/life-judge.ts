@@ -9,7 +9,7 @@ import type { State } from "./ledger.ts";
 import type { Life } from "./life.ts";
 import { restoreContext } from "./restore-checks.ts";
 import { blamesClock, tryResolve, tryRestore } from "./restored-state.ts";
-import type { QuietMoment, Script } from "./script.ts";
+import type { QuietMoment } from "./script.ts";
 import type { Cluster } from "./site.ts";
 
 /** A writer that is killed loses what it has not uploaded, and a probe before an outage may end within it. */
@@ -214,7 +214,7 @@ function hasLagged(life: Life, { cluster, timeMs }: QuietMoment, timeline: strin
 }
 
 /** Only their stamps order a change of users and a time at one revision, and one of that revision's is wrong. */
-export const changesUsersAtLeap = (life: Script, moment: QuietMoment): boolean =>
+const changesUsersAtLeap = (life: Life, moment: QuietMoment): boolean =>
   (life.isBeforeLeap(moment) || life.isAfterLeap(moment)) &&
   moment.cluster.history.some(
     ({ revision, users }, at, all) =>

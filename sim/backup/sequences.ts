@@ -1,6 +1,7 @@
 // Sequences of mishaps around one store: written ones, and random ones of the same steps.
 import assert from "node:assert/strict";
 import { hold, Violation } from "../judge/violation.ts";
+import { clockSequences } from "./clock-sequences.ts";
 import { copySequences } from "./copy-sequences.ts";
 import { judge } from "./judge.ts";
 import type { Tally } from "./life.ts";
@@ -11,7 +12,13 @@ import { ownerSequences } from "./owner-sequences.ts";
 import { historiesIn, tryRestore } from "./restored-state.ts";
 import { saveSequences } from "./save-sequences.ts";
 import { Script } from "./script.ts";
-import { backedUp, reportsOf, type Sequence, timelineCount } from "./sequence-steps.ts";
+import {
+  backedUp,
+  reportsOf,
+  restartWriter,
+  type Sequence,
+  timelineCount,
+} from "./sequence-steps.ts";
 import type { Cluster, WriterOptions } from "./site.ts";
 
 const [hourMs, yearMs] = [3_600_000, 365 * 86_400_000];
@@ -29,7 +36,25 @@ const usersBetweenUploads =
     await script.puts(cluster, 2, 0);
   };
 
+const twinsWithOwnUsers =
+  (isCommand: boolean): Sequence =>
+  async (script) => {
+    const [production, staging] = [await backedUp(script, { isCommand }), await script.found()];
+    for (const cluster of [production, staging]) await script.addUser(cluster);
+    await script.rest(production).then(() => restartWriter(script, production));
+    script.killWriters(production);
+    script.startWriter(production, { isCommand });
+    await script.rest(production);
+    assert.equal(await timelineCount(script), 1, "a cluster continues its own timeline");
+    script.killWriters(production);
+    await script.puts(staging, 20);
+    script.startWriter(staging, { isCommand });
+    await script.rest(staging);
+    assert.equal(await timelineCount(script), 2);
+  };
+
 export const sequences: Readonly<Record<string, Sequence>> = {
+  ...clockSequences,
   ...copySequences,
   ...ownerSequences,
   ...emptyStartSequences,
@@ -56,6 +81,8 @@ export const sequences: Readonly<Record<string, Sequence>> = {
     const [timeline] = await historiesIn(script);
     assert.ok((await historiesIn(script)).length === 2, `${timeline!.id} is refused as forked`);
   },
+  "a member's twin has no keys and as many users": twinsWithOwnUsers(false),
+  "a command's twin has no keys and as many users": twinsWithOwnUsers(true),
   "an older state is restored with the same id and a bump": async (script) => {
     const first = await backedUp(script);
     await script.puts(first, 3).then(() => script.rest(first));
@@ -135,6 +162,18 @@ export const sequences: Readonly<Record<string, Sequence>> = {
     assert.deepEqual((await reportsOf(script))[0]!.holes, [{ firstRevision: 2, lastRevision: 3 }]);
     await script.run(62_000);
     assert.equal(cluster.writers[0]!.status.gaps, 1);
+  },
+  "an object vanishes between a time and the next writer's changes": async (script) => {
+    const cluster = await backedUp(script, { intervalMs: 5000 });
+    const { timeMs, state } = script.quietMoments[0]!;
+    await script.uploaded(cluster).then(() => restartWriter(script, cluster));
+    script.killWriters(cluster);
+    await script.puts(cluster, 1);
+    script.startWriter(cluster);
+    await script.rest(cluster);
+    assert.ok((await script.vanish(/\/changes-4-4-/)) > 0);
+    const restored = await tryRestore(script, await historiesIn(script), { timeMs });
+    assert.deepEqual(typeof restored === "string" ? restored : restored.state, state);
   },
   "the last objects vanish after their writer was killed": async (script) => {
     const cluster = await backedUp(script);

@@ -8,7 +8,8 @@ for (const [name, story] of Object.entries(lives))
     assert.ok((await runLife(1, story)).restored > 0));
 
 // A clock jumps long after a change of users in seed 43, and just before a lag in seed 63.
-for (const seed of [1, 8, 13, 17, 33, 43, 63])
+// In seed 61, a writer repeats one upload throughout an outage.
+for (const seed of [1, 8, 13, 17, 33, 38, 43, 61, 63, 92])
   test(`ordinary moments are restored in the random life of seed ${seed}`, async (t) => {
     const tally = await runLife(seed);
     t.diagnostic(JSON.stringify(tally));

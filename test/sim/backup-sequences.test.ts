@@ -8,8 +8,10 @@ for (const [name, sequence] of Object.entries(sequences))
   test(`restores are right when ${name}`, async () =>
     assert.ok((await runSequence(1, sequence)) > 0));
 
-// A clock jumps during a lag in seed 44, and twice in a row in seed 132.
-for (const seed of [1, 21, 44, 132])
+// A clock jumps during a lag in seed 44, and twice in a row in seed 132. Seed 77 loses an object between
+// two writers. A timeline begins on a wrong clock in 155, 164 and 202, and 281 has twins with their own users.
+// In 173 and 232, users change just after the clock has returned.
+for (const seed of [1, 21, 44, 77, 132, 155, 164, 173, 202, 232, 281])
   test(`restores are right after the random sequence of seed ${seed}`, async () =>
     assert.ok((await runSequence(seed)) > 0));
 

@@ -1,5 +1,6 @@
 // A copy of the users, roles and auth setting as the database stores them, including password
 // hashes.
+import { createHash } from "node:crypto";
 import { bytesFromHex, emptyBytes, hexOf } from "../../base/index.ts";
 import { AuthRecords } from "../../core/auth/index.ts";
 import type { Backend } from "../../core/mvcc/index.ts";
@@ -28,6 +29,17 @@ export const authVersionOf = (auth: { revision: number; isEnabled: boolean }): n
 export const firstAuthVersion = authVersionOf({ revision: 1, isEnabled: false });
 
 export const isEnabledIn = (version: number): boolean => version % 2 === 1;
+
+/**
+ * Identifies the users of a cluster without keys, because nothing else tells two such clusters apart.
+ * It is undefined for a cluster that has had keys, or has never had users.
+ */
+export function usersDigestOf(image: AuthImage, revision: number): string | undefined {
+  if (revision > 1 || image.version === firstAuthVersion) return undefined;
+  // The bucket "auth" adds nothing to the version.
+  const records = image.records.filter(([bucket]) => bucket !== "auth");
+  return createHash("sha256").update(JSON.stringify(records)).digest("hex");
+}
 
 export function storedAuthVersion(backend: Backend): number {
   const records = new AuthRecords(backend);

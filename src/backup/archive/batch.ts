@@ -37,6 +37,8 @@ export interface Mark {
    * lack it.
    */
   readonly authKnownUntil?: number;
+  /** See `usersDigestOf`. A stored mark may lack it. */
+  readonly usersDigest?: string | undefined;
   /** The cluster's HashKV, for this revision or an earlier one. */
   readonly hash?: KeyValueHash | undefined;
 }
@@ -69,6 +71,13 @@ export interface Lag {
   readonly last?: number;
 }
 
+/** After the writer had stamped this revision, its wall clock showed `toMs` instead of `fromMs`. */
+export interface ClockJump {
+  readonly revision: number;
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
 export interface BatchHead extends Mark {
   readonly sequence: number;
   readonly timeMs: number;
@@ -84,6 +93,8 @@ export interface BatchHead extends Mark {
    * field, `pauseIn` infers them.
    */
   readonly lags?: readonly Lag[];
+  /** A stored batch may lack this field although the clock jumped. */
+  readonly clockJumps?: readonly ClockJump[] | undefined;
   /** The cluster's last compaction, if it is new. */
   readonly compacted?: number | undefined;
   /** Only read: a stored batch may have its leases and users in these two fields, without their own revision and time. */

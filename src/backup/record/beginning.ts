@@ -36,6 +36,8 @@ export interface Beginning {
   readonly parentEndMs?: number;
   /** Version of the users and roles that the run inherits; 0 when it inherits nothing. */
   readonly authVersion: number;
+  /** The digest of the inherited users, if their batch has one. */
+  readonly usersDigest?: string | undefined;
   /** The last revision at which the inherited users are known to be current. */
   readonly authKnownUntil: number;
   /** The newest snapshot from which the run can be restored. */
@@ -215,6 +217,7 @@ function continuing(beginning: Beginning, { timeline, marks }: Stored): Beginnin
   if (tip?.revision !== beginning.run.revision) return beginning;
   const run = { ...beginning.run, parent: tip.run.id, sequence: tip.last + 1 };
   const base = timeline.spans().findLast((span) => leadsTo(span, run))?.snapshot;
-  const { authVersion, authKnownUntil = tip.revision } = marks.at(-1)!;
-  return { ...beginning, run, base, authVersion, authKnownUntil, parentEndMs: tip.timeMs };
+  const { authVersion, usersDigest, authKnownUntil = tip.revision } = marks.at(-1)!;
+  const users = { authVersion, usersDigest, authKnownUntil };
+  return { ...beginning, run, base, ...users, parentEndMs: tip.timeMs };
 }

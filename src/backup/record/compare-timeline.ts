@@ -1,10 +1,13 @@
 // Compares a stored timeline with the writer's cluster, also if the timeline cannot be read.
+import { type AuthImage, readAuth, usersDigestOf } from "../archive/auth-image.ts";
 import type { Mark } from "../archive/batch.ts";
 import { DamagedObjectError, KeyError, UnknownKeyError } from "../archive/envelope.ts";
+import { randomId } from "../archive/names.ts";
 import type { Timeline } from "../archive/timeline.ts";
 import { isBeingWritten } from "../inspect.ts";
 import { compare, readStored, type Stored, type Verdict } from "./comparison.ts";
 import type { Context } from "./context.ts";
+import { discard, download } from "./download.ts";
 import { reportFailure } from "./status.ts";
 
 export async function compareTimeline(
@@ -14,10 +17,32 @@ export async function compareTimeline(
 ): Promise<{ verdict: Verdict; manifest: Stored["manifest"] }> {
   try {
     const stored = await readStored(context, timeline);
-    return { verdict: await compare(context, stored, live), manifest: stored.manifest };
+    const verdict = await compare(context, stored, live);
+    const isUnproved = verdict.is === "same" && (await hasOtherUsers(context, stored, live));
+    return { verdict: isUnproved ? { is: "unknown" } : verdict, manifest: stored.manifest };
   } catch (error) {
     return { verdict: verdictOnUnreadable(context, timeline, error), manifest: undefined };
   }
+}
+
+/** Whether a timeline without keys has other users than the cluster, after equally many changes. */
+async function hasOtherUsers(context: Context, stored: Stored, live: Mark): Promise<boolean> {
+  const { timeline, marks } = stored;
+  const ends = [timeline.changes.at(-1), timeline.snapshots.at(-1)];
+  if (ends.some((end) => end !== undefined && end.revision > 1)) return false;
+  const digest = marks.findLast(
+    ({ authVersion, usersDigest }) => authVersion === live.authVersion && usersDigest !== undefined,
+  )?.usersDigest;
+  return digest !== undefined && digest !== usersDigestOf(await readUsers(context), 1);
+}
+
+async function readUsers(context: Context): Promise<AuthImage> {
+  if (context.local !== undefined) return readAuth(context.local.backend());
+  // etcd's API exposes password hashes only in a snapshot.
+  const path = `${context.scratch.folder}/compared-${randomId(context.host.random)}.db`;
+  const { auth } = await download(context, path);
+  await discard(context, path);
+  return auth;
 }
 
 /**

@@ -1,7 +1,7 @@
 // The journal collects the changes of one run into batches, and uploads the batches in order.
 import { assert, type Id64, id64Hex } from "../../base/index.ts";
 import type { KeyValueHash } from "../../core/mvcc/index.ts";
-import type { AuthImage } from "../archive/auth-image.ts";
+import { type AuthImage, usersDigestOf } from "../archive/auth-image.ts";
 import { type AuthChange, BatchWriter, heartbeatMs, type LeaseChange } from "../archive/batch.ts";
 import type { Change } from "../archive/change.ts";
 import { changesName, type Point, type Run } from "../archive/names.ts";
@@ -11,6 +11,7 @@ import { LagTracker, type Probe } from "./lag-tracker.ts";
 import type { Beginning } from "./beginning.ts";
 import { Merger } from "./merger.ts";
 import type { Position } from "./source.ts";
+import { Stamper } from "./stamper.ts";
 
 /**
  * How many changes to users may wait for the watch to reach their revision. Beyond that, a new
@@ -49,11 +50,13 @@ export class Journal {
   readonly #writer = new BatchWriter();
   readonly #merger: Merger;
   readonly #lags: LagTracker;
+  readonly #stamper: Stamper;
   #leaseChanges: LeaseChange[] = [];
   #authChanges: AuthChange[] = [];
   /** The version of the users in the closed batches. */
   #closedAuthVersion: number;
   #closedAuthKnownUntil: number;
+  #closedUsersDigest: string | undefined;
   #compacted: number | undefined;
   #hash: KeyValueHash | undefined;
   #metadataBytes = 0;
@@ -71,6 +74,7 @@ export class Journal {
       revision: run.revision,
       timeMs: beginning.parentEndMs ?? beginning.asked.wallMs,
     });
+    this.#stamper = new Stamper(context.host.clock);
     this.run = run;
     this.position = position;
     this.sequence = this.storedSequence = run.sequence;
@@ -79,6 +83,7 @@ export class Journal {
     this.awaitsFirstSnapshot = base === undefined && authVersion === 0;
     this.#closedAuthVersion = authVersion;
     this.#closedAuthKnownUntil = authKnownUntil;
+    this.#closedUsersDigest = beginning.usersDigest;
     this.#hash = manifest.mark.hash;
   }
 
@@ -98,7 +103,7 @@ export class Journal {
 
   /** Adds whole revisions. Every revision has an event, so a gap means that the watch lost one. */
   add(changes: readonly Change[]): void {
-    const timeMs = this.#context.host.clock.wallMs();
+    const { timeMs } = this.#now();
     for (const { event, revision } of changes) {
       if (revision !== this.revision && revision !== this.revision + 1) {
         throw new Error(`the watch jumped from revision ${this.revision} to ${revision}`);
@@ -111,6 +116,7 @@ export class Journal {
 
   /** Records the revision that the cluster has just reported. */
   addProbe(probe: Probe): void {
+    this.#stamper.read(this.revision);
     this.#lags.add(probe, this.revision);
     if (this.#lags.hasLags) this.touch();
   }
@@ -179,7 +185,7 @@ export class Journal {
   }
 
   #now(): Point {
-    return { revision: this.revision, timeMs: this.#context.host.clock.wallMs() };
+    return { revision: this.revision, timeMs: this.#stamper.read(this.revision) };
   }
 
   async #upload(): Promise<void> {
@@ -209,7 +215,10 @@ export class Journal {
     // A change of users goes into the batch that reaches its revision, or into a later one.
     const authChanges = this.#authChanges.filter(({ revision }) => revision <= end.revision);
     const held = this.#authChanges.filter(({ revision }) => revision > end.revision);
-    this.#closedAuthVersion = authChanges.at(-1)?.image.version ?? this.#closedAuthVersion;
+    const users = authChanges.at(-1)?.image;
+    this.#closedAuthVersion = users?.version ?? this.#closedAuthVersion;
+    if (end.revision > 1) this.#closedUsersDigest = undefined;
+    else if (users !== undefined) this.#closedUsersDigest = usersDigestOf(users, end.revision);
     this.#closedAuthKnownUntil = held[0]?.after ?? this.auth.knownUntil;
     const newestVersion = Math.max(this.auth.version, this.auth.noticedVersion);
     const pieces = this.#writer.close({
@@ -218,10 +227,12 @@ export class Journal {
       sequence: this.sequence++,
       authVersion: this.#closedAuthVersion,
       authKnownUntil: this.#closedAuthKnownUntil,
+      usersDigest: this.#closedUsersDigest,
       pendingAuthVersion: newestVersion > this.#closedAuthVersion ? newestVersion : undefined,
       authChanges,
       leaseChanges: this.#leaseChanges,
       lags: this.#lags.take(),
+      clockJumps: this.#stamper.takeJumps(),
       compacted: this.#compacted,
       hash: this.#hash,
     });

@@ -2,7 +2,7 @@
 // finish an interrupted upload.
 import { humanSize } from "../../base/index.ts";
 import { existsOn, readWholeFile, unlinkIfThere, writeWholeFile } from "../../io/host/index.ts";
-import type { AuthImage } from "../archive/auth-image.ts";
+import { type AuthImage, usersDigestOf } from "../archive/auth-image.ts";
 import type { Mark } from "../archive/batch.ts";
 import { partNames, type Run, type Snapshot, snapshotName } from "../archive/names.ts";
 import { activeMs } from "../archive/retention.ts";
@@ -38,6 +38,7 @@ export async function prepareUpload(
     ...position,
     revision,
     authVersion: auth.version,
+    usersDigest: usersDigestOf(auth, revision),
     hash: await source.hash(revision),
   };
   const upload = { snapshot, mark, bytes, partBytes };

@@ -15,7 +15,7 @@ import {
   storedAuthVersion,
   writeAuth,
 } from "../archive/auth-image.ts";
-import { type AuthChange, type BatchHead, heartbeatMs } from "../archive/batch.ts";
+import { type AuthChange, type BatchHead, type ClockJump, heartbeatMs } from "../archive/batch.ts";
 import { DamagedObjectError } from "../archive/envelope.ts";
 import { jitterMs, type Point } from "../archive/names.ts";
 
@@ -47,6 +47,10 @@ export class AuthReplay {
   #late: { change: AuthChange; batchesLeft: number } | undefined;
   /** The timestamp of the last batch before that change, and before the restored moment. */
   #beforeLateMs = -Infinity;
+  /** The last recorded jump of the clock, unless it has been undone. */
+  #jump: ClockJump | undefined;
+  /** The snapshot is dated after the restored moment, and the clock has not jumped since. */
+  #beganAhead: boolean;
 
   /**
    * The number of batches at the target's revision whose timestamps are so much later that the
@@ -59,6 +63,7 @@ export class AuthReplay {
     this.#target = target;
     this.#version = this.#seenVersion = storedAuthVersion(backend);
     this.#knownUntil = this.#lastRevision = snapshot.revision;
+    this.#beganAhead = snapshot.timeMs > target.timeMs;
   }
 
   /** Whether later batches cannot change the result. */
@@ -79,6 +84,7 @@ export class AuthReplay {
 
   /** Must be called with the head of every batch, in order. @throws DamagedObjectError */
   read(head: BatchHead): void {
+    for (const jump of head.clockJumps ?? []) this.#addJump(jump);
     for (const change of head.authChanges ?? []) this.#add(change, false);
     if (head.auth !== undefined) {
       // Such a batch shows only that a change was noticed within it.
@@ -145,6 +151,18 @@ export class AuthReplay {
       "and the backup does not include that change";
     if (choice === "before" || this.#knownUntil === revision) return doubt;
     throw new Error(`${doubt}. Choose --at ${this.#knownUntil}, or add --users before`);
+  }
+
+  /** Once the clock has returned from a brief leap ahead, that leap casts no doubt on later changes. */
+  #addJump(jump: ClockJump): void {
+    const last = this.#jump;
+    const backMs = jump.fromMs - jump.toMs;
+    const undoes = last !== undefined && Math.abs(last.toMs - last.fromMs - backMs) <= jitterMs;
+    const wasBrief = undoes && jump.fromMs - last.toMs <= 2 * heartbeatMs;
+    const hasReturned = backMs > 0 && (wasBrief || this.#beganAhead);
+    if (hasReturned) this.#latestMs = Math.min(this.#latestMs, jump.toMs);
+    this.#jump = undoes || hasReturned ? undefined : jump;
+    this.#beganAhead = false;
   }
 
   #add(change: AuthChange, isOldFormat: boolean): void {

@@ -340,6 +340,7 @@ async function planIn(
   // In order of preference: the path of the writer that was running at the requested time, because
   // only it has the leases of that time; the longest paths; and those that may have a gap.
   const spans = [witnesses, longest, doubtful].flatMap(leadingThere);
+  if (spans.length === 0 && found?.isSnapshotAhead === true) spans.push(found.span);
   const isNewest = at.revision === undefined && at.timeMs === undefined;
   // A newer snapshot was completed and has since lost parts, so the newest moment is out of reach.
   if (isNewest && byPoint(restorable, marked) < 0) return undefined;

@@ -10,15 +10,28 @@ import type { Archive } from "../archive/archive.ts";
 import { type Batch, eventsOf, heartbeatMs, type Lag, takeOverMs } from "../archive/batch.ts";
 import { changeOf } from "../archive/change.ts";
 import { DamagedObjectError } from "../archive/envelope.ts";
-import { isFromFuture, jitterMs, type Point, pointText, timeText } from "../archive/names.ts";
+import {
+  isFromFuture,
+  jitterMs,
+  onDemand,
+  type Point,
+  pointText,
+  type Snapshot,
+  timeText,
+} from "../archive/names.ts";
 import { type Span, type Step, stepsOf, type Timeline } from "../archive/timeline.ts";
 import { isIdle, lagAt, lagError } from "./lags.ts";
 
 /** This many later objects are searched for the end of a lag. */
 const openLagObjectsMax = 16;
 
+interface Stamp extends Point {
+  /** The writer saw its clock jump just before this reading. */
+  readonly hasJumped?: boolean;
+}
+
 /** Two consecutive timestamps. */
-type Pair = readonly [before: Point, after: Point];
+type Pair = readonly [before: Stamp, after: Stamp];
 
 export interface TimeQuery {
   readonly timeMs: number;
@@ -38,6 +51,8 @@ export interface Found {
    * leases of that time.
    */
   readonly isOvertaken: boolean;
+  /** True if the span's snapshot was taken before that time, but dated later by a wrong clock. */
+  readonly isSnapshotAhead: boolean;
 }
 
 /**
@@ -51,12 +66,16 @@ export async function revisionAt(
   query: TimeQuery,
 ): Promise<Found | undefined> {
   let found: Found | undefined;
-  let reached: Point | undefined;
+  let reached: Span | undefined;
   const newest = timeline.newestRestorable()?.revision;
   for (const span of timeline.longestSpans()) {
     const { snapshot, end } = span;
-    if (reached && end.revision <= reached.revision && end.timeMs <= reached.timeMs) continue;
-    reached = end;
+    const isReached =
+      reached !== undefined &&
+      end.revision <= reached.end.revision &&
+      end.timeMs <= reached.end.timeMs;
+    if (!isReached) reached = span;
+    else if (found !== undefined || !isOlder(snapshot, reached!.snapshot)) continue;
     const next = await revisionIn(archive, timeline, span, {
       ...query,
       slackMs: end.revision === newest ? query.slackMs : 0,
@@ -68,6 +87,10 @@ export async function revisionAt(
   }
   return found;
 }
+
+/** Snapshots of one revision are sorted by time, so a clock that was ahead puts an older one last. */
+const isOlder = (one: Snapshot, other: Snapshot): boolean =>
+  one.period !== onDemand && one.revision === other.revision && one.sequence < other.sequence;
 
 /** Like `revisionAt`, for a single span. */
 async function revisionIn(
@@ -85,12 +108,19 @@ async function revisionIn(
   // A writer that resumes probes the cluster before it stamps anything, so its lag may cover the time.
   const isRunning = outage === undefined || timeMs >= outage.start.timeMs;
   const lag = isRunning ? await lagNear(archive, span, pair[0], timeMs) : undefined;
-  if (lag === undefined ? outage === undefined : isIdle(lag))
-    return { revision: Math.max(pair[0].revision, lag?.last ?? 0), span, isOvertaken: false };
+  if (lag === undefined ? outage === undefined : isIdle(lag)) {
+    const revision = Math.max(pair[0].revision, lag?.last ?? 0);
+    return { revision, span, isOvertaken: false, isSnapshotAhead: beginsAhead(stamps, timeMs) };
+  }
   // The previous writer may have been running during this time, so try its run.
   const parent = outage === undefined ? span.before : outage.parent;
-  if (parent !== undefined && parent.end.timeMs >= timeMs) {
-    const found = await revisionIn(archive, timeline, parent, { ...query, slackMs: 0 });
+  // If a missing object separates the span from the writer of its snapshot, try that one too.
+  const own = span.link === "own" ? [] : timeline.spans();
+  const witness = [parent, ...own.filter(({ snapshot }) => snapshot === span.snapshot)].find(
+    (each) => each !== undefined && each.end.timeMs >= timeMs,
+  );
+  if (witness !== undefined) {
+    const found = await revisionIn(archive, timeline, witness, { ...query, slackMs: 0 });
     return found && { ...found, isOvertaken: true };
   }
   if (outage === undefined) throw lagError(lag!, timeMs, query.momentFlag);
@@ -99,6 +129,20 @@ async function revisionIn(
       `It stopped at ${pointText(pair[0])} and resumed at ` +
       `${pointText(outage.start)}. Choose a revision with ${query.momentFlag}`,
   );
+}
+
+/**
+ * Whether the clock was ahead at the first timestamp, and was then set back to `timeMs` or earlier.
+ * If it jumps forward again later, it may instead have been right at first.
+ */
+function beginsAhead(stamps: readonly Point[], timeMs: number): boolean {
+  const times = stamps.map((stamp) => stamp.timeMs);
+  const back = times.findIndex((each) => each <= timeMs);
+  if (back <= 0) return false;
+  const [firstMs, highMs, lowMs] = [times[0]!, times[back - 1]!, times[back]!];
+  const again = times.findIndex((each, at) => at > back && each >= firstMs);
+  const hasReturned = again > 0 && 2 * (times[again]! - times[again - 1]!) >= highMs - lowMs;
+  return Math.abs(highMs - firstMs) < firstMs - lowMs && !hasReturned;
 }
 
 /**
@@ -143,10 +187,10 @@ async function lagNear(
  * Returns the span's timestamps. Most objects contribute only the one in their name. Those near the
  * requested time, or near a jump of the clock, are read for all of theirs.
  */
-async function stampsOf(archive: Archive, span: Span, timeMs: number): Promise<Point[]> {
+async function stampsOf(archive: Archive, span: Span, timeMs: number): Promise<Stamp[]> {
   const { snapshot } = span;
   const steps = stepsOf(span);
-  const stamps: Point[] = [snapshot];
+  const stamps: Stamp[] = [snapshot];
   for (const [at, step] of steps.entries()) {
     const [beforeMs, endMs] = [stamps.at(-1)!.timeMs, step.changes.timeMs];
     const nextMs = steps[at + 1]?.changes.timeMs ?? Infinity;
@@ -174,21 +218,25 @@ async function batchesIn(
   return batches.filter(({ head }) => head.sequence >= from && head.sequence <= to);
 }
 
-async function stampsIn(archive: Archive, step: Step, isNeeded: boolean): Promise<Point[]> {
-  return (await batchesIn(archive, step, isNeeded)).flatMap((batch) => [
-    ...Array.from(eventsOf(batch), ({ event, timeMs }) => ({
+async function stampsIn(archive: Archive, step: Step, isNeeded: boolean): Promise<Stamp[]> {
+  return (await batchesIn(archive, step, isNeeded)).flatMap((batch) => {
+    const events = Array.from(eventsOf(batch), ({ event, timeMs }) => ({
       revision: changeOf(event).revision,
       timeMs,
-    })),
-    batch.head,
-  ]);
+    }));
+    const jumps = (batch.head.clockJumps ?? []).flatMap(({ revision, fromMs, toMs }) => [
+      { revision, timeMs: fromMs },
+      { revision, timeMs: toMs, hasJumped: true },
+    ]);
+    return [...events, ...jumps, batch.head].toSorted((a, b) => a.revision - b.revision);
+  });
 }
 
 /**
  * Finds the two timestamps between which the time lies, ignoring pairs that were caused by a wrong
  * clock.
  */
-function crossingIn(stamps: readonly Point[], query: TimeQuery): Pair | undefined {
+function crossingIn(stamps: readonly Stamp[], query: TimeQuery): Pair | undefined {
   const { timeMs, nowMs } = query;
   const crossings: Pair[] = [];
   const jumpsBack: Pair[] = [];
@@ -202,19 +250,21 @@ function crossingIn(stamps: readonly Point[], query: TimeQuery): Pair | undefine
     if (before.timeMs <= timeMs && timeMs < after.timeMs) crossings.push([before, after]);
     before = after;
   }
-  // A gap is a forward leap of the clock if a jump back of about the same length undoes it, if it
-  // shares a wrong time with a jump back, or if it ends in the future.
+  // A gap is a forward leap of the clock if the writer says so, if a jump back of about the same
+  // length undoes it, if it shares a wrong time with a jump back, or if it ends in the future.
   const isNear = (one: Point, other: Point): boolean =>
     Math.abs(one.timeMs - other.timeMs) <= 2 * heartbeatMs;
-  const isLeap = ([from, to]: Pair): boolean => {
-    const isLong = to.timeMs - from.timeMs > 2 * heartbeatMs;
-    const undoes = ([high, low]: Pair): boolean => {
-      if (isLong && (isNear(from, low) || isNear(to, high))) return true;
+  const isLong = ([from, to]: Pair): boolean => to.timeMs - from.timeMs > 2 * heartbeatMs;
+  const isUndone = ([from, to]: Pair): boolean =>
+    jumpsBack.some(([high, low]) => {
+      const lengthMs = high.timeMs - low.timeMs;
+      if (isLong([from, to]))
+        return isNear(from, low) || isNear(to, high) || 2 * (to.timeMs - from.timeMs) >= lengthMs;
       const sharedMs = Math.min(to.timeMs, high.timeMs) - Math.max(from.timeMs, low.timeMs);
-      return 2 * (isLong ? to.timeMs - from.timeMs : sharedMs) >= high.timeMs - low.timeMs;
-    };
-    return jumpsBack.some(undoes) || (isLong && isFromFuture(to, nowMs));
-  };
+      return 2 * sharedMs >= lengthMs;
+    });
+  const isLeap = (pair: Pair): boolean =>
+    pair[1].hasJumped === true || isUndone(pair) || (isLong(pair) && isFromFuture(pair[1], nowMs));
   const revisionsOf = (pairs: Pair[]): number[] => [
     ...new Set(pairs.map(([{ revision }]) => revision)),
   ];
@@ -223,10 +273,14 @@ function crossingIn(stamps: readonly Point[], query: TimeQuery): Pair | undefine
   const sound = crossings.filter((pair) => pair[1] === before || !isLeap(pair));
   if (crossings.length === 0 || revisionsOf(sound).length === 1) return sound[0];
   // A leap that was undone must not make the timeline cover times before its beginning or after its
-  // end.
+  // end. Nor must a clock that was behind at the beginning.
   const [firstMs, lastMs] = [stamps[0]!.timeMs, before.timeMs];
   const isOutside = ([from, to]: Pair): boolean =>
-    (timeMs < firstMs && firstMs <= to.timeMs) || (from.timeMs <= lastMs && lastMs <= timeMs);
+    (timeMs < firstMs && firstMs <= to.timeMs) ||
+    (to.hasJumped === true &&
+      !isUndone([from, to]) &&
+      timeMs < firstMs + to.timeMs - from.timeMs) ||
+    (from.timeMs <= lastMs && lastMs <= timeMs);
   if (sound.length === 0 && crossings.every(isOutside)) return undefined;
   throw backwards(query, revisionsOf(crossings));
 }
