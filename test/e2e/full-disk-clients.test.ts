@@ -18,25 +18,41 @@ interface Accident {
 
 const exitText = /no space left on device; the other members continue without this one/;
 
-async function check(t: TestContext, { role, freeMegabytes, others }: Accident): Promise<void> {
+interface Site extends AsyncDisposable {
+  readonly cluster: TestCluster;
+  /** The first member's. */
+  readonly disk: string;
+}
+
+async function start(t: TestContext, others: Kind): Promise<Site | undefined> {
   const disk = await smallDisk(t);
-  if (disk === undefined) return;
+  if (disk === undefined) return undefined;
   t.after(async () => {
     await run("umount", ["-l", disk]);
     rmSync(disk, { recursive: true, force: true });
   });
-  await using cluster = await TestCluster.start(["quorate", others, others], {
-    parents: [disk],
-    flags: [steadyLeader],
-  });
+  const options = { parents: [disk], flags: [steadyLeader] };
+  const cluster = await TestCluster.start(["quorate", others, others], options);
+  return { cluster, disk, [Symbol.asyncDispose]: () => cluster[Symbol.asyncDispose]() };
+}
+
+function leaveFree(disk: string, megabytes: number): string {
+  const ballast = fill(disk);
+  truncateSync(ballast, statSync(ballast).size - megabytes * megabyte);
+  return ballast;
+}
+
+async function check(t: TestContext, { role, freeMegabytes, others }: Accident): Promise<void> {
+  await using site = await start(t, others);
+  if (site === undefined) return;
+  const { cluster, disk } = site;
   const [full, other] = cluster.members;
   await cluster.moveLeader(role === "leader" ? full! : other!);
   let ballast = "";
   const filling = await underLoad(cluster.endpoints, async () => {
     // The member is frozen, so that it never sees less space than is meant.
     process.kill(full!.pid, "SIGSTOP");
-    ballast = fill(disk);
-    truncateSync(ballast, statSync(ballast).size - freeMegabytes * megabyte);
+    ballast = leaveFree(disk, freeMegabytes);
     process.kill(full!.pid, "SIGCONT");
     assert.ok(await putBytes(other!, "large"));
     assert.equal((await full!.exited).code, 1);
@@ -76,5 +92,27 @@ for (const [at, accident] of accidents.entries()) {
   void (at < 2 ? test : bulkTest)(
     `a ${role} with ${freeMegabytes} MB free, next to ${others}, fails only requests in flight`,
     (t) => check(t, accident),
+  );
+}
+
+for (const freeMegabytes of [10, 0]) {
+  bulkTest(
+    `with ${freeMegabytes} MB free, a start defragments if it can, and otherwise exits`,
+    async (t) => {
+      await using site = await start(t, "quorate");
+      if (site === undefined) return;
+      const { cluster, disk } = site;
+      const [full] = cluster.members;
+      for (let at = 0; at < 30; at++) assert.ok(await putBytes(full!, "large"));
+      await cluster.ask(full!, "compact", "--physical", "31");
+      await full!.end("SIGTERM");
+      leaveFree(disk, freeMegabytes);
+      // Without any space, the defragmentation may fail.
+      await full!.restart().catch((error: unknown) => {
+        assert.equal(freeMegabytes, 0, String(error));
+        assert.match(String(error), exitText);
+      });
+      assert.match(full!.log, /defragment/);
+    },
   );
 }

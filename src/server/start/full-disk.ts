@@ -6,9 +6,13 @@ import { AlarmType } from "../../core/proto/index.ts";
 import { calledBack } from "../../io/host/index.ts";
 import type { AskPeer } from "../../io/rafthttp/index.ts";
 import { askOthersSpace, type Booted, FullDiskExit, type OthersSpace } from "../member/index.ts";
+import { defragmentingAtStart } from "./files/defragment.ts";
 import { lowSpaceCheck } from "./files/low-space.ts";
 import type { RecoveryDeps } from "./log/recover.ts";
 import type { StartDeps } from "./start-deps.ts";
+
+/** A defragmentation that frees less is not worth repeating at each start. */
+const freedMegabytesMin = 16;
 
 /** Returns undefined if the log is in the data directory, whose disk the database checks. */
 export function logDiskCheck({
@@ -24,7 +28,7 @@ export function* checkingSpace(deps: RecoveryDeps, booted: Booted, ask: AskPeer)
   const { config, options, backend, autopilot } = deps;
   // The database of a forced start still lists the former members.
   if (autopilot?.forces ?? config.forceNewCluster) return;
-  if (backend.host.isDiskFull?.() !== true && logDiskCheck(deps)?.() !== true) return;
+  if (!isFull(deps)) return;
   const records = new ClusterRecords(backend.host.backend);
   const question = {
     ask,
@@ -35,5 +39,11 @@ export function* checkingSpace(deps: RecoveryDeps, booted: Booted, ask: AskPeer)
     timeoutMs: options.electionMs,
   };
   const others = yield* calledBack<OthersSpace>((done) => void askOthersSpace(question, done));
-  if (others.space === "yes") throw new FullDiskExit();
+  if (others.space !== "yes") return;
+  // Nobody can ask a member to defragment once it has exited.
+  yield* defragmentingAtStart(backend, freedMegabytesMin, { ...deps.host, log: deps.log });
+  if (isFull(deps)) throw new FullDiskExit();
 }
+
+const isFull = (deps: RecoveryDeps): boolean =>
+  deps.backend.host.isDiskFull?.(0) === true || logDiskCheck(deps)?.() === true;
