@@ -266,8 +266,34 @@ for (const route of ["a member", "our proxy"]) {
       cancellations.toSorted((a, b) => a.watchId - b.watchId).map(({ header }) => header?.revision),
       [0, 0, 0, 2 ** 52],
     );
+    // However a new watcher is refused, it gets nothing from the history or later.
+    for (const options of variants)
+      await watch.create({ ...under("secret/"), ...options, startRevision: 1 });
+    await root.put("secret/db", "again");
+    const { watchId } = await watch.create(under("open/"));
+    await watch.reach((await root.put("open/a", "1")).revision, watchId);
+    assert.equal(watch.responses.flatMap(({ events }) => events).length, 1);
   });
 }
+
+test("while Go's proxy keeps a revoked user's stream, a new watch gets an error instead of silence", async (t) => {
+  const { endpoint, root, revoke } = await start(t);
+  const { address } = await startProxy(t, "etcd", endpoint);
+  const watchAs = async (user: string, prefix: string, startRevision = 0): Promise<BareWatch> => {
+    const watch = (await new BareClient(t, address).login(user)).watch();
+    await watch.create({ ...under(prefix), startRevision });
+    return watch;
+  };
+  const open = await watchAs("ann", "open/");
+  const first = await watchAs("root", "secret/");
+  await revoke();
+  const { revision } = await root.put("secret/db", "rotated");
+  await revocationOf(first);
+  const again = await watchAs("root", "secret/", revision);
+  assert.equal((await revocationOf(again))[1], revision);
+  assert.deepEqual(again.revisions(), []);
+  await open.reach((await root.put("open/a", "1")).revision);
+});
 
 test("an expired token, a new password and a grant that is given again end nothing", async (t) => {
   const { endpoint, root, revoke } = await start(t, "--auth-token-ttl=1");

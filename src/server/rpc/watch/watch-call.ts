@@ -62,6 +62,7 @@ class WatchCall implements WatchSink {
   #accounts: WatcherAccounts | undefined;
   /** The first revision that each forbidden watcher was denied in the current delivery. */
   #withheld: Map<WatchId, number> | undefined;
+  #hasRevoked = false;
   /** Why the stream's watchers are paused, if they are. They catch up from history afterwards. */
   #waitsFor: "client" | "scheduler" | "memory" | undefined;
   #requestsLeft = requestsPerStepMax;
@@ -232,6 +233,7 @@ class WatchCall implements WatchSink {
       const compactRevision = this.#withheld?.get(watchId) ?? undeliveredRevision;
       this.#withheld?.delete(watchId);
       if (this.#withheld?.size === 0) this.#withheld = undefined;
+      this.#hasRevoked = true;
       this.#access.forget(watchId);
       this.#accounts?.remove(watchId);
       const revision = revocationRevision(this.#watchers.optionsOf(watchId));
@@ -261,7 +263,10 @@ class WatchCall implements WatchSink {
     const { rangeEnd } = request;
     const key = request.key.length === 0 ? Uint8Array.of(0) : request.key;
     const denied = this.#access.refusalOf(key, rangeEnd);
-    if (denied !== undefined) return this.#refuse(denied);
+    // Go's proxy hides a refusal from its clients. It may still serve them on this stream, with the
+    // token of the user whose revocation has made them watch again.
+    const mayBeProxy = this.#hasRevoked && revocationRevision(request) > 0;
+    if (denied !== undefined && !mayBeProxy) return this.#refuse(denied);
     const { watchId, refused } = this.#watchers.create({
       key,
       rangeEnd,
@@ -273,11 +278,22 @@ class WatchCall implements WatchSink {
       progressNotify: request.progressNotify,
       fragment: request.fragment,
     });
-    if (refused !== undefined) return this.#refuse(refused);
+    if (refused !== undefined) return this.#refuse(denied ?? refused);
+    if (denied !== undefined) return this.#revokeNew(watchId, request, denied);
     const usage = options.usageOf?.(this.call, key);
     if (usage !== undefined)
       (this.#accounts ??= new WatcherAccounts(this.call)).add(watchId, usage);
     this.#answer(watchId, { created: true }, options.currentRevision());
+  }
+
+  /** Confirms a forbidden watcher, and revokes it before it can get an event. */
+  #revokeNew(watchId: WatchId, request: WatchCreateRequest, cancelReason: string): void {
+    this.#watchers.cancel(watchId);
+    const revision = this.#options.currentRevision();
+    const compactRevision = request.startRevision || revision + 1;
+    this.#answer(watchId, { created: true }, revision);
+    const cancellation = { canceled: true, compactRevision, cancelReason };
+    this.#answer(watchId, cancellation, revocationRevision(request));
   }
 
   #refuse(cancelReason: string): void {
