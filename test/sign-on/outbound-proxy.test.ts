@@ -43,7 +43,7 @@ async function behindProxy(t: TestContext, url: string) {
   const frontPort = await listen(t, front);
   const tunnels: string[] = [];
   const proxy = createServer().on("connect", (request: IncomingMessage, socket: Socket) => {
-    if (request.headers["proxy-authorization"] !== `Basic ${btoa("ann:s3cr3t")}`)
+    if (request.headers["proxy-authorization"] !== `Basic ${btoa("ann:s3cr3t%off@")}`)
       return void socket.end("HTTP/1.1 400 Bad Request\r\n\r\n");
     tunnels.push(request.url!);
     socket.write("HTTP/1.1 200 OK\r\n\r\n");
@@ -51,7 +51,7 @@ async function behindProxy(t: TestContext, url: string) {
   });
   const address = `127.0.0.1:${await listen(t, proxy)}`;
   const environment = {
-    HTTPS_PROXY: `http://ann:s3cr3t@${address}`,
+    HTTPS_PROXY: `http://ann:s3cr3t%off%40@${address}`,
     NO_PROXY: "other.invalid",
     NODE_EXTRA_CA_CERTS: ca.certFile,
   };

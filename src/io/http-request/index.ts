@@ -4,6 +4,7 @@ import { once } from "node:events";
 import * as http from "node:http";
 import * as https from "node:https";
 import { isIP } from "node:net";
+import { unescape } from "node:querystring";
 import type { Duplex } from "node:stream";
 import { connect, type ConnectionOptions } from "node:tls";
 import { BytePieces, formatDuration } from "../../base/index.ts";
@@ -108,7 +109,8 @@ const serverNameOf = ({ hostname }: URL): string =>
 
 function openTunnel(proxy: URL, target: URL, { timeoutMs, signal }: HttpRequest): Promise<Duplex> {
   const path = `${target.hostname}:${target.port || 443}`;
-  const login = Buffer.from(decodeURIComponent(`${proxy.username}:${proxy.password}`));
+  // Like curl, this takes a % that begins no escape for itself.
+  const login = Buffer.from(unescape(`${proxy.username}:${proxy.password}`));
   const headers = {
     host: path,
     ...(proxy.username && { "proxy-authorization": `Basic ${login.toString("base64")}` }),
