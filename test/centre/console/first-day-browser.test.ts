@@ -108,7 +108,13 @@ async function deletes(page: Page, { state }: Office): Promise<void> {
   await press(button(page, "Delete the application shop"));
   await sees(dialog(page), "- role shop/prod/releaser");
   await confirm(page, "Delete");
-  assert.deepEqual(await state(), { "shop/shared/level": "warn" });
+  // The lists of secrets stay, so that their earlier values remain masked.
+  const list = JSON.stringify({ version: 1, names: ["stripe/live"] });
+  assert.deepEqual(await state(), {
+    "_quorate/applications/shop/environments/dev/secrets": list,
+    "_quorate/applications/shop/environments/prod/secrets": list,
+    "shop/shared/level": "warn",
+  });
 }
 
 test("an application is created, reordered, shared and deleted in the browser", async (t) => {
