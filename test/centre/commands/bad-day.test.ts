@@ -25,7 +25,7 @@ const doctor = async (shop: Shop): Promise<string> => (await shop.run("root", "d
 
 async function releasesDuringHold(t: TestContext): Promise<void> {
   await using shop = await startShop(t, "quorate", 3);
-  for (const at of [0, 1, 2]) shop.start(at, "--watch --min-healthy 3s --at-once 2");
+  for (const at of [0, 1, 2]) shop.start(at, "--watch --min-healthy 6s --at-once 2");
   await shop.shows(/3 of 3/);
   await shop.release("bad");
   await shop.shows(/went back.*went back.*held back/s);
@@ -125,7 +125,7 @@ async function replacesInterrupted(t: TestContext): Promise<void> {
 async function restartsWithoutGrant(t: TestContext): Promise<void> {
   await using shop = await startShop(t, "quorate", 1);
   await shop.root.auth.disallow("shop/prod/machine", { prefix: "_quorate/delivery/+shop/prod/" });
-  const run = shop.start(0, "--watch --min-healthy 2s");
+  const run = shop.start(0, "--watch --min-healthy 8s");
   await run.prints(/warning: a change restarts the program at once/);
   await shop.release("bad");
   await run.prints(/healthy with its last good settings/);
