@@ -295,6 +295,19 @@ test("while Go's proxy keeps a revoked user's stream, a new watch gets an error 
   await open.reach((await root.put("open/a", "1")).revision);
 });
 
+test("after a revocation, a stream whose login has ended is still told to log in", async (t) => {
+  const { endpoint, root, revoke } = await start(t);
+  const watch = (await new BareClient(t, endpoint).login("ann")).watch();
+  const options = { prevKv: true, progressNotify: true };
+  await watch.create({ ...under("secret/"), ...options });
+  await revoke();
+  await root.put("secret/db", "rotated");
+  await revocationOf(watch);
+  await root.auth.changePassword("ann", "another");
+  const { cancelReason } = await watch.create({ ...under("open/"), ...options });
+  assert.equal(cancelReason, invalidAuthToken);
+});
+
 test("an expired token, a new password and a grant that is given again end nothing", async (t) => {
   const { endpoint, root, revoke } = await start(t, "--auth-token-ttl=1");
   await root.auth.addRole("rest");

@@ -266,7 +266,9 @@ class WatchCall implements WatchSink {
     // Go's proxy hides a refusal from its clients. It may still serve them on this stream, with the
     // token of the user whose revocation has made them watch again.
     const mayBeProxy = this.#hasRevoked && revocationRevision(request) > 0;
-    if (denied !== undefined && !mayBeProxy) return this.#refuse(denied);
+    // A login that has expired must be refused, so that the client renews it.
+    const isRevoked = mayBeProxy && denied === watchCancelReasons.permissionDenied;
+    if (denied !== undefined && !isRevoked) return this.#refuse(denied);
     const { watchId, refused } = this.#watchers.create({
       key,
       rangeEnd,
