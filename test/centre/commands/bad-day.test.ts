@@ -28,8 +28,9 @@ async function releasesDuringHold(t: TestContext): Promise<void> {
   for (const at of [0, 1, 2]) shop.start(at, "--watch --min-healthy 6s --at-once 2");
   await shop.shows(/3 of 3/);
   await shop.release("bad");
-  await shop.shows(/went back.*went back.*held back/s);
-  assert.equal(shop.startsWith("bad").length, 2);
+  // The first may fail before a second machine has taken its turn.
+  await shop.shows(/: went back.*: (went|held) back.*: held back/s);
+  assert.ok([1, 2].includes(shop.startsWith("bad").length));
   assert.match(await doctor(shop), /a change of shop\/prod is held back/);
 
   const render = "quorate render --user web:pw --app shop --env prod -o";
