@@ -18,9 +18,10 @@ const mailDefinition = '{"version":1,"environments":[{"name":"prod","prefixes":[
 
 async function followOwnCanary(page: Page, url: string): Promise<void> {
   const listed = page.getByRole("region", { name: "Running canaries" });
-  const canaries = page.waitForResponse(/canaries/);
+  // The navigation may abort a poll of the view before, whose response then never finishes.
+  const canaries = page.waitForEvent("requestfinished", (one) => one.url().includes("canaries"));
   await page.goto(`${url}#applications?name=mail`);
-  await (await canaries).finished();
+  await canaries;
   await sees(page, "These prefixes have no settings yet.");
   assert.equal(await listed.count(), 0, "another application's canary is not listed");
   await page.goto(`${url}#applications?name=shop`);
