@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { type Browser, type BrowserContextOptions, chromium, type Page } from "playwright-core";
+import { keepEvidence } from "./browser-evidence.ts";
 import { waitMsMax } from "./wait-limit.ts";
 
 function chromiumPath(): string {
@@ -25,9 +26,9 @@ const disabledFeatures = [
   "HttpsUpgrades,HttpsFirstBalancedModeAutoEnable,PaintHolding",
 ];
 
-/** Starts a headless Chromium that makes no connections of its own. */
-export const launchBrowser = (): Promise<Browser> =>
-  chromium.launch({
+/** Starts a headless Chromium that makes no connections of its own. A failed test leaves its pages behind. */
+export async function launchBrowser(): Promise<Browser> {
+  const browser = await chromium.launch({
     executablePath: chromiumPath(),
     timeout: waitMsMax,
     args: [
@@ -43,6 +44,9 @@ export const launchBrowser = (): Promise<Browser> =>
       `--disable-features=${disabledFeatures.join()}`,
     ],
   });
+  keepEvidence(browser);
+  return browser;
+}
 
 /** Opens a tab. `problems` collects uncaught errors and breaches of the Content-Security-Policy. */
 export async function openPage(
