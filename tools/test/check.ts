@@ -1,6 +1,8 @@
-// npm run check: the checks of the source and the unit tests.
-import { checks } from "./checks.ts";
-import { conclude, runStages } from "./stages.ts";
+// npm run check: all checks of the source, and then all unit tests. `--static` leaves out the tests.
+import { parseArgs } from "node:util";
+import { checks, runAfterChecks } from "./checks.ts";
+import { conclude } from "./stages.ts";
 import { basicStages, unitTests } from "./test-files.ts";
 
-conclude(await runStages([...checks, ...basicStages(unitTests())]));
+const { values: flags } = parseArgs({ options: { static: { type: "boolean" } } });
+conclude(await runAfterChecks(checks, flags.static ? [] : basicStages(unitTests())));

@@ -14,13 +14,13 @@ import {
 import { testStage } from "./test-files.ts";
 
 /** Makes a stage of a test file with this source, and silences the runner. */
-function stageOf(t: TestContext, source: string): Stage {
+function stageOf(t: TestContext, source: string, flags: string[] = []): Stage {
   const folder = mkdtempSync(join(tmpdir(), "quorate-stages-"));
   t.after(() => rmSync(folder, { recursive: true }));
   t.mock.method(console, "log", () => {});
   const file = join(folder, "some.test.mjs");
   writeFileSync(file, `import { after, before, test } from "node:test";\n${source}`);
-  return testStage("some", [file]);
+  return testStage("some", [file], flags);
 }
 
 test("a stage that never ends is stopped, and fails", async (t) => {
@@ -39,9 +39,11 @@ for (const [where, source] of Object.entries({
   "at the top of a file, after a test": `test("a", () => {}); throw new Error("wrong");`,
 })) {
   test(`an error ${where} fails the stage, and is repeated at the end`, async (t) => {
-    const outcome = await runStage(stageOf(t, source));
-    assert.equal(outcome.hasPassed, false);
-    assert.match(failureSummary([outcome]).join("\n"), /Error: wrong/);
+    for (const isolation of ["process", "none"]) {
+      const outcome = await runStage(stageOf(t, source, [`--test-isolation=${isolation}`]));
+      assert.equal(outcome.hasPassed, false, isolation);
+      assert.match(failureSummary([outcome]).join("\n"), /Error: wrong/, isolation);
+    }
   });
 }
 

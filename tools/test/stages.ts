@@ -160,7 +160,8 @@ export async function runStage(stage: Stage, signal?: AbortSignal): Promise<Outc
   if (wasStopped) return { name, hasPassed: false, wasStopped, skips, seconds };
   const isSkipRefused = skips.length > 0 && !maySkip;
   if (isSkipRefused) output.push("No test may be skipped in this run.");
-  const hasPassed = code === 0 && !isInterrupted && !isSkipRefused;
+  // Where files share a process, the exit code misses a failure of the last hook.
+  const hasPassed = code === 0 && failures.length === 0 && !isInterrupted && !isSkipRefused;
   console.log(`${hasPassed ? "ok  " : "FAIL"} ${name} (${seconds.toFixed(1)} s)`);
   if (hasPassed) return { name, hasPassed, skips, unjudged, seconds };
   console.log(output.join("\n"));

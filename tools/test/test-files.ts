@@ -1,4 +1,5 @@
 // Finds the test files of each tier, and makes the stages that run them.
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fetchedNode } from "../../test/package/nodes.ts";
 import { filesMatching } from "../files.ts";
@@ -24,9 +25,29 @@ const slow = [
   "test/bbolt/",
   "test/released/",
   "test/playground/scenes.",
+  "test/centre/model/",
+  "test/playground/run.",
+  "src/centre/transfer/scalars.",
+  "src/centre/transfer/size-limits.",
+  "src/core/apply/large-change.",
   "src/core/mvcc/range/sliced-range.",
-  "src/io/backend/defrag.space.",
+  "src/io/backend/backend.prefetch.",
+  "src/io/backend/defrag.",
+  "src/io/backend/record-loader.",
+  "src/io/http/tls/server-tls.handshakes.",
+  "src/io/http2/connection.busy-clients.",
+  "src/io/rafthttp/transport.release.",
   "src/io/wal/wal.crash.",
+  "src/io/wal/wal.kill.",
+  "src/server/gateway/gateway.long-body.",
+  "src/server/member/upkeep/compaction.large.",
+  "src/server/rpc/kv/reads.slices.",
+  "src/server/rpc/watch/watch-call.large-change.",
+  "tools/mutation/judge.",
+  "tools/test/code.",
+  "tools/test/long-stages.",
+  "tools/test/record.",
+  "tools/test/stages.",
 ];
 
 /** Returns true if a test runs in the second tier although it needs only Node. One simulation stays in the first. */
@@ -83,8 +104,8 @@ export const withEnvironment = (stage: Stage, more: Readonly<Record<string, stri
 });
 
 /**
- * Runs the files with `node --test`, each in its own process. `--test-isolation=none` would pass a file
- * whose last hook fails, and `--test-force-exit` would drop the tests after a top-level `await`.
+ * Runs the files with `node --test`, by default each in its own process.
+ * `--test-force-exit` would drop the tests after a top-level `await`.
  */
 export const testStage = (
   name: string,
@@ -112,19 +133,36 @@ export const moduleOf = (file: string): string =>
     file,
   )?.[0] ?? file;
 
-/** Makes a stage for the unit tests of each module, and one for each file of test/. */
+/** Hooks at the top of a file, and these changes to the process, would reach the other files' tests. */
+const changesProcess =
+  /import \{[^}]*\b(after|before|mock)[^}]*\} from "node:test"|process\.(env|chdir|memoryUsage|on\b)|"node:v8"|globalThis/;
+
+/** Loading a module takes longer than most of its test files, so they share a process where they can. */
+const sharesProcess = (file: string): boolean =>
+  moduleOf(file) !== file && !changesProcess.test(readFileSync(join(root, file), "utf8"));
+
+/** Makes a stage for the unit tests of each module, and one for each other file. */
 export const basicStages = (
   files: readonly string[],
   flagsOf = (_at: number): string[] => [],
 ): Stage[] =>
-  [...Map.groupBy(files, moduleOf)].map(([name, group], at) => ({
-    // The Go programs are hidden, so that these tests do the same on every machine.
-    ...withEnvironment(testStage(name, group, [skipRealPaths, ...flagsOf(at)]), {
-      ...offline,
-      QUORATE_PEERS: join(root, ".cache/no-peers"),
+  [...Map.groupBy(files, (file) => (sharesProcess(file) ? moduleOf(file) : file))].map(
+    ([name, group], at) => ({
+      // The Go programs are hidden, so that these tests do the same on every machine.
+      ...withEnvironment(
+        testStage(name, group, [
+          skipRealPaths,
+          ...(name === group[0] ? [] : ["--test-isolation=none"]),
+          ...flagsOf(at),
+        ]),
+        {
+          ...offline,
+          QUORATE_PEERS: join(root, ".cache/no-peers"),
+        },
+      ),
+      maySkip: process.platform !== "linux",
     }),
-    maySkip: process.platform !== "linux",
-  }));
+  );
 
 /** A file has one core, on which more threads and collections only cost Go's programs time. */
 export const e2eStage = (file: string, flags: readonly string[] = []): Stage => ({
