@@ -10,6 +10,8 @@ export interface Import {
   readonly isTypeOnly: boolean;
   /** An `import()`, which loads its target only when that line runs. */
   readonly isDynamic: boolean;
+  /** The values that an `import { … }` takes. Other forms have none, and may use every export. */
+  readonly names: readonly string[];
 }
 
 /** An `import()` of a computed name is left out. Throws if the source has a syntax error. */
@@ -19,17 +21,20 @@ export function importsOf(file: string, source: string): Import[] {
   const importOf = (name: string, isTypeOnly: boolean, isDynamic: boolean): Import => {
     const isLocal = name.startsWith(".");
     const target = isLocal ? join(dirname(file), name) : name;
-    return { file, target, isLocal, isTypeOnly, isDynamic };
+    return { file, target, isLocal, isTypeOnly, isDynamic, names: [] };
   };
   const statements = [
-    ...module.staticImports,
-    ...module.staticExports.map(({ start, entries }) => ({ ...entries[0], start })),
+    ...module.staticImports.map(({ start, moduleRequest, entries }) => {
+      const names = entries.filter(({ isType }) => !isType).map((one) => one.importName.name);
+      return { start, moduleRequest, names: names.every((name) => name !== null) ? names : [] };
+    }),
+    ...module.staticExports.map(({ start, entries }) => ({ ...entries[0], start, names: [] })),
   ];
-  const statics = statements.flatMap(({ start, moduleRequest }) => {
+  const statics = statements.flatMap(({ start, moduleRequest, names }) => {
     if (!moduleRequest) return [];
     // `import { type A }` still loads its module, so the statement's own keyword decides.
     const isTypeOnly = /^\w+\s+type\s/.test(source.slice(start, moduleRequest.start));
-    return [importOf(moduleRequest.value, isTypeOnly, false)];
+    return [{ ...importOf(moduleRequest.value, isTypeOnly, false), names }];
   });
   const dynamics = module.dynamicImports.flatMap(({ moduleRequest: { start, end } }) => {
     const name = /^["'`]([^"'`$]+)["'`]$/.exec(source.slice(start, end))?.[1];

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { test } from "node:test";
+import { sampleOr } from "../support/bulk.ts";
 import { projectRoot } from "../support/project-root.ts";
 import { runDrills, skip } from "./run.ts";
 
@@ -15,5 +16,5 @@ test("systemd finds the unit hardened", { skip }, () => {
 });
 
 test("the manual builds the setup, and the runbook brings it through each loss", { skip }, () =>
-  runDrills("manual"),
+  runDrills("manual", "", { part: sampleOr("all", "store") }),
 );

@@ -9,6 +9,7 @@ import { join } from "node:path";
 import { peer } from "../go/peers.ts";
 import { removeCgroups } from "./cgroups.ts";
 import { buildDebianRoot } from "./debian-root.ts";
+import type { Part } from "./parts.ts";
 
 const alone = ["--net", "--pid", "--fork", "--kill-child", "--mount-proc"];
 const needs = "ip link set lo up && hash prometheus systemd-analyze pgrep curl /usr/bin/python3";
@@ -25,13 +26,14 @@ export const skipSystemd =
 
 interface Options {
   readonly serviceManager?: "stand-in" | "systemd";
+  readonly part?: Part;
 }
 
 /** `initFlags` are added to the manual's `quorate init`. */
 export async function runDrills(
   set: "manual" | "slow",
   initFlags = "",
-  { serviceManager = "stand-in" }: Options = {},
+  { serviceManager = "stand-in", part = "all" }: Options = {},
 ): Promise<void> {
   peer("versitygw");
   if (serviceManager === "systemd") buildDebianRoot();
@@ -45,7 +47,7 @@ export async function runDrills(
     initFlags,
     ...words,
   ];
-  const env = { ...process.env, DRILLS_SERVICE_MANAGER: serviceManager };
+  const env = { ...process.env, DRILLS_SERVICE_MANAGER: serviceManager, DRILLS_PART: part };
   const child = spawn("unshare", [...alone, ...command], { stdio: "inherit", env });
   const exit = await once(child, "exit").finally(() => rmSync(folder, { recursive: true }));
   if (serviceManager === "systemd") await removeCgroups(folder);

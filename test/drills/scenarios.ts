@@ -11,6 +11,7 @@ import { configFile } from "./config-file.ts";
 import { clone, moves } from "./copies.ts";
 import { losses } from "./losses.ts";
 import { mishaps } from "./mishaps.ts";
+import { hasBlock, hasDrill } from "./parts.ts";
 import { fires, startPrometheus, untilSeries } from "./prometheus.ts";
 import { replays } from "./replay.ts";
 import { returnAfterRestore, returns } from "./returns.ts";
@@ -113,11 +114,12 @@ try {
         }
       : manualDrills();
   for (const [name, loss] of Object.entries(drills)) {
+    if (!hasDrill(name)) continue;
     if (words.length === 0 || words.some((word) => name.includes(word))) await drill(name, loss);
   }
   if (set === "manual" && words.length === 0) {
-    await drill("an upgrade", upgrade);
-    if (runsBulk) assert.deepEqual([...unusedBlocks], [], "every block has run");
+    if (hasDrill("an upgrade")) await drill("an upgrade", upgrade);
+    if (runsBulk) assert.deepEqual([...unusedBlocks].filter(hasBlock), [], "every block has run");
   }
   for (const { journal } of machines) assert.doesNotMatch(journal, /exit status -31/, "no SIGSYS");
 } catch (error) {

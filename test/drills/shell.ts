@@ -5,13 +5,20 @@ import { join } from "node:path";
 import { fencesOf } from "../../tools/manual/markdown.ts";
 import { run } from "../e2e/command.ts";
 import { projectRoot } from "../support/project-root.ts";
+import { assertInPart } from "./parts.ts";
+
+const pages = [
+  "docs/production.md",
+  "docs/upgrade.md",
+  "docs/recovery.md",
+  "docs/shared-console.md",
+  "docs/reference/setup.md",
+];
 
 /** By the heading of their section and their place in it, such as "A full disk 2". */
 const blocks = new Map<string, ReturnType<typeof fencesOf>[number]>(
-  ["production", "upgrade", "recovery", "shared-console", "reference/setup"]
-    .flatMap((page) =>
-      readFileSync(join(projectRoot, `docs/${page}.md`), "utf8").split(/^#{1,3} /m),
-    )
+  pages
+    .flatMap((page) => readFileSync(join(projectRoot, page), "utf8").split(/^#{1,3} /m))
     .flatMap((section) =>
       fencesOf(section)
         .filter(({ remark }) => /test\/(?:long\/)?drills/.test(remark))
@@ -52,6 +59,7 @@ export class Shell {
 
   /** As in a terminal, the next line runs also after a failure. */
   async attempt(commands: string): Promise<Pasted> {
+    assertInPart(commands);
     const script = `exec 2>&1; cd; failed=0; trap failed=1 ERR\n${commands}\nexit $((failed || $?))`;
     const variables = [`HOME=${this.home}`, `PATH=${this.#path}`, "LC_ALL=C"];
     const words = ["-i", ...variables, ...this.#enter(), "bash", "-c", script];

@@ -18,6 +18,11 @@ export function peer(name: string): string {
   );
 }
 
+export const ownTools = {
+  etcdctl: join(projectRoot, "bin/etcdctl"),
+  etcdutl: join(projectRoot, "bin/etcdutl"),
+};
+
 /** For tests that only use the tool, and compare nothing with it: Go's where it is built, else ours. */
-export const tool = (name: "etcdctl" | "etcdutl"): string =>
-  hasPeer(name) ? peer(name) : join(projectRoot, "bin", name);
+export const tool = (name: keyof typeof ownTools): string =>
+  hasPeer(name) ? peer(name) : ownTools[name];

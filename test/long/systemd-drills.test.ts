@@ -5,5 +5,5 @@ import { runDrills, skipSystemd } from "../drills/run.ts";
 test(
   "the setup comes through losses under systemd, with host names and a read-only /usr",
   { skip: skipSystemd },
-  () => runDrills("slow", "--wal-dir /mnt/wal/log", { serviceManager: "systemd" }),
+  () => runDrills("slow", "--wal-dir /mnt/wal/log", { serviceManager: "systemd", part: "store" }),
 );

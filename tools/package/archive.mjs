@@ -25,6 +25,7 @@ const commonPaths = [
 ];
 const ownSystem = `${process.platform}-${process.arch}`;
 const nodeFolderOf = (system) => `runtime/node_modules/${nodePackages[system]}`;
+const installedNodeOf = (system) => join(root, "tools/runtime/node_modules", nodePackages[system]);
 const lock = JSON.parse(readFileSync(join(root, "tools/runtime/package-lock.json"), "utf8"));
 const lockedNode = (system) => lock.packages[`node_modules/${nodePackages[system]}`];
 
@@ -71,9 +72,8 @@ function copyNode(folder, system) {
   const file = nodeFile(system);
   mkdirSync(dirname(join(target, file)), { recursive: true });
   // All systems have the same version, and not every package carries the licence.
-  copyFileSync(join(root, "tools", nodeFolderOf(ownSystem), "LICENSE"), join(target, "LICENSE"));
-  if (system === ownSystem)
-    copyFileSync(join(root, "tools", nodeFolderOf(system), file), join(target, file));
+  copyFileSync(join(installedNodeOf(ownSystem), "LICENSE"), join(target, "LICENSE"));
+  if (system === ownSystem) copyFileSync(join(installedNodeOf(system), file), join(target, file));
   else run("tar", ["-xzf", fetchNode(system), "--strip-components=1", `package/${file}`], target);
 }
 

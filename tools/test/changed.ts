@@ -1,17 +1,21 @@
-// npm run test:changed: the tests that import what is being edited, the nearest first.
+// npm run test:changed: the tests that use what is being edited, the nearest first.
 import { execFileSync } from "node:child_process";
-import { existsSync, readFileSync, watch } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { readFileSync, watch } from "node:fs";
+import { join, relative } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { dependentsOf, projectImports } from "./import-graph.ts";
+import { readTree } from "./code.ts";
+import { InputFinder } from "./inputs.ts";
+import { type Selection, selectTests } from "./selection.ts";
 import { conclude, root, runStages } from "./stages.ts";
-import { basicTests, e2eTests, longTests, patternOf, testStage, unitTests } from "./test-files.ts";
+import { basicTests, e2eTests, longTests, patternOf, testStage } from "./test-files.ts";
 
 const usage = `npm run test:changed -- [FILE…] [FLAGS]
-Runs the unit tests that import these files. The default is the files that differ from the last commit.
+Runs the tests that use these files. The default is the files that differ from the last commit.
+It fails if no selected test uses one of the source files.
 
-  --all        also the tests in test/ that import them
+  --all        every test of CI that uses them, and not only the unit tests and the nearest others
+  --list       only print the selected files
   --bail       stop after the first file that fails
   --name TEXT  only the tests whose name contains this text; without FILE, from any test file
   --watch      again for each file that is saved`;
@@ -20,6 +24,7 @@ const { values: flags, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     all: { type: "boolean" },
+    list: { type: "boolean" },
     bail: { type: "boolean" },
     name: { type: "string" },
     watch: { type: "boolean" },
@@ -35,46 +40,35 @@ const git = (...args: string[]): string[] =>
   execFileSync("git", args, { cwd: root, encoding: "utf8" }).split("\n").filter(Boolean);
 const allTests = (): string[] => [...basicTests(), ...e2eTests(), ...longTests()];
 
-function testsFor(changed: readonly string[]): string[] {
-  const candidates = new Set([
-    ...unitTests(),
-    ...(flags.all ? [...basicTests(), ...e2eTests()] : []),
-    ...allTests().filter((file) => changed.includes(file)),
-  ]);
-  const tests = [...dependentsOf(changed, projectImports())].filter((file) => candidates.has(file));
-  // Most tests import a module's entry point, so they are all equally far from the changed file.
-  const folders = new Set(changed.map((file) => dirname(file)));
-  const ownTests = new Set(changed.map((file) => file.replace(/(\.test)?\.tsx?$/, ".test.ts")));
-  const rank = (file: string): number =>
-    ownTests.has(file) ? 0 : folders.has(dirname(file)) ? 1 : 2;
-  return tests.toSorted((a, b) => rank(a) - rank(b));
-}
-
-function chosenTests(changed: () => readonly string[]): string[] {
+function select(changed: () => readonly string[]): Selection {
   const { name } = flags;
-  if (name === undefined) return testsFor(changed());
-  const files = positionals.length > 0 ? testsFor(changed()) : allTests();
-  return files.filter((file) => readFileSync(join(root, file), "utf8").includes(name));
+  const selection =
+    name !== undefined && positionals.length === 0
+      ? { tests: allTests(), further: [], untested: [] }
+      : selectTests(changed(), new InputFinder(readTree(root)), flags.all === true);
+  if (name === undefined) return selection;
+  const has = (file: string): boolean => readFileSync(join(root, file), "utf8").includes(name);
+  return { tests: selection.tests.filter(has), further: [], untested: [] };
 }
 
 async function run(changed: () => readonly string[]): Promise<void> {
-  const files = chosenTests(changed);
-  if (flags.name !== undefined && files.length === 0) {
+  const { tests, further, untested } = select(changed);
+  if (flags.name !== undefined && tests.length === 0) {
     console.log(`no test is named "${flags.name}"`);
     process.exitCode = 2;
     return;
   }
-  const untested = (flags.name === undefined ? changed() : [])
-    .filter((file) => /^(src|sim)\/.*\.tsx?$/.test(file) && existsSync(join(root, file)))
-    .filter((file) => testsFor([file]).length === 0);
-  const filter = flags.name === undefined ? [] : [`--test-name-pattern=${patternOf(flags.name)}`];
-  const stages = files.map((file) => testStage(file, [file], filter));
-  const bails = flags.bail === true;
-  console.log(`test files to run: ${files.length}`);
-  const outcomes = await runStages(stages, { bails });
-  if (outcomes.length < stages.length) console.log("stopped after the first failure");
-  conclude(outcomes);
-  for (const file of untested) console.log(`not tested: no selected test uses ${file}`);
+  if (flags.list) console.log(tests.join("\n"));
+  else {
+    const filter = flags.name === undefined ? [] : [`--test-name-pattern=${patternOf(flags.name)}`];
+    const stages = tests.map((file) => testStage(file, [file], filter));
+    console.log(`test files to run: ${tests.length}`);
+    const outcomes = await runStages(stages, { bails: flags.bail === true });
+    if (outcomes.length < stages.length) console.log("stopped after the first failure");
+    conclude(outcomes);
+  }
+  if (further.length > 0) console.error(`--all also runs ${further.length} more files of test/`);
+  for (const file of untested) console.error(`not tested: no selected test uses ${file}`);
   if (untested.length > 0) process.exitCode = 1;
 }
 

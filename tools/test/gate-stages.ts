@@ -13,6 +13,7 @@ const chosen: Readonly<Record<string, readonly string[]>> = {
   "": [
     "test/long/etcd-suites/",
     "test/long/upgrade.",
+    "test/long/centre-drills.",
     "test/long/centre-model.",
     "test/long/centre-mutants.",
     "test/long/old-directories.",

@@ -48,8 +48,7 @@ const socketTests =
 const files = [...basicTests(), ...e2eTests()];
 const imports = projectImports();
 const searches = dependentsOf(["test/support/scale.ts", "test/e2e/etcd-verdicts.ts"], imports);
-/** The drills start their scenarios as a program, so no import shows that they have bulk. */
-const withBulk = dependentsOf(["test/support/bulk.ts", "test/drills/run.ts"], imports);
+const withBulk = dependentsOf(["test/support/bulk.ts"], imports);
 for (const file of Object.keys(scales)) {
   if (!searches.has(file)) throw new Error(`${file} has a scale, but is not a test that uses one`);
 }

@@ -12,7 +12,11 @@ const script = (name: string, source = ""): Stage => ({
   command: [process.execPath, "--eval", source],
   maySkip: true,
 });
-const codeAt = (commit: string): Code => ({ commit, digestOf: () => `digest of ${commit}` });
+const codeAt = (commit: string): Code => ({
+  commit,
+  sources: commit,
+  digestOf: () => `digest of ${commit}`,
+});
 
 function setUp(t: TestContext) {
   t.mock.method(console, "log", () => {});

@@ -1,7 +1,7 @@
 // The long tier's record: one line of JSON for each run of a stage, oldest first.
 //
-// A result counts only for the code that it ran, which a digest names. So the tier can be run in parts,
-// and one record says whether all of it has passed on the present code.
+// A result counts as long as the stage's inputs are the same, which a digest names. So the tier can be run
+// in parts, and one record says whether all of it has passed on the present code.
 import { appendFileSync, existsSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import * as v from "valibot";
@@ -23,6 +23,8 @@ export type Result = v.InferOutput<typeof resultSchema>;
 
 export interface Code {
   readonly commit: string;
+  /** A digest of src/. After an edit there, bin/ no longer starts the built programs. */
+  readonly sources: string;
   /** A digest of the files on which this stage's result depends. */
   digestOf(stage: string): string;
 }
@@ -58,7 +60,8 @@ export interface Status {
 
 export function statusOf(stage: string, record: readonly Result[], code: Code): Status {
   const ended = record.filter((result) => result.stage === stage && result.outcome !== "stopped");
-  const present = ended.filter(({ digest }) => digest === code.digestOf(stage));
+  const wanted = code.digestOf(stage);
+  const present = ended.filter(({ digest }) => digest === wanted);
   const failures = present.filter(({ outcome }) => outcome === "failed").length;
   const result = present.at(-1) ?? ended.at(-1);
   if (result === undefined) return { state: "never ran", result, failures };
@@ -137,7 +140,8 @@ export async function runRecorded(
       const outcome = await runStage(withEnvironment(stage, { QUORATE_SEED: `${seed}` }), signal);
       const seconds = Math.ceil((performance.now() - startedMs) / 1000);
       const digest = code.digestOf(name);
-      if (readCode().digestOf(name) !== digest) {
+      const now = readCode();
+      if (now.digestOf(name) !== digest || now.sources !== code.sources) {
         console.log(`The code changed while ${name} ran. The run ends without that result.`);
         hasCodeChanged = true;
         return;

@@ -1,12 +1,9 @@
 // The command line of the long tier and the release gate, which record their results and can resume.
-import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { readCode } from "./code.ts";
-import { dependentsOf, projectImports } from "./import-graph.ts";
 import { type Code, readRecord, type Run, runRecorded, statusLines, statusOf } from "./record.ts";
 import { conclude, root, type Stage } from "./stages.ts";
-import { filesMatching } from "../files.ts";
 import { selected } from "./test-files.ts";
 
 interface Tier extends Pick<Run, "chooseSeed"> {
@@ -23,15 +20,6 @@ function exitWithUsage(message: string): never {
   console.error(message);
   process.exit(2);
 }
-
-/** The tests that name a page or pack the manual, themselves or through a file that they import. */
-const findPageReaders = (): Set<string> =>
-  dependentsOf(
-    filesMatching("{test,tools/manual,tools/test}/**/*.ts").filter((file) =>
-      /\.md["`]|(pack|release)\.mjs/.test(readFileSync(join(root, file), "utf8")),
-    ),
-    projectImports(),
-  );
 
 function wordOfToday(words: readonly string[]): string {
   const day = Math.floor(Date.now() / msPerDay);
@@ -56,10 +44,8 @@ export async function runRecordedTier(tier: Tier): Promise<void> {
   if (!/^[1-9]\d?$/.test(values.jobs))
     exitWithUsage(`--jobs is "${values.jobs}", not a whole number from 1 to 99`);
 
-  const pageReaders = findPageReaders();
   const file = resolve(values.record);
-  const presentCode = (): Code =>
-    readCode(root, file, (stage) => pageReaders.has(stage.split(" ").at(-1)!));
+  const presentCode = (): Code => readCode(root, file, tier.stages);
   const stages = selected(tier.stages, values.rotate ? [wordOfToday(positionals)] : positionals);
 
   if (values.status) {

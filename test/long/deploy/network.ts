@@ -1,10 +1,10 @@
 // A bridge with a network namespace for each container, and the names by which they find each other.
 // It changes interfaces and mounts, so the process must have namespaces of its own (running.test.ts).
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { networkInterfaces } from "node:os";
 import { join } from "node:path";
-import { run } from "../../package/packed.ts";
 
 /** Where containers reach the test's own servers. */
 export const bridgeAddress = "10.77.0.1";
@@ -20,7 +20,7 @@ export interface Attachment extends Disposable {
 
 function system(line: string): void {
   const [program = "", ...words] = line.split(" ");
-  run(program, words, { cwd: "/" });
+  execFileSync(program, words, { cwd: "/", encoding: "utf8", stdio: "pipe" });
 }
 
 export class Network {
@@ -33,7 +33,7 @@ export class Network {
     this.hostsFile = join(folder, "hosts");
     writeFileSync(this.hostsFile, "");
     this.publish([]);
-    run("mount", ["--bind", this.hostsFile, "/etc/hosts"], { cwd: "/" });
+    execFileSync("mount", ["--bind", this.hostsFile, "/etc/hosts"]);
     mkdirSync("/run/netns", { recursive: true });
     system("mount -t tmpfs tmpfs /run/netns");
     system("ip link set lo up");

@@ -19,14 +19,13 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { peer, peersFolder } from "../../go/peers.ts";
-import { projectRoot } from "../../support/project-root.ts";
+import { peer, ownTools, peersFolder } from "../../go/peers.ts";
 import { executable, type Kind } from "../../e2e/server-process.ts";
 
-export const moduleFolder = join(projectRoot, "test/go/suites");
-export const lastReleaseFolder = join(projectRoot, "test/go/lastrelease");
+export const moduleFolder = join(import.meta.dirname, "../../go/suites");
+export const lastReleaseFolder = join(import.meta.dirname, "../../go/lastrelease");
 /** Its requirements include the root module, which has the example configuration file. */
-const benchmarkFolder = join(projectRoot, "test/go/benchmark");
+const benchmarkFolder = join(import.meta.dirname, "../../go/benchmark");
 const testsModule = "go.etcd.io/etcd/tests/v3";
 
 /** A line a test, as Go prints it, those of subtests indented: `--- PASS: TestName (1.23s)`. */
@@ -126,9 +125,9 @@ export class Suite {
     const { target } = this.#options;
     const etcd = target === "etcd" || target === "quorate" ? executable(target) : target;
     symlinkSync(etcd, join(this.#bin, "etcd"));
-    for (const tool of ["etcdctl", "etcdutl"]) {
+    for (const tool of ["etcdctl", "etcdutl"] as const) {
       const isOurs = this.#options.tools === "quorate";
-      symlinkSync(isOurs ? join(projectRoot, "bin", tool) : peer(tool), join(this.#bin, tool));
+      symlinkSync(isOurs ? ownTools[tool] : peer(tool), join(this.#bin, tool));
     }
   }
 
