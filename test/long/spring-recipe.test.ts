@@ -54,7 +54,7 @@ public class App {
   }
 }`;
 
-const common = "fixed: {max-size: 10, pin: 007, version: 1.10, country: no, zones: [a, no]}";
+const common = `fixed: {max-size: 10, pin: "007", version: "1.10", country: "no", zones: [a, "no"]}`;
 
 test(
   "Spring Boot binds the stored values, refreshes them, and goes back",
@@ -72,7 +72,7 @@ test(
     space.write("prod.properties", "fixed.ports[0]=1\nfixed.ports[1]=2");
     await space.run(`MAVEN_OPTS="-XX:TieredStopAtLevel=1 $MAVEN_OPTS" mvn -B -ntp package
     cp target/app.jar .
-    quorate import common.yaml --yaml-version 1.1 --prefix shop/shared/ --user root:pw
+    quorate import common.yaml --not-secret fixed/pin --prefix shop/shared/ --user root:pw
     quorate import prod.properties --prefix shop/prod/ --user root:pw`);
     const job = site.start(site.recipe("java -jar"));
     await job.prints(/^Fixed/m);
