@@ -1,7 +1,7 @@
 // The gate runs the drills in two parts, so that a change of the configuration centre repeats only
 // the few that use its commands or its console.
 import assert from "node:assert/strict";
-import { keyCommands } from "../../src/centre/commands/index.ts";
+import { program } from "../../src/programs/quorate/program.ts";
 
 export type Part = "all" | "store" | "centre";
 
@@ -18,7 +18,9 @@ const isInPart = (isOfCentre: boolean): boolean =>
 export const hasDrill = (name: string): boolean => isInPart(centreDrills.test(name));
 export const hasBlock = (name: string): boolean => isInPart(centreBlocks.test(name));
 
-const names = keyCommands.map(({ use }) => use.split(" ")[0]);
+const names = program
+  .commands!.filter(({ group }) => group === "keys")
+  .map(({ use }) => use.split(" ")[0]);
 const usesCentre = new RegExp(`quorate (${names.join("|")})(\\s|$)|[ -]console\\b`);
 
 /** The gate keeps the result of the part "store" when the centre changes, which is right only if this holds. */
