@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { connect } from "../../src/client/index.ts";
-import { until } from "../support/until.ts";
+import { until, untilTrue } from "../support/until.ts";
 import { ServerProcess } from "./server-process.ts";
 
 const skip = !existsSync("/proc/sys/fs/lease-break-time") && "needs Linux";
@@ -108,4 +108,37 @@ test("hung files of settings stop no request, and are followed again", { skip },
   await logs(server, /applied limits.*"prefixes":1/);
   await server.end("SIGTERM");
   assert.match(server.log, /closed etcd server/);
+});
+
+test("a scrape names a hung file that a start reads, and stops no request", { skip }, async () => {
+  const providers = join(folder, "scraped-providers");
+  const provider = {
+    issuer: "https://a.example",
+    audiences: ["a"],
+    keysFile: join(folder, "none"),
+  };
+  const listing = JSON.stringify({
+    providers: [{ ...provider, name: { claim: "sub", prefix: "ci/" } }],
+  });
+  writeFileSync(providers, listing);
+  const flags = [`--quorate-auth-providers=${providers}`];
+  await using server = await ServerProcess.start({ kind: "quorate", flags });
+  const scrape = async (): Promise<string> =>
+    (await fetch(`http://${server.endpoint}/metrics`)).text();
+  execFileSync("mkfifo", [`${providers}.pipe`]);
+  renameSync(`${providers}.pipe`, providers);
+  // More scrapes than Node's pool has threads.
+  for (let left = 6; left > 0; left--)
+    assert.match(
+      await scrape(),
+      /flag="quorate-auth-providers",reason="the file does not respond"/,
+    );
+  await write(server, "key");
+
+  renameSync(providers, `${providers}.old`);
+  writeFileSync(providers, listing);
+  writeFileSync(`${providers}.old`, "");
+  await untilTrue("the file responds", async () =>
+    /^quorate_rejected_files 0$/m.test(await scrape()),
+  );
 });

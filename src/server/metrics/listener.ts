@@ -17,7 +17,7 @@ export function metricsListener(
   scrapes: { ok: number; failed: number },
   log: Log,
 ): (request: IncomingMessage, response: ServerResponse) => void {
-  return ({ headers }, response) => {
+  const respond = ({ headers }: IncomingMessage, response: ServerResponse): void => {
     let text: string;
     try {
       text = registry.text();
@@ -37,5 +37,9 @@ export function metricsListener(
       if (isCompressed) response.setHeader("Content-Encoding", "gzip");
       response.end(body);
     });
+  };
+  return (request, response) => {
+    if (registry.prepare === undefined) respond(request, response);
+    else void registry.prepare().then(() => respond(request, response));
   };
 }

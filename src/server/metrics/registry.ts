@@ -10,6 +10,8 @@ const noLabels: readonly string[] = [];
  * or no samples if it has labels.
  */
 export class MetricsRegistry {
+  /** If set, a scrape waits for it before it reads the samples. It must not reject. */
+  prepare: (() => Promise<void>) | undefined;
   readonly #families = new Map<string, { family: Family; read: Reader }>();
   #order: readonly { family: Family; read: Reader }[] | undefined;
 

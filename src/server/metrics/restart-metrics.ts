@@ -13,6 +13,8 @@ export interface FileProblem {
 
 /** The files that a start reads, as they are now. */
 export interface StartFiles {
+  /** Call this before the others, which would otherwise wait for a file that hangs. */
+  prepare(): Promise<void>;
   problems(): readonly FileProblem[];
   /** The fingerprints of the trusted CAs. */
   authorities(): readonly string[];
@@ -25,6 +27,7 @@ export function addRestartMetrics(
   files: StartFiles,
   failures: PeerFailures,
 ): void {
+  registry.prepare = () => files.prepare();
   const rejected = "Number of problems in files that are read at startup, such as certificates.";
   registry.addValue(gauge("quorate_rejected_files", rejected), () => files.problems().length);
   registry.addSamples(

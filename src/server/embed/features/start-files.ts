@@ -17,6 +17,7 @@ import {
 import { type Config, configFileReader, configFrom } from "../../config/index.ts";
 import type { FileProblem, StartFiles } from "../../metrics/index.ts";
 import type { Security } from "../listen/security.ts";
+import { FileProbe, type NamedFile } from "./file-probe.ts";
 import { readRootPassword } from "./root-password.ts";
 
 const clientFlag = (file: string): string => (file === "crl-file" ? "client-crl-file" : file);
@@ -54,18 +55,24 @@ export async function watchStartFiles(
   const [failedAtStart, refusedAtStart] = [unreadable(readers), refusals()];
   const since = (atStart: FileProblem[], now: FileProblem[]): FileProblem[] =>
     now.filter((problem) => !atStart.map(keyOf).includes(keyOf(problem)));
+  const probe = new FileProbe(filesOf(config));
+  const problems = briefly(probe, () => {
+    const all = [
+      ...named(unusableTlsFiles(client), clientFlag, "unusable"),
+      ...named(unusableTlsFiles(peer), peerFlag, "unusable"),
+      ...since(failedAtStart, unreadable(readers)),
+      ...since(failures.recent.length > 0 ? [] : refusedAtStart, refusals()),
+    ];
+    return [...new Map(all.map((problem) => [keyOf(problem), problem])).values()];
+  });
   return {
-    problems: briefly(() => {
-      const all = [
-        ...named(unusableTlsFiles(client), clientFlag, "unusable"),
-        ...named(unusableTlsFiles(peer), peerFlag, "unusable"),
-        ...since(failedAtStart, unreadable(readers)),
-        ...since(failures.recent.length > 0 ? [] : refusedAtStart, refusals()),
-      ];
-      return [...new Map(all.map((problem) => [keyOf(problem), problem])).values()];
-    }),
-    authorities: briefly(() => trustedFingerprints(client, peer)),
-    ends: briefly(() => [
+    prepare: () => probe.check(),
+    problems: () =>
+      probe.hung === undefined
+        ? problems()
+        : [{ flag: probe.hung.flag, effect: "unusable", reason: "the file does not respond" }],
+    authorities: briefly(probe, () => trustedFingerprints(client, peer)),
+    ends: briefly(probe, () => [
       ...tlsFileEnds(client).map(({ file, endMs }) => ({ flag: clientFlag(file), endMs })),
       ...tlsFileEnds(peer).map(({ file, endMs }) => ({ flag: peerFlag(file), endMs })),
     ]),
@@ -75,14 +82,58 @@ export async function watchStartFiles(
 /** Parsing keys takes milliseconds, so a flood of scrapes must not do it each time. */
 const keptMs = 250;
 
-/** Caches the result of `compute` for `keptMs`. */
-function briefly<Value>(compute: () => Value): () => Value {
-  let kept: { value: Value; untilMs: number } | undefined;
+/** Caches the result of `compute` for `keptMs`, and for as long as a file hangs. */
+function briefly<Item>(probe: FileProbe, compute: () => Item[]): () => Item[] {
+  let kept = { items: [] as Item[], untilMs: -Infinity };
   return () => {
-    if (kept === undefined || performance.now() >= kept.untilMs)
-      kept = { value: compute(), untilMs: performance.now() + keptMs };
-    return kept.value;
+    if (probe.hung === undefined && performance.now() >= kept.untilMs)
+      kept = { items: compute(), untilMs: performance.now() + keptMs };
+    return kept.items;
   };
+}
+
+const tlsFlags = [
+  "cert-file",
+  "key-file",
+  "client-cert-file",
+  "client-key-file",
+  "trusted-ca-file",
+];
+const fileFlags = [
+  ...tlsFlags,
+  ...tlsFlags.map(peerFlag),
+  "client-crl-file",
+  "peer-crl-file",
+  "config-file",
+  "quorate-root-password-file",
+  "quorate-auth-providers",
+  "quorate-backup-encryption-key-file",
+  "quorate-backup-s3-credentials-file",
+  "quorate-backup-s3-endpoint-ca",
+];
+
+const tokenKeysOf = ({ settings }: Config): string[] =>
+  Array.from(
+    (settings.get("auth-token") ?? "").matchAll(/,(?:pub|priv)-key=([^,]+)/g),
+    ([, path]) => path!,
+  );
+
+/** The files that a scrape reads. Opening a pipe again would wait for another writer. */
+function filesOf(config: Config): NamedFile[] {
+  const files = [
+    ...fileFlags.map((flag) => ({ flag, path: config.settings.get(flag) ?? "" })),
+    ...tokenKeysOf(config).map((path) => ({ flag: "auth-token", path })),
+  ];
+  return files.filter(({ path }) => path !== "" && !isPipe(path));
+}
+
+function isPipe(path: string): boolean {
+  try {
+    return statSync(path).isFIFO();
+  } catch {
+    // The file may appear later.
+    return false;
+  }
 }
 
 type Effect = FileProblem["effect"];
@@ -107,7 +158,6 @@ async function otherReaders(config: Config): Promise<Reader[]> {
   const { settings, rootPasswordFile, backup, authProvidersFile } = config;
   const opens = (flag: string, path = settings.get(flag) ?? ""): Reader[] =>
     path === "" ? [] : [[flag, () => accessSync(path, constants.R_OK)]];
-  const tokenKeys = (settings.get("auth-token") ?? "").matchAll(/,(?:pub|priv)-key=([^,]+)/g);
   const path = settings.get("config-file") ?? "";
   // A pipe cannot be read twice.
   const isFile = path !== "" && statSync(path, { throwIfNoEntry: false })?.isFile() === true;
@@ -118,7 +168,7 @@ async function otherReaders(config: Config): Promise<Reader[]> {
     ...(backup === undefined ? [] : await backupReaders(backup)),
     ...(authProvidersFile === "" ? [] : [await providersReader(authProvidersFile)]),
     ...opens("quorate-backup-s3-endpoint-ca"),
-    ...[...tokenKeys].flatMap(([, file]) => opens("auth-token", file)),
+    ...tokenKeysOf(config).flatMap((file) => opens("auth-token", file)),
   ];
 }
 
