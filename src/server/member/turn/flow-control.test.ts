@@ -149,6 +149,27 @@ test("a backlogged follower responds to heartbeats, and processes appends later,
   assert.ok(sent.length > 0 && sent.every(({ reject }) => !reject));
 });
 
+test("a follower accepts 32 MiB of missed entries ahead of what it has applied", () => {
+  const { server, clock, wal, receive } = follower();
+  const data = encodeInternalRaftRequest(
+    makeInternalRaftRequest({ request: { case: "put", value: put(MiB) } }),
+  );
+  const first = server.loop.appliedIndex;
+  // Nothing is applied before it is synced.
+  wal.completesAtOnce = false;
+  for (let index = first + 1; index <= first + 50; index++) {
+    const entries = [{ ...newEntry(EntryType.EntryNormal, data), index, term: 2 }];
+    const logTerm = index === first + 1 ? 1 : 2;
+    receive(MessageType.MsgApp, { index: index - 1, logTerm, commit: first + 50, entries });
+  }
+  assert.equal(wal.saves.flatMap(({ entries }) => entries).length, 32);
+  while (wal.saves.length > 0) {
+    wal.finish();
+    clock.settle();
+  }
+  assert.equal(server.loop.appliedIndex, first + 50);
+});
+
 test("a follower forwards 16 MiB at a time, also to a new leader", () => {
   const { server, clock, commit, forwarded, answers, settle } = follower();
   for (let count = 0; count < 20; count++) server.loop.propose("upkeep", "put", put(MiB), settle);

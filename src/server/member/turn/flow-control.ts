@@ -11,6 +11,7 @@ import { Code, EtcdError, errors } from "../../../core/errors/index.ts";
 import { type Message, MessageType } from "../../../core/raft/index.ts";
 import { turnBytesMax } from "./apply-thread.ts";
 import { HeldMessages, proposalDropped, type Stepped } from "./held-messages.ts";
+import { MissedAppends } from "./missed-appends.ts";
 import type { RaftLoopDeps } from "./raft-loop-deps.ts";
 import type { OpenProposals } from "./open-proposals.ts";
 import { lateWriteMs, type Proposal } from "./proposal.ts";
@@ -58,6 +59,7 @@ export class FlowControl {
   readonly #deps: FlowControlDeps;
   readonly #proposals = new HeldMessages();
   readonly #appends = new HeldMessages();
+  readonly #missed = new MissedAppends();
   #forwarded: Forwarded[] = [];
   #forwardedBytes = 0;
   /** True if the last turn left local proposals waiting, which forwarded ones must not overtake. */
@@ -73,7 +75,7 @@ export class FlowControl {
 
   /** True if another turn could make progress with something that is waiting. */
   get hasWork(): boolean {
-    if (!this.#appends.isEmpty && !this.#deps.isBacklogged()) return true;
+    if (!this.#appends.isEmpty && this.#takesAppends()) return true;
     if (this.#oldestTerm < this.#deps.appliedTerm()) return true;
     if (this.own.isEmpty && this.#proposals.isEmpty) return false;
     return this.#mayPropose && (this.own.hasUrgent || !this.#isBehind());
@@ -99,9 +101,9 @@ export class FlowControl {
 
   /** Steps a peer's message into Raft, or holds it back. */
   receive(message: Message, stepped: Stepped | undefined): void {
-    const { raft, clock, isBacklogged } = this.#deps;
+    const { raft, clock } = this.#deps;
     if (message.type === MessageType.MsgApp) {
-      if (this.#appends.isEmpty && !isBacklogged()) return this.#step(message, stepped);
+      if (this.#appends.isEmpty && this.#takesAppends()) return this.#step(message, stepped);
       // If there is no room to hold the append, it is dropped, and the leader sends it again.
       this.#appends.hold(message, undefined, clock.nowMs());
       return stepped?.(undefined);
@@ -118,7 +120,7 @@ export class FlowControl {
 
   /** Passes waiting appends and proposals to Raft, as far as the limits allow in this turn. */
   release(): void {
-    if (!this.#appends.isEmpty && !this.#deps.isBacklogged()) this.#stepAll(this.#appends);
+    if (!this.#appends.isEmpty && this.#takesAppends()) this.#stepAll(this.#appends);
     const appliedTerm = this.#deps.appliedTerm();
     if (this.#oldestTerm < appliedTerm) this.#recoverLost(appliedTerm);
     const isIdle = this.own.isEmpty && this.#proposals.isEmpty;
@@ -196,7 +198,12 @@ export class FlowControl {
     return this.#forwardedBytes >= unappliedBytesMax || isBacklogged();
   }
 
+  #takesAppends(): boolean {
+    return !this.#missed.isFull(this.#deps.raft) && !this.#deps.isBacklogged();
+  }
+
   #step(message: Message, stepped: Stepped | undefined): void {
+    if (message.type === MessageType.MsgApp) this.#missed.accepted(message);
     const refusal = this.#deps.raft.step(message);
     stepped?.(refusal === undefined ? undefined : new Error(refusal.message));
   }
