@@ -22,6 +22,12 @@ async function survivesRevocation(): Promise<void> {
   const login = { username: "patroni", password };
   await using node = await PatroniNode.start("one", [server.endpoint], programs, login);
   await leads(node);
+  // PostgreSQL runs before the bootstrap has ended, which writes the configuration.
+  for (const key of ["config", "leader"])
+    await untilTrue(
+      `Patroni has written its ${key}`,
+      async () => (await root.get(`/service/demo/${key}`)) !== undefined,
+    );
 
   await auth.revokeRole("patroni", "patroni");
   const config = { ttl: 20, loop_wait: 3, retry_timeout: 8 };
