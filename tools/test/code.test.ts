@@ -116,3 +116,13 @@ test("a source file that no test uses is reported", () => {
   );
   assert.deepEqual(untested, [file]);
 });
+
+test("a file selects the tests of its own module, whatever its name", () => {
+  assert.ok(selects("src/backup/restore/times.ts").includes("test/sim/backup-sequences.test.ts"));
+});
+
+test("a dependency selects the unit tests, and a template without a quick test is reported", () => {
+  assert.ok(selects("package-lock.json").includes("src/io/wal/wal.test.ts"));
+  const template = "deploy/helm/quorate/templates/_pod.tpl";
+  assert.deepEqual(selectTests([template], finder, false).untested, [template]);
+});

@@ -8,7 +8,7 @@ import type { Code } from "./record.ts";
 import type { Stage } from "./stages.ts";
 
 /** Every stage uses the dependencies, Node, the Go programs, the runner and the gate's seed. */
-const usedByAll =
+export const usedByAll =
   /^(package(-lock)?\.json|tools\/runtime\/|test\/go\/(?!.*\.ts$)|tools\/test\/(stages|reporter|gate)\.ts)/;
 
 /** These fail if they run a command of the centre (test/drills/parts.ts). */
@@ -53,7 +53,7 @@ export function stageInputs(tree: Tree): (stage: string) => string[] {
 /** A run reads the tree after each stage, and parsing it again would take seconds. */
 let parsed: { sum: string; inputsOf: (stage: string) => string[] } | undefined;
 
-/** A stage's digest covers its command, its variables and its inputs. */
+/** A stage's digest covers its Node, its command, its variables and its inputs. */
 export function readCode(root: string, record: string, stages: readonly Stage[]): Code {
   const git = gitIn(root);
   const tree = readTree(root, record);
@@ -68,13 +68,19 @@ export function readCode(root: string, record: string, stages: readonly Stage[])
     .filter(([name]) => /^QUORATE_(?!SEED$|WAIT_MS$)/.test(name))
     .map(String)
     .toSorted();
+  const node = [process.version, process.platform, process.arch];
   const isModified = addedFiles(root) + git("status", "--porcelain", "--untracked-files=no") !== "";
   return {
     commit: git("rev-parse", "--short=8", "HEAD").trim() + (isModified ? "-dirty" : ""),
     sources: sumOf(tree.files.filter((file) => file.startsWith("src/"))),
     digestOf(name) {
       const stage = stages.find((one) => one.name === name);
-      const setting = JSON.stringify([stage?.command.slice(1), stage?.environment, variables]);
+      const setting = JSON.stringify([
+        node,
+        stage?.command.slice(1),
+        stage?.environment,
+        variables,
+      ]);
       return sumOf(inputsOf(name), setting.replaceAll(root, "")).slice(0, 12);
     },
   };

@@ -6,6 +6,7 @@ type StageEvent =
   | { readonly type: "pass"; readonly name: string }
   | { readonly type: "skip"; readonly reason: string }
   | { readonly type: "fail"; readonly name: string; readonly details: string }
+  | { readonly type: "end" }
   | { readonly type: "output"; readonly text: string };
 
 const marker = "test-event ";
@@ -24,6 +25,9 @@ export function eventOf(line: string): StageEvent {
 function translate({ type, data }: TestEvent, recentOutput: string): StageEvent | undefined {
   if (type === "test:stdout" || type === "test:stderr" || type === "test:diagnostic")
     return { type: "output", text: data.message.trimEnd() };
+  // A file that never finishes loading gives a summary of no tests.
+  if (type === "test:summary" && data.file === undefined && data.counts.tests > 0)
+    return { type: "end" };
   if (type === "test:pass") {
     if (data.skip === undefined || data.skip === false) return { type: "pass", name: data.name };
     return { type: "skip", reason: data.skip === true ? "no reason given" : data.skip };

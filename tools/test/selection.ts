@@ -1,5 +1,6 @@
 // Chooses the tests for `npm run test:changed`.
 import { basename, dirname } from "node:path/posix";
+import { usedByAll } from "./code.ts";
 import type { InputFinder, Inputs } from "./inputs.ts";
 
 export interface Selection {
@@ -12,7 +13,9 @@ export interface Selection {
 }
 
 const isUnitTest = (file: string): boolean => !file.startsWith("test/");
-const isSource = (file: string): boolean => /^(src|sim)\/.*(?<!\.d)\.tsx?$/.test(file);
+/** What the product or its simulator is made of. */
+const isSource = (file: string): boolean =>
+  /^(src|sim|bin|deploy|proto)\//.test(file) && !/\.(d\.ts|md)$/.test(file);
 const stemOf = (file: string): string => basename(file).split(".")[0]!;
 const wordsOf = (file: string): string[] => file.replace(/\..*/, "").split(/[/-]/).slice(1);
 
@@ -25,6 +28,13 @@ function nearest(file: string, tests: readonly string[]): string[] {
   });
   const best = Math.max(1, ...scores);
   return tests.filter((_test, at) => scores[at] === best);
+}
+
+/** A name such as `times` occurs in several modules, so the nearest tests of the file's own count too. */
+function nearestOfAll(file: string, tests: readonly string[]): string[] {
+  const module = wordsOf(file)[0]!;
+  const ofModule = tests.filter((test) => wordsOf(test).includes(module));
+  return [...nearest(file, tests), ...nearest(file, ofModule)];
 }
 
 /**
@@ -50,14 +60,14 @@ export function selectTests(
   );
   const isSpecific = ({ files }: Inputs): boolean => !sources.every((file) => files.has(file));
   for (const file of changed) {
-    const using = candidates.filter(({ files }) => files.has(file));
+    const using = candidates.filter(({ files }) => files.has(file) || usedByAll.test(file));
     for (const one of using) users.add(one);
     const tests = using.filter(isSpecific).map(({ test }) => test);
     const { unit = [], other = [] } = Object.groupBy(tests, (one) =>
       isUnitTest(one) ? "unit" : "other",
     );
     const hasOwn = unit.some((test) => dirname(test) === dirname(file));
-    const some = [...unit, ...(hasOwn ? [] : nearest(file, other))];
+    const some = [...unit, ...(hasOwn ? [] : nearestOfAll(file, other))];
     for (const test of some) chosen.add(test);
     const isUsed = (takesAll ? tests : some).length > 0;
     if (!isUsed && isSource(file) && tree.files.includes(file)) untested.push(file);

@@ -47,6 +47,16 @@ for (const [where, source] of Object.entries({
   });
 }
 
+for (const [how, source] of Object.entries({
+  "an exit with 0": `test("a", () => process.exit(0));`,
+  "a wait that never ends": `await new Promise(() => {}); test("a", () => {});`,
+})) {
+  test(`${how} fails a stage whose files share a process`, async (t) => {
+    const { hasPassed } = await runStage(stageOf(t, source, ["--test-isolation=none"]));
+    assert.equal(hasPassed, false);
+  });
+}
+
 test("a file's last hook closes what keeps its process alive", async (t) => {
   const source = `const timer = setInterval(() => {}, 1000); after(() => clearInterval(timer));
     test("a", () => {});`;

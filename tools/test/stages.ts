@@ -66,6 +66,8 @@ for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => p
 
 /** Collects what a stage prints. A line is an event of our reporter, or else plain output. */
 class StageLog {
+  /** Whether the test runner has reported its summary. */
+  hasEnded = false;
   readonly output: string[] = [];
   readonly skips: string[] = [];
   readonly unjudged: string[] = [];
@@ -94,6 +96,9 @@ class StageLog {
           this.failures.push(...lines.slice(0, linesRepeatedMax));
         return this.#keep(lines);
       }
+      case "end":
+        this.hasEnded = true;
+        return;
       case "output":
         this.unjudged.push(...(/^not judged: (.*)/.exec(event.text)?.slice(1) ?? []));
         return this.#keep(event.text.split("\n"));
@@ -160,8 +165,11 @@ export async function runStage(stage: Stage, signal?: AbortSignal): Promise<Outc
   if (wasStopped) return { name, hasPassed: false, wasStopped, skips, seconds };
   const isSkipRefused = skips.length > 0 && !maySkip;
   if (isSkipRefused) output.push("No test may be skipped in this run.");
-  // Where files share a process, the exit code misses a failure of the last hook.
-  const hasPassed = code === 0 && failures.length === 0 && !isInterrupted && !isSkipRefused;
+  // Where files share a process, the exit code misses a failure of the last hook, and an early exit.
+  const isCutShort = code === 0 && args.includes("--test-isolation=none") && !log.hasEnded;
+  if (isCutShort) output.push("The process exited before all of its tests had run.");
+  const hasPassed =
+    code === 0 && failures.length === 0 && !isInterrupted && !isSkipRefused && !isCutShort;
   console.log(`${hasPassed ? "ok  " : "FAIL"} ${name} (${seconds.toFixed(1)} s)`);
   if (hasPassed) return { name, hasPassed, skips, unjudged, seconds };
   console.log(output.join("\n"));
