@@ -119,13 +119,13 @@ const repeatedIn = (names: readonly string[]): string | undefined =>
   names.find((name, at) => names.indexOf(name) < at);
 
 function* problemsOfEnvironments(environments: readonly Environment[]): Generator<string> {
-  for (const [index, environment] of environments.entries()) {
-    const { name, prefixes, secrets } = environment;
+  const allPrefixes = environments.flatMap((each) => each.prefixes);
+  for (const [index, { name, prefixes, secrets }] of environments.entries()) {
     const invalid = whyInvalidName(name);
     if (invalid !== undefined) yield `in environment ${index + 1}, ${invalid}`;
     if (prefixes.length === 0 || prefixes.length > prefixesMax)
       yield `the environment "${name}" must have 1 to ${prefixesMax} prefixes`;
-    for (const { key } of sourcesOf(environment)) {
+    for (const key of secrets === undefined ? prefixes : [...prefixes, secrets]) {
       if (lacksSeparator(key)) yield `the prefix ${quoted(key)} must end in a separator, such as /`;
       if (key.startsWith(ownPrefix))
         yield `the prefix ${quoted(key)} contains Quorate's own keys, which are not settings`;
@@ -134,9 +134,7 @@ function* problemsOfEnvironments(environments: readonly Environment[]): Generato
     if (repeated !== undefined)
       yield `in "${name}", the prefix ${quoted(repeated)} is listed twice`;
     if (secrets === undefined) continue;
-    const overlapping = environments
-      .flatMap((each) => each.prefixes)
-      .find((prefix) => prefixesOverlap(prefix, secrets));
+    const overlapping = allPrefixes.find((prefix) => prefixesOverlap(prefix, secrets));
     if (overlapping !== undefined)
       yield `in "${name}", the prefix of the secrets overlaps ${quoted(overlapping)}`;
   }

@@ -8,6 +8,7 @@ import {
   checkChanges,
   readApplications,
   readSnapshotOfChanges,
+  withinTime,
 } from "../../src/centre/applications/index.ts";
 import { Fleet } from "../../src/centre/delivery/index.ts";
 import { decisionsPrefix, parseDecision, requestsPrefix } from "../../src/settings/index.ts";
@@ -32,10 +33,8 @@ for (const release of releasesSince("0.9.0")) {
     ]);
     for (const [value, outcome] of Object.entries({ 50: "passed", 51: "failed" })) {
       const changes = [{ key: pool, wanted: { value: Buffer.from(value) } }];
-      const { keys } = checkChanges(
-        await readSnapshotOfChanges(etcd, known, changes, { at: known.revision }),
-        changes,
-      );
+      const snapshot = await readSnapshotOfChanges(etcd, known, changes, { at: known.revision });
+      const { keys } = await withinTime((run) => checkChanges(snapshot, changes, run));
       assert.equal(keys[0]?.outcome, outcome);
     }
     const [decision] = await etcd.list({ prefix: decisionsPrefix }).all();
@@ -103,10 +102,8 @@ for (const release of releasesSince("0.10.0")) {
     assert.equal((await etcd.get("secrets/shop/prod/password"))?.text, "4711");
     const known = await readApplications(etcd);
     const changes = [{ key: Buffer.from("shop/prod/pool"), wanted: { value: Buffer.from("51") } }];
-    const { keys } = checkChanges(
-      await readSnapshotOfChanges(etcd, known, changes, { at: known.revision }),
-      changes,
-    );
+    const snapshot = await readSnapshotOfChanges(etcd, known, changes, { at: known.revision });
+    const { keys } = await withinTime((run) => checkChanges(snapshot, changes, run));
     assert.equal(keys[0]?.outcome, "failed");
     const access = await quorate("app", "access", "shop", ...flagsFor(server));
     assert.match(access, /\bann\b/);

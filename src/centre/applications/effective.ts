@@ -42,8 +42,8 @@ export interface EffectiveSetting {
 export type Cell =
   | ({ readonly state: "set" } & EffectiveSetting)
   | { readonly state: "absent" }
-  /** A prefix that could not be read may set or override it. */
-  | { readonly state: "not-readable" };
+  /** A prefix that could not be read may set or override it. `isSecret` is set if the name is listed. */
+  | { readonly state: "not-readable"; readonly isSecret?: true };
 
 export interface EffectiveSettings {
   readonly environment: Environment;

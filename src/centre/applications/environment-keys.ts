@@ -1,5 +1,5 @@
 // Where the keys of one environment are filed. Roles are granted on these prefixes, so they are a released format.
-import { applicationsPrefix, type Environment, sourcesOf } from "../../settings/index.ts";
+import { applicationsPrefix, type Environment } from "../../settings/index.ts";
 
 /** The prefix to which an environment's settings are written. It is also the target of its requests. */
 export const ownPrefixOf = ({ prefixes }: Environment): string => prefixes.at(-1)!;
@@ -20,8 +20,8 @@ export const isOfSecrets = ({
 }): boolean => prefix === environment.secrets;
 
 /** All prefixes that a machine reads, in order, with that of the secrets. */
-export const layerPrefixesOf = (environment: Environment): string[] =>
-  sourcesOf(environment).map(({ key }) => key);
+export const layerPrefixesOf = ({ prefixes, secrets }: Environment): readonly string[] =>
+  secrets === undefined ? prefixes : [...prefixes, secrets];
 
 /** No key of another environment, and none of the application as a whole, begins with this. */
 export const schemaPrefixOf = (application: string, environment: string): string =>

@@ -4,6 +4,7 @@
 // contain a stored value.
 export { contentAfter, type KeyChange } from "./changed-environments.ts";
 export { type Check, checkChanges } from "./check/changes.ts";
+export { type RunTasks, withinTime } from "./check/time-limit.ts";
 export type { Verdict } from "./check/verdict.ts";
 export {
   applicationsPrefix,
@@ -39,24 +40,33 @@ export {
 export {
   type Application,
   applicationOf,
-  type ApplicationPage,
   type InvalidApplication,
   type KnownApplications,
   readApplication,
   readApplications,
+  readApplicationsVersion,
+  readDefinitionsAt,
 } from "./list.ts";
 export { markRuleOf } from "./marks.ts";
 export { checkApplicationsKnown, declaredApplicationOf } from "./named.ts";
 export { isWholeFile, keyNameIn, settingNameOf, stemNameOf, stemOf } from "./naming.ts";
 export { type PrefixContent, type PrefixKey, PrefixReader } from "./prefixes.ts";
 export { asDenied, type ReadAtOptions, type ReadOptions } from "./read-options.ts";
-export { differsOnPurpose, type Place, placesOf, type Reader, readersOf } from "./readers.ts";
+export {
+  applicationsAmong,
+  differsOnPurpose,
+  type Place,
+  placesIn,
+  placesOf,
+  type Reader,
+  readersOf,
+} from "./readers.ts";
 export { helpOf, isDeclaredPlain, type SettingHelp } from "./schema/help.ts";
 export { type MissingSetting, missingSettings } from "./schema/missing.ts";
 export { parseSchema, type Schema } from "./schema/parse.ts";
 export { readSchema, SchemaReader, type StoredSchema } from "./schema/read.ts";
 export { hasLostMark, type WriteOnlyRule, writeOnlyRuleOf } from "./schema/write-only.ts";
-export { readTable, type Row, rowsOf, type SettingsTable } from "./table.ts";
+export { type ListedNames, readTable, type Row, rowsOf, type SettingsTable } from "./table.ts";
 export { allowedTypesIn, readAllowedTypes, retypedNotes, withSchemaTypes } from "./typing.ts";
 export { hasRelatedNames, RelatedNames } from "./related-names.ts";
 export {

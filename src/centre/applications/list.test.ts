@@ -2,43 +2,34 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { declare, emptyCluster, mayRead, store } from "./applications.fixture.ts";
 import { applicationsPrefix, definitionKeyOf, schemaKeyOf } from "../../settings/index.ts";
-import { listApplications, readApplication, readApplications } from "./list.ts";
+import { readApplication, readApplications } from "./list.ts";
 import { differsOnPurpose, readersOf } from "./readers.ts";
 
 const etcd = await emptyCluster();
 
-test("applications are listed page by page, each with its schema's revision or its problem", async () => {
+test("each application is read with its schema or its problem", async () => {
   for (const name of ["a", "b", "b\\x", "d", "team/e"]) await declare(etcd, name);
   await store(etcd, { [definitionKeyOf("c")]: "{", [schemaKeyOf("orphan")]: "{}" });
   const revision = await store(etcd, { [schemaKeyOf("b")]: "{}" });
-  const pages: unknown[] = [];
-  let after: string | undefined;
-  do {
-    const page = await listApplications(etcd, { after, limit: 2 });
-    pages.push(
-      page.applications.map((each) => [
-        each.name,
-        "problem" in each ? each.problem : each.schemaRevision,
-      ]),
-    );
-    after = page.next;
-  } while (after !== undefined);
-  assert.deepEqual(pages, [
+  const { applications, invalid } = await readApplications(etcd);
+  assert.deepEqual(
+    applications.map(({ name, schemas }) => [name, schemas.get(schemaKeyOf(name))?.modRevision]),
     [
-      ["a", 0],
+      ["a", undefined],
       ["b", revision],
+      ["b\\x", undefined],
+      ["d", undefined],
     ],
+  );
+  assert.deepEqual(
+    invalid.map(({ name, problem }) => [name, problem]),
     [
-      ["b\\x", 0],
       ["c", "it is not valid JSON"],
-    ],
-    [
-      ["d", 0],
       ["team/e", "the name contains a slash"],
     ],
-  ]);
+  );
   const one = await readApplication(etcd, "b");
-  assert.equal(one && "schemaRevision" in one && one.schemaRevision, revision);
+  assert.equal(one && "schemas" in one && one.schemas.get(schemaKeyOf("b"))?.modRevision, revision);
   assert.equal(await readApplication(etcd, "orphan"), undefined);
 });
 

@@ -1,5 +1,5 @@
 // Reads the definitions that the user may read, as they are now.
-import { hexOf, keyAfter, latin1FromBytes } from "../../base/index.ts";
+import { latin1FromBytes } from "../../base/index.ts";
 import type { Etcd, Pair } from "../../client/index.ts";
 import {
   applicationsPrefix,
@@ -11,16 +11,16 @@ import {
   whyInvalidName,
 } from "../../settings/index.ts";
 import { mayHideKeys } from "../permissions/index.ts";
-import { intersect, type KeyRange, rangeOf, withPairs } from "../ranges/index.ts";
+import { intersect, type KeyRange, rangeOf, type RangeSet } from "../ranges/index.ts";
 import { escapeBytes, textOf } from "../values/index.ts";
 import { environmentSchemaKeyOf, secretListKeyOf } from "./environment-keys.ts";
 import { asDenied, type ReadOptions } from "./read-options.ts";
 
-const pageSize = 100;
-/** Each page lists the keys that follow it again, so all applications are read in few pages. */
-const knownPageSize = 500;
 const applicationsMax = 5000;
 const definitionsBytesMax = 32 * 1024 * 1024;
+
+/** Stored values by their keys. */
+type Documents = ReadonlyMap<string, Pick<Pair, "bytes" | "modRevision">>;
 
 interface StoredDefinition {
   readonly name: string;
@@ -30,26 +30,12 @@ interface StoredDefinition {
 
 export interface Application extends StoredDefinition {
   readonly definition: Definition;
-  /** The schema's modification revision, or 0 if the user sees no schema. */
-  readonly schemaRevision: number;
-  /** The modification revisions of that schema and of the environments' own, by their keys. */
-  readonly schemaRevisions: ReadonlyMap<string, number>;
-  /** The same for the environments' lists of secrets. */
-  readonly secretListRevisions: ReadonlyMap<string, number>;
+  /** Its schema and the environments' own, as far as the user sees them. */
+  readonly schemas: Documents;
+  readonly secretLists: Documents;
 }
 
 export type InvalidApplication = StoredDefinition & Invalid;
-
-export interface ApplicationPage {
-  readonly applications: readonly (Application | InvalidApplication)[];
-  /** Pass it as `after` to get the next page. Undefined on the last page. */
-  readonly next: string | undefined;
-  /** The cluster's revision, or 0 if the user may read no definition. */
-  readonly revision: number;
-  readonly mayHideSome: boolean;
-  /** The server refused the list, so even the definitions that the user may read are missing. */
-  readonly isDenied: boolean;
-}
 
 export interface KnownApplications {
   readonly applications: readonly Application[];
@@ -60,122 +46,88 @@ export interface KnownApplications {
   readonly whyUnknown: string | undefined;
 }
 
-interface FoundKeys {
-  readonly definitions: { readonly key: Uint8Array }[];
-  /** Those of the schemas and of the lists of secrets. */
-  readonly revisions: Map<string, number>;
-  revision: number;
-  hasMore: boolean;
-}
-
 const definitionEnding = "/definition";
 const allApplications = { prefix: applicationsPrefix };
+const noDocuments: Documents = new Map();
 
-const isDefinitionKey = (key: Uint8Array): boolean =>
-  latin1FromBytes(key.subarray(applicationsPrefix.length)).endsWith(definitionEnding);
+const readablePartsOf = (range: KeyRange, { permissions }: ReadOptions): RangeSet =>
+  permissions?.kind === "limited" ? intersect(permissions.readable, range) : [range];
 
-/** Lists only keys, because the schemas between the definitions may be large. */
-async function findKeys(
+/** The schemas and the lists of secrets lie between the definitions, so one listing has them all. */
+async function readPairs(
   etcd: Etcd,
-  range: KeyRange,
-  { permissions, signal, limit }: ReadOptions & { readonly limit: number },
-): Promise<FoundKeys> {
-  const found: FoundKeys = {
-    definitions: [],
-    revisions: new Map(),
-    revision: 0,
-    hasMore: false,
-  };
-  const parts = permissions?.kind === "limited" ? intersect(permissions.readable, range) : [range];
-  for (const part of parts) {
-    for await (const { pairs, revision } of etcd.list(part, { keysOnly: true, signal }).pages()) {
+  ranges: RangeSet,
+  options: {
+    readonly revision?: number;
+    readonly keysOnly?: boolean;
+    readonly signal?: AbortSignal | undefined;
+  },
+) {
+  const documents = new Map<string, Pair>();
+  const found = { definitions: [] as Pair[], documents, revision: 0, isCut: false };
+  let bytes = 0;
+  for (const range of ranges)
+    for await (const { pairs, revision } of etcd.list(range, options).pages()) {
       found.revision = revision;
-      for (const { key, keyBytes, modRevision } of pairs) {
-        if (key.endsWith("/schema") || key.endsWith("/secrets"))
-          found.revisions.set(key, modRevision);
-        if (!isDefinitionKey(keyBytes)) continue;
-        if (found.definitions.length === limit) return { ...found, hasMore: true };
-        found.definitions.push({ key: keyBytes });
+      for (const pair of pairs) {
+        const key = Buffer.from(pair.keyBytes).toString();
+        if (key.endsWith("/schema") || key.endsWith("/secrets")) documents.set(key, pair);
+        if (!key.slice(applicationsPrefix.length).endsWith(definitionEnding)) continue;
+        if (found.definitions.length === applicationsMax || bytes > definitionsBytesMax)
+          return { ...found, isCut: true };
+        found.definitions.push(pair);
+        bytes += pair.bytes.length;
       }
     }
-  }
   return found;
 }
 
+function selected(documents: Documents, keysOf: () => readonly string[]): Documents {
+  if (documents.size === 0) return documents;
+  const keys = keysOf().filter((key) => documents.has(key));
+  return new Map(keys.map((key) => [key, documents.get(key)!]));
+}
+
 export function applicationOf(
-  pair: Pair,
-  revisions: ReadonlyMap<string, number>,
+  { keyBytes, bytes, modRevision }: Pair,
+  documents = noDocuments,
 ): Application | InvalidApplication {
-  const nameBytes = pair.keyBytes.subarray(applicationsPrefix.length, -definitionEnding.length);
+  const nameBytes = keyBytes.subarray(applicationsPrefix.length, -definitionEnding.length);
   const name = textOf(nameBytes);
-  const stored = { bytes: pair.bytes, modRevision: pair.modRevision };
-  if (name === undefined)
-    return { ...stored, name: escapeBytes(nameBytes), problem: "the name is not UTF-8 text" };
+  if (name === undefined) {
+    const problem = "the name is not UTF-8 text";
+    return { name: escapeBytes(nameBytes), bytes, modRevision, problem };
+  }
   const problem = whyInvalidName(name);
-  const definition = problem === undefined ? parseDefinition(pair.bytes) : { problem };
-  if ("problem" in definition) return { ...stored, name, problem: definition.problem };
-  const revisionsOf = (keys: readonly string[]): Map<string, number> =>
-    new Map(keys.filter((key) => revisions.has(key)).map((key) => [key, revisions.get(key)!]));
-  const environments = definition.environments.map((each) => each.name);
-  return {
-    ...stored,
-    name,
-    definition,
-    schemaRevision: revisions.get(schemaKeyOf(name)) ?? 0,
-    schemaRevisions: revisionsOf([
-      schemaKeyOf(name),
-      ...environments.map((each) => environmentSchemaKeyOf(name, each)),
-    ]),
-    secretListRevisions: revisionsOf(environments.map((each) => secretListKeyOf(name, each))),
-  };
-}
-
-async function readPage(
-  etcd: Etcd,
-  range: KeyRange,
-  options: ReadOptions & { readonly limit: number },
-): Promise<ApplicationPage> {
-  const found = await findKeys(etcd, range, options);
-  const applications: (Application | InvalidApplication)[] = [];
-  for await (const [, pair] of withPairs(etcd, found.definitions, { signal: options.signal }))
-    if (pair !== undefined) applications.push(applicationOf(pair, found.revisions));
-  return {
-    applications,
-    next: found.hasMore ? hexOf(found.definitions.at(-1)!.key) : undefined,
-    revision: found.revision,
-    mayHideSome: mayHideKeys(allApplications, options.permissions),
-    isDenied: false,
-  };
-}
-
-export async function listApplications(
-  etcd: Etcd,
-  options: ReadOptions & { readonly after?: string | undefined; readonly limit?: number } = {},
-): Promise<ApplicationPage> {
-  const { after, limit = pageSize } = options;
-  const rest = rangeOf({ from: after === undefined ? "" : keyAfter(Buffer.from(after, "hex")) });
-  const [range] = intersect([rest], rangeOf(allApplications));
-  const page = range && (await readPage(etcd, range, { ...options, limit }).catch(asDenied));
-  if (typeof page === "object") return page;
-  const isDenied = page === "denied";
-  return { applications: [], next: undefined, revision: 0, mayHideSome: true, isDenied };
+  const definition = problem === undefined ? parseDefinition(bytes) : { problem };
+  if ("problem" in definition) return { name, bytes, modRevision, problem: definition.problem };
+  const { environments } = definition;
+  const schemas = selected(documents, () => [
+    schemaKeyOf(name),
+    ...environments.map((each) => environmentSchemaKeyOf(name, each.name)),
+  ]);
+  const secretLists = selected(documents, () =>
+    environments.map((each) => secretListKeyOf(name, each.name)),
+  );
+  return { name, bytes, modRevision, definition, schemas, secretLists };
 }
 
 /** Returns undefined if the application does not exist, or the user may not read its definition. */
 export async function readApplication(
   etcd: Etcd,
   name: string,
-  { permissions, signal }: ReadOptions = {},
+  options: ReadOptions = {},
 ): Promise<((Application | InvalidApplication) & { readonly revision: number }) | undefined> {
+  const { signal } = options;
   // The schemas are listed separately, because a user may have a grant for only the definition.
-  const range = rangeOf({ prefix: `${applicationsPrefix}${name}/` });
+  const ranges = readablePartsOf(rangeOf({ prefix: `${applicationsPrefix}${name}/` }), options);
   const [definition, found] = await Promise.all([
     etcd.list(definitionKeyOf(name), { signal }).first().catch(asDenied),
-    findKeys(etcd, range, { permissions, signal, limit: Infinity }).catch(asDenied),
+    readPairs(etcd, ranges, { signal }).catch(asDenied),
   ]);
   if (definition === "denied" || definition.pairs[0] === undefined) return undefined;
-  const revisions = found === "denied" ? new Map<string, number>() : found.revisions;
-  return { ...applicationOf(definition.pairs[0], revisions), revision: definition.revision };
+  const documents = found === "denied" ? noDocuments : found.documents;
+  return { ...applicationOf(definition.pairs[0], documents), revision: definition.revision };
 }
 
 /** etcd refuses a whole range for one forbidden key, so only the roles tell where to look. */
@@ -184,27 +136,73 @@ function whyUnlisted({ permissions }: ReadOptions): string {
   return `${reason}, and you may not read all of ${applicationsPrefix}`;
 }
 
+/** The valid definitions in the ranges as they were. Those of `present` that are unchanged are not parsed again. */
+export async function readDefinitionsAt(
+  etcd: Etcd,
+  ranges: RangeSet,
+  present: readonly Application[],
+  options: { readonly revision: number; readonly signal?: AbortSignal | undefined },
+): Promise<readonly Application[]> {
+  const unchanged = new Map(present.map((each) => [definitionKeyOf(each.name), each]));
+  const { definitions } = await readPairs(
+    etcd,
+    intersect(ranges, rangeOf(allApplications)),
+    options,
+  );
+  const applications = definitions
+    .map((pair) => {
+      const known = unchanged.get(Buffer.from(pair.keyBytes).toString());
+      return known?.modRevision === pair.modRevision ? known : applicationOf(pair);
+    })
+    .filter((each) => "definition" in each);
+  // The same list has the same index of readers.
+  const isSame =
+    applications.length === present.length &&
+    applications.every((each, at) => each === present[at]);
+  return isSame ? present : applications;
+}
+
+type Found = Awaited<ReturnType<typeof readPairs>> | "denied";
+
+function versionOf(ranges: RangeSet, found: Found): string {
+  if (found === "denied") return found;
+  const pairs = [...found.definitions, ...found.documents.values()];
+  return JSON.stringify([
+    ranges.map(({ from, to }) => [from, to].map(latin1FromBytes)),
+    pairs.map(({ keyBytes, modRevision }) => `${latin1FromBytes(keyBytes)} ${modRevision}`),
+  ]);
+}
+
+/** Changes whenever a definition, schema or list of secrets is written, or becomes readable or unreadable. */
+export async function readApplicationsVersion(etcd: Etcd, options: ReadOptions): Promise<string> {
+  const ranges = readablePartsOf(rangeOf(allApplications), options);
+  const listing = { keysOnly: true, signal: options.signal };
+  return versionOf(ranges, await readPairs(etcd, ranges, listing).catch(asDenied));
+}
+
+/** `revision` is the cluster's, or 0 if the user may read no definition. */
 export async function readApplications(
   etcd: Etcd,
   options: ReadOptions = {},
-): Promise<KnownApplications & { readonly revision: number }> {
-  const applications: Application[] = [];
-  const invalid: InvalidApplication[] = [];
-  let bytes = 0;
-  let page: ApplicationPage | undefined;
-  do {
-    page = await listApplications(etcd, { ...options, after: page?.next, limit: knownPageSize });
-    for (const each of page.applications) {
-      bytes += each.bytes.length;
-      if ("problem" in each) invalid.push(each);
-      else applications.push(each);
-    }
-  } while (
-    page.next !== undefined &&
-    applications.length + invalid.length < applicationsMax &&
-    bytes < definitionsBytesMax
-  );
-  const isComplete = page.next === undefined && !page.mayHideSome && invalid.length === 0;
-  const whyUnknown = page.isDenied ? whyUnlisted(options) : undefined;
-  return { applications, invalid, isComplete, whyUnknown, revision: page.revision };
+): Promise<KnownApplications & { readonly revision: number; readonly version: () => string }> {
+  const ranges = readablePartsOf(rangeOf(allApplications), options);
+  const found = await readPairs(etcd, ranges, { signal: options.signal }).catch(asDenied);
+  const version = (): string => versionOf(ranges, found);
+  if (found === "denied") {
+    const whyUnknown = whyUnlisted(options);
+    return { applications: [], invalid: [], isComplete: false, whyUnknown, revision: 0, version };
+  }
+  const all = found.definitions.map((pair) => applicationOf(pair, found.documents));
+  const applications = all.filter((each) => "definition" in each);
+  const invalid = all.filter((each) => "problem" in each);
+  const isComplete =
+    !found.isCut && !mayHideKeys(allApplications, options.permissions) && invalid.length === 0;
+  return {
+    applications,
+    invalid,
+    isComplete,
+    whyUnknown: undefined,
+    revision: found.revision,
+    version,
+  };
 }

@@ -2,20 +2,16 @@
 // snapshot is synchronous.
 import { assert, hasPrefix, latin1FromBytes } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
-import {
-  applicationsPrefix,
-  type Environment,
-  prefixesOverlap,
-  schemaKeyOf,
-} from "../../settings/index.ts";
+import { applicationsPrefix, type Environment, schemaKeyOf } from "../../settings/index.ts";
 import { type KeyChange, type Transition, transitionOf } from "./changed-environments.ts";
 import { environmentSchemaKeyOf, layerPrefixesOf } from "./environment-keys.ts";
 import type { KnownApplications } from "./list.ts";
 import { markRuleOf } from "./marks.ts";
 import { keyNameIn } from "./naming.ts";
 import { type PrefixContent, PrefixReader } from "./prefixes.ts";
+import { rangeOf } from "../ranges/index.ts";
 import type { ReadAtOptions, ReadOptions } from "./read-options.ts";
-import { type Place, placesOf, readersOf } from "./readers.ts";
+import { type Place, placesIn, readersOf } from "./readers.ts";
 import { RelatedNames } from "./related-names.ts";
 import { SchemaReader, type StoredSchema } from "./schema/read.ts";
 
@@ -116,32 +112,30 @@ function mayChangeMarked({ application, environment }: Place, extent: Extent): b
 }
 
 function reachedPlaces({ applications }: KnownApplications, extent: Extent): Place[] {
-  const all = placesOf(applications);
   const reached = new Set<Environment>();
-  for (const key of extent.keys)
-    for (const { environment } of readersOf(applications, key)) reached.add(environment);
-  // A value may move to the secrets, which another environment may read too.
-  const addOverlapping = (prefixes: readonly string[]): void => {
-    for (const { environment } of prefixes.length === 0 ? [] : all)
-      if (
-        layerPrefixesOf(environment).some((own) =>
-          prefixes.some((each) => prefixesOverlap(own, each)),
-        )
-      )
-        reached.add(environment);
+  const reach = (places: readonly Place[]): void => {
+    for (const { environment } of places) reached.add(environment);
   };
-  addOverlapping(extent.prefixes ?? []);
-  addOverlapping([...reached].flatMap(({ secrets }) => secrets ?? []));
+  for (const key of extent.keys) reach(readersOf(applications, key));
+  for (const prefix of extent.prefixes ?? []) reach(placesIn(applications, rangeOf({ prefix })));
+  // A value may move to the secrets, which another environment may read too.
+  for (const prefix of new Set([...reached].flatMap(({ secrets }) => secrets ?? [])))
+    reach(placesIn(applications, rangeOf({ prefix })));
   const published = new Set(
     extent.published
       .map(({ key }) => Buffer.from(key).toString())
       .filter((key) => key.startsWith(applicationsPrefix)),
   );
-  const hasNewSchema = ({ application: { name }, environment }: Place): boolean =>
-    published.size > 0 &&
-    (published.has(schemaKeyOf(name)) ||
-      published.has(environmentSchemaKeyOf(name, environment.name)));
-  return all.filter((place) => reached.has(place.environment) || hasNewSchema(place));
+  const places: Place[] = [];
+  for (const application of applications)
+    for (const environment of application.definition.environments) {
+      const hasNewSchema =
+        published.size > 0 &&
+        (published.has(schemaKeyOf(application.name)) ||
+          published.has(environmentSchemaKeyOf(application.name, environment.name)));
+      if (hasNewSchema || reached.has(environment)) places.push({ application, environment });
+    }
+  return places;
 }
 
 export async function readSettingsSnapshot(

@@ -1,16 +1,9 @@
 // An application's settings by environment.
 import type { Etcd } from "../../client/index.ts";
-import { isSameValue } from "../../settings/index.ts";
-import type { Definition } from "../../settings/index.ts";
-import {
-  type Cell,
-  cellOf,
-  readEffective,
-  type EffectiveSetting,
-  type EffectiveSettings,
-} from "./effective.ts";
+import { type Definition, type Environment, isSameValue, pathOf } from "../../settings/index.ts";
+import { type Cell, cellOf, readEffective, type EffectiveSettings } from "./effective.ts";
 import { markRuleOf } from "./marks.ts";
-import { isWholeFile } from "./naming.ts";
+import { isWholeFile, settingNameOf, stemNameOf } from "./naming.ts";
 import { PrefixReader } from "./prefixes.ts";
 import type { ReadAtOptions } from "./read-options.ts";
 
@@ -48,25 +41,50 @@ function comparisonOf(cells: readonly Cell[]): Row["comparison"] {
   return known.length === cells.length ? "same" : "unknown";
 }
 
-/** A name that is a secret in one environment may be among the unread secrets of another. */
-function cellsOf(environments: readonly EffectiveSettings[], name: string): Cell[] {
+/** The names that an environment lists as secrets, as keys without their prefix. */
+export type ListedNames = (environment: Environment) => readonly string[];
+
+function cellsOf(
+  environments: readonly EffectiveSettings[],
+  name: string,
+  isListed: (column: number) => boolean,
+): Cell[] {
   const isSecret = environments.some(({ settings }) => settings.get(name)?.isStoredAsSecret);
-  return environments.map((effective): Cell => {
+  return environments.map((effective, column): Cell => {
     const cell = cellOf(effective, name);
-    const mayBeSecret = isSecret && effective.hasUnreadSecrets && cell.state === "absent";
-    return mayBeSecret ? { state: "not-readable" } : cell;
+    if (cell.state !== "absent" || !effective.hasUnreadSecrets) return cell;
+    if (isListed(column)) return { state: "not-readable", isSecret: true };
+    // The secrets of an earlier release are not listed.
+    return isSecret ? { state: "not-readable" } : cell;
   });
 }
 
-export function rowsOf(definition: Definition, environments: readonly EffectiveSettings[]): Row[] {
-  const firsts = new Map<string, EffectiveSetting>();
+export function rowsOf(
+  definition: Definition,
+  environments: readonly EffectiveSettings[],
+  listedIn: ListedNames,
+): Row[] {
+  const firsts = new Map<string, Pick<Row, "name" | "keyName" | "path">>();
+  const unread = environments.map(({ environment, hasUnreadSecrets }) =>
+    hasUnreadSecrets ? listedIn(environment) : [],
+  );
+  for (const keyName of unread.flat()) {
+    const name = settingNameOf(definition, keyName);
+    firsts.set(name, { name, keyName, path: pathOf(keyName, definition.separator) });
+  }
   for (const { settings } of environments.toReversed())
     for (const [name, setting] of settings) firsts.set(name, setting);
+  const listed = unread.map((names) => new Set(names.map((each) => stemNameOf(definition, each))));
   const isMarked = markRuleOf(definition);
   return [...firsts.values()]
     .sort((a, b) => (a.name < b.name ? -1 : 1))
     .map(({ name, keyName, path }) => {
-      const cells = cellsOf(environments, name);
+      const cells = cellsOf(
+        environments,
+        name,
+        (column) =>
+          listed[column]!.size > 0 && listed[column]!.has(stemNameOf(definition, keyName)),
+      );
       const marks = {
         differsOnPurpose: isMarked(keyName),
         isFile: isWholeFile(definition, keyName),
@@ -79,12 +97,13 @@ export async function readTable(
   etcd: Etcd,
   definition: Definition,
   options: ReadAtOptions,
+  listedIn: ListedNames = () => [],
 ): Promise<SettingsTable> {
   const reader = new PrefixReader(etcd, options);
   const environments: EffectiveSettings[] = [];
   for (const environment of definition.environments)
     environments.push(await readEffective(reader, definition, environment));
-  const rows = rowsOf(definition, environments);
+  const rows = rowsOf(definition, environments, listedIn);
   const unexpected = rows.filter((row) => row.comparison === "different" && !row.differsOnPurpose);
   return {
     revision: options.at,

@@ -4,8 +4,6 @@ import type { Etcd } from "../../client/index.ts";
 import {
   type AllowedTypes,
   type Environment,
-  prefixesOf,
-  prefixesOverlap,
   type TypedWrite,
   typeForSchema,
   typeNames,
@@ -17,7 +15,8 @@ import { keyList, textOf } from "../values/index.ts";
 import type { KeyChange } from "./changed-environments.ts";
 import type { Application } from "./list.ts";
 import type { ReadOptions } from "./read-options.ts";
-import { readersOf } from "./readers.ts";
+import { rangeOf } from "../ranges/index.ts";
+import { applicationsAmong, placesIn, readersOf } from "./readers.ts";
 import type { Schema } from "./schema/parse.ts";
 import { SchemaReader } from "./schema/read.ts";
 import { allowedTypesAt } from "./schema/types.ts";
@@ -55,10 +54,7 @@ export async function readAllowedTypes(
   prefix: Uint8Array,
   options: ReadOptions & { readonly changes?: readonly KeyChange[] },
 ): Promise<AllowedTypes> {
-  const start = String(Buffer.from(prefix));
-  const reached = applications.filter(({ definition }) =>
-    prefixesOf(definition).some((each) => prefixesOverlap(each, start)),
-  );
+  const reached = applicationsAmong(placesIn(applications, rangeOf({ prefix })));
   const reader = new SchemaReader(etcd, options, options.changes);
   const schemas = new Map<Environment, Schema>();
   for (const application of reached)

@@ -34,7 +34,8 @@ const leftOutReasons: Readonly<Record<LeftOutReason, string>> = {
   excluded: "as requested",
   record:
     "because canaries, change requests and decisions are changed only if you name their prefix, and a list of secrets only if you name its key",
-  secret: "because a setting that has become a secret stays one",
+  secret:
+    "because a secret changes only if you name it, and a setting that has become a secret stays one",
   exists: "to avoid overwriting existing values",
   moved: "as part of a move (the same transaction also put a key)",
   earlier: "as part of an earlier deletion",

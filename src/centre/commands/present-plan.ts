@@ -56,7 +56,7 @@ export const changeJson = ({ key, kind, values, leases }: ShownChange): object =
   after: stateJson(values, "after", leases.after),
 });
 
-type Verb = "promoted" | "applied" | "set";
+type Verb = "promoted" | "applied" | "set" | "changed";
 
 export type Submitted<Result = Outcome> = Result | { readonly kind: "planned" };
 

@@ -1,4 +1,5 @@
 // Shows a plan of any size, runs it, and reports what is done and what remains.
+import { shellLine } from "../../base/index.ts";
 import { isPermissionDenied } from "../../client/index.ts";
 import { type Call, ExitError } from "../../io/command-line/index.ts";
 import { isJson, jsonLine, withConnection } from "../../terminal/printing/index.ts";
@@ -102,6 +103,12 @@ export function refusePlan(call: Call, plan: BulkPlan, error: string, hint?: str
   throw new ExitError(1, error, hint);
 }
 
+function undoWordsOf({ obstacle }: BulkPlan): string {
+  if (obstacle?.transaction === undefined) return "REVISION";
+  const { revision, app, env } = obstacle.transaction;
+  return shellLine([String(revision), `--app=${app}`, `--env=${env}`]);
+}
+
 const remedyTexts = (plan: BulkPlan): Record<Obstacle["remedy"], string> => ({
   liveLeases: "add --live-leases to include those keys",
   partial: `--partial ${plan.partialText}`,
@@ -112,8 +119,7 @@ const remedyTexts = (plan: BulkPlan): Record<Obstacle["remedy"], string> => ({
   force: "add --force to discard the later changes",
   forceOrExclude:
     "add --force to discard the later changes, or --exclude KEY to leave a key unchanged",
-  wholeTransaction:
-    "`quorate undo REVISION` takes both back. To leave those keys as they are, add --partial",
+  wholeTransaction: `\`quorate undo ${undoWordsOf(plan)}\` takes both back. To leave those keys as they are, add --partial`,
   chooseDeletion: "choose one of the commands above",
   fixExclusion: String.raw`specify a whole key, or 'PREFIX*'. An import also takes a setting's name. Commas separate keys; write \x2c for a comma in a key`,
 });

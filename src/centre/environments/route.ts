@@ -3,7 +3,12 @@ import { escapeForTerminal } from "../../base/index.ts";
 import type { Etcd } from "../../client/index.ts";
 import { OperationError } from "../../connection/index.ts";
 import type { Environment } from "../../settings/index.ts";
-import { type Application, ownPrefixOf, type ReadAtOptions } from "../applications/index.ts";
+import {
+  type Application,
+  type ListedNames,
+  ownPrefixOf,
+  type ReadAtOptions,
+} from "../applications/index.ts";
 import { mayHideKeys, type Permissions } from "../permissions/index.ts";
 import type { Comparison } from "./comparison.ts";
 import { comparePrefixes, type Prefixes } from "./prefixes.ts";
@@ -27,11 +32,12 @@ export function environmentOf({ name, definition }: Application, asked: string):
 export function routeBetween(
   application: Application,
   names: { readonly source: string; readonly target: string },
+  listedIn: ListedNames,
 ): Route {
   const source = environmentOf(application, names.source);
   const target = environmentOf(application, names.target);
   if (source === target) throw new OperationError("name two different environments");
-  return { kind: "environments", definition: application.definition, source, target };
+  return { kind: "environments", definition: application.definition, source, target, listedIn };
 }
 
 export const prefixesOfRoute = (route: Route): Prefixes =>

@@ -6,6 +6,7 @@ import { escapeText } from "../values/index.ts";
 import {
   type Cell,
   type EffectiveSettings,
+  type ListedNames,
   ownPrefixOf,
   PrefixReader,
   readEffective,
@@ -19,6 +20,7 @@ export interface Environments {
   readonly definition: Definition;
   readonly source: Environment;
   readonly target: Environment;
+  readonly listedIn: ListedNames;
 }
 
 /** The settings of a prefix that was not read would look deleted. */
@@ -76,5 +78,6 @@ export async function* compareSettingsIn(
   ];
   const [unread] = sides.flatMap((side) => side.unread);
   if (unread !== undefined) throw unreadError(unread);
-  for (const row of rowsOf(definition, sides)) yield comparisonOf(environments, row);
+  for (const row of rowsOf(definition, sides, environments.listedIn))
+    yield comparisonOf(environments, row);
 }

@@ -15,5 +15,5 @@ export {
   UnknownRevisionError,
 } from "./revision-times.ts";
 export { type Remedy, remedyOf } from "./split-keys.ts";
-export { storedVersions } from "./stored-history.ts";
+export { storedEvents, storedVersions } from "./stored-history.ts";
 export { isClaimKey } from "../../client/primitives/index.ts";

@@ -16,6 +16,7 @@ import {
 } from "../review/index.ts";
 import { RefusedWrite } from "../writes/index.ts";
 import type { Centre } from "./centre.ts";
+import type { KeyAt } from "./earlier-values.ts";
 import { fingerprintOf } from "./fingerprint.ts";
 import { showChanges, type ShownChange, showPlainMarks, type SourceOf } from "./shown-change.ts";
 import { partsOfEffects, showEffect, type ShownEffect } from "./shown-effects.ts";
@@ -92,6 +93,8 @@ export interface Decided<Result> {
   /** The changes, and what the review says about them. Undefined if no key changes that a user would list. */
   readonly review?: ChangeReview | undefined;
   readonly sourceOf?: SourceOf | undefined;
+  /** Set if the new values come from the history: the oldest revision from which one may be. */
+  readonly takenAt?: number | undefined;
   readonly steps?: readonly string[];
   /** Identifies what it writes besides the changes and the steps. */
   readonly unlisted?: readonly Uint8Array[];
@@ -156,12 +159,21 @@ export class BlockedWrite extends RefusedWrite {
   }
 }
 
+function earlierOf({ review, sourceOf, takenAt }: Decided<unknown>): KeyAt[] {
+  return (review?.changes ?? []).flatMap(({ key, current, wanted }): KeyAt[] => {
+    const source = { key: sourceOf?.(key) ?? key, revision: takenAt };
+    // The review has found the secrets of the changed keys as they are now.
+    if (takenAt === undefined) return sourceOf === undefined ? [] : [source];
+    return [{ key, revision: current?.modRevision }, ...(wanted ? [source] : [])];
+  });
+}
+
 /** A changed key is also hidden wherever its source is. */
 async function readShowOf(centre: Centre, decided: Decided<unknown>): Promise<Show> {
   const { review, sourceOf } = decided;
   const keys = review?.changes.map(({ key }) => key) ?? [];
   const show = await readShow(centre, {
-    earlier: sourceOf === undefined ? [] : keys.map((key) => ({ key: sourceOf(key) })),
+    earlier: earlierOf(decided),
     alsoHides: review?.isWriteOnly,
   });
   if (sourceOf === undefined) return show;

@@ -1,6 +1,5 @@
 // The one place where stored values become data for a page or a terminal, and so where secrets are hidden.
-import { type Application, readersOf } from "../applications/index.ts";
-import { intersect, rangeOf, type RangeSet } from "../ranges/index.ts";
+import type { Application } from "../applications/index.ts";
 import {
   findSecrets,
   mask,
@@ -11,6 +10,7 @@ import {
 } from "../secrets/index.ts";
 import { difference, type DiffLine, type DiffSize } from "../values/index.ts";
 import type { Centre } from "./centre.ts";
+import { applicationsOf, type Earlier, pastOf } from "./earlier-values.ts";
 
 /** Two versions of a value. An undefined one is absent. */
 interface Versions {
@@ -62,7 +62,8 @@ export class ShownVersions {
   get reversed(): ShownVersions {
     const { keys, before, after } = this.#versions;
     const centre = { showsSecrets: this.#showsSecrets };
-    return new ShownVersions({ keys, before: after, after: before }, this.#isWriteOnly, centre);
+    const versions = { keys, before: after, after: before };
+    return new ShownVersions(versions, this.#isWriteOnly, centre, this.#applications);
   }
 
   /** One of the versions is a secret, or may contain one. */
@@ -99,24 +100,9 @@ export class ShownVersions {
 
 export type Show = (versions: Versions) => ShownVersions;
 
-/** The keys or the ranges whose values are shown. */
-type Shown = readonly { readonly key: Uint8Array }[] | { readonly ranges: RangeSet };
-
-function applicationsOf(all: readonly Application[], shown: Shown): Application[] {
-  if (!("ranges" in shown))
-    return [
-      ...new Set(shown.flatMap(({ key }) => readersOf(all, key)).map((each) => each.application)),
-    ];
-  const isShown = (prefix: string): boolean =>
-    intersect(shown.ranges, rangeOf({ prefix })).length > 0;
-  return all.filter(({ definition }) =>
-    definition.environments.some(({ prefixes }) => prefixes.some(isShown)),
-  );
-}
-
 interface ShowOptions {
-  /** Set if earlier values are shown. Their names may have become secrets that are not listed yet. */
-  readonly earlier?: Shown;
+  /** Set if earlier values are shown. Their names may have become secrets that nobody has listed. */
+  readonly earlier?: Earlier;
   /** Hides more, as a change does that publishes a schema. */
   readonly alsoHides?: WriteOnlyRule | undefined;
 }
@@ -130,10 +116,9 @@ export async function readShow(
   // Without the definitions and schemas, any value may be a secret.
   if (known.whyUnknown !== undefined)
     return (versions) => new ShownVersions(versions, () => true, centre);
-  const found = await findSecrets(etcd, applicationsOf(applications, earlier), {
-    permissions,
-    signal,
-  });
+  const readers = applicationsOf(applications, earlier);
+  const past = await pastOf(centre, readers, earlier);
+  const found = await findSecrets(etcd, readers, { permissions, signal, past });
   const { hides } = secrets.with({ found });
   const isWriteOnly: WriteOnlyRule = (key, value) =>
     hides(key, value) || alsoHides?.(key, value) === true;

@@ -15,6 +15,7 @@ import {
   type Reader,
   readersOf,
   wholeTransitionOf,
+  type RunTasks,
 } from "../applications/index.ts";
 import { escapeBytes, escapeText } from "../values/index.ts";
 import type { Finding } from "./finding.ts";
@@ -142,7 +143,11 @@ function missingNames(
 }
 
 /** Publishing a schema changes no value, so what does not fit it or is missing is only listed. */
-export function storedMisfits(snapshot: Snapshot, changes: readonly KeyChange[]): Finding[] {
+export function storedMisfits(
+  snapshot: Snapshot,
+  changes: readonly KeyChange[],
+  run: RunTasks,
+): Finding[] {
   const changed = new Set(changes.map(({ key }) => latin1FromBytes(key)));
   const findings: Finding[] = [];
   for (const { application, environment } of snapshot.places) {
@@ -162,7 +167,7 @@ export function storedMisfits(snapshot: Snapshot, changes: readonly KeyChange[])
     const stored = [...transition.before.settings.values()]
       .filter(({ key }) => !changed.has(latin1FromBytes(key)))
       .map(({ key, value }) => ({ key, wanted: { value } }));
-    for (const each of checkChanges(snapshot, [...stored, ...changes], environment).keys) {
+    for (const each of checkChanges(snapshot, [...stored, ...changes], run, environment).keys) {
       if (each.outcome !== "failed" || changed.has(latin1FromBytes(each.key))) continue;
       const text = `in ${environment.name}, the stored value of ${escapeBytes(each.key)} does not fit the new schema: it ${each.reason}`;
       findings.push({ kind: "stored-misfit", key: each.key, blocks: false, text });

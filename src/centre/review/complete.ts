@@ -9,10 +9,11 @@ import { escapeBytes } from "../values/index.ts";
 import { RefusedWrite, whyTooLarge } from "../writes/index.ts";
 import { draftOfFiles } from "./files.ts";
 import type { Finding, ReviewDraft } from "./finding.ts";
-import type { Intent, Proposal } from "./intent.ts";
+import { type Intent, isFromFile, type Proposal } from "./intent.ts";
 import { currentOf, withCopiedItems } from "./lists.ts";
 import { draftOfPromotion, type Promotion, sourceKeysOf } from "./promotion.ts";
 import { unrestorableChanges } from "./restored-secrets.ts";
+import { withListsMerged } from "./secret-lists.ts";
 import { type PlacedDraft, type Placement, withSecretsPlaced } from "./secret-placement.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { StoredNames } from "./stored-names.ts";
@@ -49,7 +50,7 @@ function placementOf(
     answers,
     isRequest,
     overwrites,
-    isFromFile: kind === "files" || (kind === "import" && proposal.ifAbsent !== true),
+    isFromFile: isFromFile(proposal),
     isComplete: kind === "files",
     mayMove: kind !== "final" && kind !== "requested",
     asks: kind !== "requested",
@@ -127,7 +128,7 @@ function ofPlanned(
   intent: Intent,
   proposal: ProposalOf<"edit" | "import">,
 ): PlacedDraft {
-  const { changes } = proposal;
+  const changes = proposal.kind === "import" ? withListsMerged(proposal.changes) : proposal.changes;
   const unchanged =
     proposal.kind === "import" ? namedSecrets(proposal.kept ?? [], snapshot, intent) : [];
   const settings = [...foldMarkChanges(changes), ...unchanged];
@@ -172,7 +173,7 @@ export function complete(snapshot: Snapshot, intent: Intent): PlacedDraft {
       };
     }
     case "restore": {
-      const leftOut = unrestorableChanges(snapshot, proposal.changes);
+      const leftOut = unrestorableChanges(snapshot, proposal);
       return {
         changes: proposal.changes.filter((each) => !leftOut.has(each)),
         findings: [],

@@ -10,7 +10,7 @@ const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
 
 function decided(world: World, asked: Asked): Decision {
   const snapshot = snapshotOf(world);
-  return decide(snapshot, intentOf(world, snapshot, asked));
+  return decide(snapshot, intentOf(world, snapshot, asked), (tasks) => tasks.map((task) => task()));
 }
 
 const blockersOf = ({ findings }: Decision): string[] =>
@@ -47,10 +47,10 @@ const cases: Record<string, [World, Asked, string[]]> = {
     edit({ values: { "db.a": "x" } }),
     ["secrets/db.a=x"],
   ],
-  "--not-secret leaves a stored secret one": [
+  "--not-secret does not replace a stored secret": [
     stored,
     edit({ notSecret: ["a"] }),
-    ["secrets/a=new"],
+    ["misplaced-secret"],
   ],
   "--not-secret makes a setting of a deleted secret": [
     { listed: ["a"] },
@@ -66,6 +66,17 @@ const cases: Record<string, [World, Asked, string[]]> = {
   "a file's blank leaves a secret alone": [stored, file({ values: { a: "" } }), []],
   "a file's other value is a conflict": [stored, file(), ["secret-conflict"]],
   "a file overwrites a secret by name": [stored, file({ overwrite: ["a"] }), ["secrets/a=new"]],
+  "a pattern names a secret": [stored, file({ overwrite: ["a*"] }), ["secrets/a=new"]],
+  "a file's blank does not hide an inherited secret": [
+    { shared: { a: "old" }, schema: writeOnly },
+    file({ values: { a: "" } }),
+    [],
+  ],
+  "a file's other value does not hide an inherited secret": [
+    { shared: { a: "old" }, schema: writeOnly },
+    file(),
+    ["secret-conflict"],
+  ],
   "pruning names no secret": [
     { ...stored, settings: { b: "1" } },
     file({ values: { b: "1" }, prunes: true }),
@@ -252,4 +263,15 @@ test("a file changes a stored secret, or an excluded name, only if it names it",
         name,
       );
     }
+  }));
+
+test("a file that names nothing leaves machines every secret, wherever it is stored", () =>
+  forAll((given, { values, kind, prunes = false }) => {
+    const listed = [...given.listed!, ...Object.keys(given.secrets!)];
+    const asked: Asked = { kind: kind === "edit" ? "import" : kind, values, prunes };
+    const decision = decided(given, asked);
+    if (blockersOf(decision).length > 0) return;
+    for (const { before } of decision.effects.flatMap(({ altered }) => altered))
+      if (before.state === "set" && before.value.length > 0)
+        assert.ok(!listed.includes(before.keyName), before.keyName);
   }));

@@ -1,5 +1,4 @@
-// The one decision about a change of settings. It is synchronous and reads nothing but its arguments, apart
-// from the time limit of a schema's patterns.
+// The one decision about a change of settings. It is synchronous and reads nothing but its arguments.
 //
 // Unless a finding blocks the decision, these are always true, and `checkInvariants` asserts them:
 //
@@ -15,6 +14,7 @@ import {
   type EnvironmentEffect,
   isOfSecrets,
   readersOf,
+  type RunTasks,
   type WriteOnlyRule,
 } from "../applications/index.ts";
 import type { Change } from "../changes/index.ts";
@@ -31,13 +31,16 @@ import {
 import { complete } from "./complete.ts";
 import { writtenDefinitions } from "./definition.ts";
 import { blockersOf, type Finding, type FindingKind, type ReviewDraft } from "./finding.ts";
-import type { Intent } from "./intent.ts";
+import type { ChangedKey, Intent } from "./intent.ts";
 import { choiceFor } from "./overwrites.ts";
+import { replacedSecretFindings } from "./replaced-secrets.ts";
 import { missingSchemaFindings } from "./required-schema.ts";
+import { separatedKeys } from "./restored-secrets.ts";
 import { runningMachineFindings } from "./running-machines.ts";
 import { damagedListFindings, listWritesOf } from "./secret-lists.ts";
 import { type PlacedDraft, requestedSecrets } from "./secret-placement.ts";
 import { keepsValue, putOf, revealsNothing } from "./secret-verdict.ts";
+import { slipFindings } from "./slips.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 export interface Decision {
@@ -55,15 +58,18 @@ export interface Decision {
   readonly isWriteOnly: WriteOnlyRule;
   /** For a request: the changed keys that differ on purpose, and that the user has named. */
   readonly named: readonly string[];
+  /** For a restore: the keys that would stay, although a secret and a setting changed together. */
+  readonly separated: readonly ChangedKey[];
 }
 
-/** With the schema's type, a value may turn out to be stored already. */
-function aboutChanges({ changes, findings }: ReviewDraft): Finding[] {
+/** With the schema's type, a value may turn out to be stored already. A refused secret is not stored. */
+function aboutChanges({ changes, findings }: ReviewDraft, refusals: readonly Finding[]): Finding[] {
   const changed = new Set(changes.map(({ key }) => latin1FromBytes(key)));
-  return findings.filter(
-    ({ kind, key }) =>
-      (kind !== "retyped" && kind !== "newer-target") || changed.has(latin1FromBytes(key!)),
-  );
+  const refused = new Set(refusals.map(({ key }) => latin1FromBytes(key!)));
+  return findings.filter(({ kind, key }) => {
+    if (kind === "stored-as-secret") return !refused.has(latin1FromBytes(key!));
+    return (kind !== "retyped" && kind !== "newer-target") || changed.has(latin1FromBytes(key!));
+  });
 }
 
 /** An edit consists of named keys, and a promotion leaves out what differs on purpose unless it is named. */
@@ -113,26 +119,33 @@ function checkInvariants(
   }
 }
 
-/** @throws OperationError if the intent cannot be carried out, whatever the user answers. */
-export function decide(snapshot: Snapshot, intent: Intent): Decision {
+/**
+ * `run` limits the time for the schemas' checks.
+ *
+ * @throws OperationError if the intent cannot be carried out, whatever the user answers.
+ */
+export function decide(snapshot: Snapshot, intent: Intent, run: RunTasks): Decision {
   const { known } = snapshot;
   const { proposal, isRequest } = intent;
   const draft = complete(snapshot, intent);
   const { changes } = draft;
-  const check = checkChanges(snapshot, changes);
+  const check = checkChanges(snapshot, changes, run);
   const effects = effectsOf(snapshot, changes);
   const isNamed = namedRuleOf(intent);
+  const replaced = replacedSecretFindings(snapshot, intent, draft, effects);
   const findings = [
     ...(intent.requiresSchema
       ? missingSchemaFindings(snapshot, { changes, check }, intent.targets)
       : []),
-    ...aboutChanges(draft),
+    ...aboutChanges(draft, replaced),
+    ...replaced,
+    ...slipFindings(snapshot, intent, effects),
     ...(isRequest ? requestedSecrets(changes, known) : []),
     ...damagedListFindings(snapshot),
     ...schemaFindings(check),
     ...effects.flatMap((effect) => effectFindings(effect, isNamed)),
     ...runningMachineFindings(snapshot.machines, { changes, effects }),
-    ...storedMisfits(snapshot, changes),
+    ...storedMisfits(snapshot, changes, run),
     ...unknownReaderFindings(known, changes),
   ]
     .map((each) => (proposal.kind === "restore" ? { ...each, blocks: false } : each))
@@ -148,5 +161,6 @@ export function decide(snapshot: Snapshot, intent: Intent): Decision {
     mayMove: proposal.kind !== "final" && proposal.kind !== "requested" && !isRequest,
     isWriteOnly: hidingRuleOf(snapshot, findings),
     named: isRequest ? namedKeysOf(known, changes, isNamed) : [],
+    separated: proposal.kind === "restore" ? separatedKeys(snapshot, proposal, changes) : [],
   };
 }

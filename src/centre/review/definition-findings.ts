@@ -6,6 +6,7 @@ import {
   type Environment,
   prefixesOf,
   prefixesOverlap,
+  schemaKeyOf,
 } from "../../settings/index.ts";
 import {
   type Accounts,
@@ -98,7 +99,7 @@ function secretsOf(
 
 const ownSchemaOf = ({ known, name }: Facts, environment: string): string[] => {
   const key = environmentSchemaKeyOf(name, environment);
-  const exists = known.applications.some(({ schemaRevisions }) => schemaRevisions.has(key));
+  const exists = known.applications.some(({ schemas }) => schemas.has(key));
   return exists ? [`the schema of ${listOf([environment])}`] : [];
 };
 
@@ -113,7 +114,7 @@ function* lossFindings(
       each.after ? ownSchemaOf(facts, each.name) : [],
     );
     const hasSchema = facts.known.applications.some(
-      (each) => each.name === facts.name && each.schemaRevision > 0,
+      (each) => each.name === facts.name && each.schemas.has(schemaKeyOf(each.name)),
     );
     if (checked !== undefined && !hasSchema && ownSchemaOf(facts, name).length === 0)
       yield note(

@@ -10,6 +10,7 @@ import {
   type ReadAtOptions,
   readSnapshotOfChanges,
   SchemaReader,
+  withinTime,
 } from "../applications/index.ts";
 import { schemaFindings } from "./checks.ts";
 import type { Finding } from "./finding.ts";
@@ -47,10 +48,8 @@ export async function definitionSchemaFindings(
     const arriving = altered.flatMap(({ after: cell }) =>
       cell.state === "set" && cell.modRevision > 0 ? [{ key: cell.key, wanted: cell }] : [],
     );
-    const check = checkChanges(
-      await readSnapshotOfChanges(etcd, knownAfter, arriving, options),
-      arriving,
-    );
+    const snapshot = await readSnapshotOfChanges(etcd, knownAfter, arriving, options);
+    const check = await withinTime((run) => checkChanges(snapshot, arriving, run));
     const keys = check.keys.filter(
       (each) => each.application === application && each.environments.includes(environment),
     );

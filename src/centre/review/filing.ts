@@ -1,6 +1,6 @@
 // Where a change's request or decision is filed.
-import { commonTarget } from "../../settings/index.ts";
-import { environmentSchemaKeyOf, ownPrefixOf } from "../applications/index.ts";
+import { applicationsPrefix, commonTarget } from "../../settings/index.ts";
+import { environmentSchemaKeyOf, ownPrefixOf, placesOf, readersOf } from "../applications/index.ts";
 import { missingGrants } from "../requests/index.ts";
 import type { ReviewContext } from "./context.ts";
 
@@ -17,15 +17,19 @@ export function filingOf(
 ): Uint8Array {
   const subjects = prefix === undefined ? keys : [...keys, { key: prefix }];
   const texts = subjects.map(({ key }) => Buffer.from(key).toString());
-  const targets = known.applications.flatMap(({ name, definition }) =>
-    definition.environments.flatMap((environment) => {
-      const own = ownPrefixOf(environment);
-      const schemaKey = environmentSchemaKeyOf(name, environment.name);
-      const belongs = (text: string): boolean =>
-        text === schemaKey || text.startsWith(own) || text.startsWith(environment.secrets ?? own);
-      return texts.every(belongs) ? [commonTarget([{ key: Buffer.from(own) }])] : [];
-    }),
-  );
+  const isSchema = (text: string): boolean => text.startsWith(applicationsPrefix);
+  const setting = texts.find((text) => !isSchema(text));
+  const places =
+    setting === undefined
+      ? placesOf(known.applications)
+      : readersOf(known.applications, Buffer.from(setting));
+  const targets = places.flatMap(({ application, environment }) => {
+    const own = ownPrefixOf(environment);
+    const schemaKey = environmentSchemaKeyOf(application.name, environment.name);
+    const belongs = (text: string): boolean =>
+      text === schemaKey || text.startsWith(own) || text.startsWith(environment.secrets ?? own);
+    return texts.every(belongs) ? [commonTarget([{ key: Buffer.from(own) }])] : [];
+  });
   const candidates = [
     ...targets.toSorted((a, b) => b.length - a.length),
     commonTarget(subjects),

@@ -5,7 +5,15 @@ export { type DefinitionReview, reviewDefinition, writtenDefinitions } from "./d
 export { isStoredSecret, otherReaderOf } from "./files.ts";
 export { filingOf } from "./filing.ts";
 export { blockersOf, type Finding, type FindingKind, isOverridable, isWarning } from "./finding.ts";
-export type { FileKey, Files, FilesPlace, Intent, SecretAnswers, Proposal } from "./intent.ts";
+export type {
+  FileKey,
+  Files,
+  FilesPlace,
+  Intent,
+  SecretAnswers,
+  Proposal,
+  Unseen,
+} from "./intent.ts";
 export {
   isListItem,
   type Obstacle,

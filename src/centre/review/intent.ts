@@ -26,12 +26,28 @@ export interface Files extends FilesPlace {
   readonly knowsAllReaders: boolean;
 }
 
+/** Set if the values of an edit come from a command line, so that nobody may have seen them. */
+export interface Unseen {
+  readonly environment: Environment;
+  /** The settings whose types the user has named. */
+  readonly typedNames: readonly string[];
+}
+
+export interface ChangedKey {
+  readonly key: Uint8Array;
+  readonly revision: number;
+}
+
 export type Proposal =
   /** Makes a prefix equal to files. `changes` is the environment's new schema, if there is one. */
   | { readonly kind: "files"; readonly files: Files; readonly changes: readonly Change[] }
   | { readonly kind: "promotion"; readonly promotion: Promotion }
   /** The user names each key, and may change single items of a list. */
-  | { readonly kind: "edit"; readonly changes: readonly Change[] }
+  | {
+      readonly kind: "edit";
+      readonly changes: readonly Change[];
+      readonly unseen?: Unseen | undefined;
+    }
   /** Writes the values of files, which give whole lists. */
   | {
       readonly kind: "import";
@@ -52,7 +68,18 @@ export type Proposal =
   /** The changes of a request. Its author has answered the questions, so none is asked again. */
   | { readonly kind: "requested"; readonly changes: readonly Change[] }
   /** Brings back earlier values, and is never blocked. */
-  | { readonly kind: "restore"; readonly changes: readonly Change[] };
+  | {
+      readonly kind: "restore";
+      readonly changes: readonly Change[];
+      /** The keys that it leaves as they are, although they changed in the same transactions. */
+      readonly otherKeys?: readonly ChangedKey[];
+      /** The user names an environment, and not a key, a prefix or a transaction. So no secret changes. */
+      readonly isOfEnvironment?: boolean | undefined;
+    };
+
+/** The values are a file's and may replace stored ones, although the user has not named their keys. */
+export const isFromFile = (proposal: Proposal): boolean =>
+  proposal.kind === "files" || (proposal.kind === "import" && proposal.ifAbsent !== true);
 
 /** Why a value may be a secret. */
 export interface Question {

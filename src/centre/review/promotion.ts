@@ -263,6 +263,10 @@ export function draftOfPromotion(
     const hasChosen = list.some((each) => chosen.has(each) && each.source !== undefined);
     if (!isInBulk && !hasChosen && namedEnd === undefined) continue;
     const surplus = surplusOf(list, chosen);
+    // Only its name shortens a list of secrets.
+    const isSecret = ({ target }: Comparison): boolean =>
+      target !== undefined && secrecy.isWriteOnly(target.keyBytes, target.bytes);
+    if (list.some(isSecret) && !list.some((each) => named.has(each))) continue;
     if (namedEnd !== undefined && !surplus.includes(namedEnd))
       throw new OperationError(
         `${escapeBytes(namedEnd.name)} can be promoted only with the other differences of its list, because the target inherits that list`,

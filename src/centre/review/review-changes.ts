@@ -1,6 +1,6 @@
 // Reads a snapshot, and decides. A changed definition is not a setting, and has a review of its own.
 import { definitionKeyOf } from "../../settings/index.ts";
-import { checkApplicationsKnown, PrefixReader } from "../applications/index.ts";
+import { checkApplicationsKnown, PrefixReader, withinTime } from "../applications/index.ts";
 import type { ReviewContext } from "./context.ts";
 import { decide, type Decision } from "./decide.ts";
 import { writtenDefinitionFindings } from "./definition.ts";
@@ -46,7 +46,7 @@ export async function reviewChanges(
   if (!isRestore) checkApplicationsKnown(known, "review the change");
   const reader = opened ?? (await readerFor(context, intent));
   const snapshot = await readSnapshot(context, intent, reader);
-  const decision = decide(snapshot, intent);
+  const decision = await withinTime((run) => decide(snapshot, intent, run));
   if (proposal.kind === "final" && proposal.isDefinitionReviewed === true)
     return { ...decision, snapshot };
   const options = { at: reader.at, permissions, signal, isRestore };

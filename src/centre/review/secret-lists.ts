@@ -12,7 +12,7 @@ import {
 import type { Change } from "../changes/index.ts";
 import { type Permissions, unwritable } from "../permissions/index.ts";
 import { isSecretListKey } from "../ranges/index.ts";
-import { listWriteOf } from "../secrets/index.ts";
+import { listWriteOf, mergedLists } from "../secrets/index.ts";
 import { escapeText } from "../values/index.ts";
 import type { RecordWrite } from "../writes/index.ts";
 import type { Finding } from "./finding.ts";
@@ -62,10 +62,19 @@ export function listWritesOf(
   const writes = [...updates.values()]
     .filter((update) => mayWriteList(update, permissions))
     .flatMap((update) => listWriteOf(update, secrets.storedListOf(update)) ?? []);
-  // A dump brings its own lists.
+  // A transaction cannot write a key twice.
   const written = changes.filter(({ key }) => isSecretListKey(key));
   return writes.filter((write) => !written.some(({ key }) => equalBytes(key, write.key)));
 }
+
+/** An export may be older than a secret, so its lists only add names. */
+export const withListsMerged = (changes: readonly Change[]): Change[] =>
+  changes.flatMap((change) => {
+    const { key, current, wanted } = change;
+    if (current === undefined || wanted === undefined || !isSecretListKey(key)) return [change];
+    const value = mergedLists(current.value, wanted.value);
+    return value === undefined ? [] : [{ ...change, wanted: { ...wanted, value } }];
+  });
 
 export const damagedListFindings = ({ places, secrets }: Snapshot): Finding[] =>
   [...new Set(places.flatMap((place) => secrets.damagedListsOf(place)))].map((key) => ({

@@ -6,16 +6,9 @@
 //   in doubt                                        the user is asked (6)
 //   a secret            cannot move it              it is refused (3)
 //                       is a file's, with a blank   the stored secret stays (4)
-//                       is a file's, and differs    a conflict, unless the user overwrites it (4)
 //                       is any other                it goes to the prefix for secrets (3)
-import { equalBytes, groupBy, latin1FromBytes } from "../../base/index.ts";
-import {
-  isSameValue,
-  pathOf,
-  storedTypeOf,
-  surplusItems,
-  type TypedBytes,
-} from "../../settings/index.ts";
+import { groupBy, latin1FromBytes } from "../../base/index.ts";
+import { pathOf, storedTypeOf, surplusItems } from "../../settings/index.ts";
 import {
   isOfSecrets,
   isWholeFile,
@@ -32,7 +25,8 @@ import { escapeBytes, escapeText } from "../values/index.ts";
 import type { Finding, FindingKind, ReviewDraft } from "./finding.ts";
 import type { Question } from "./intent.ts";
 import { currentOf, deletionOf, surplusItemFinding } from "./lists.ts";
-import { type Choice, choiceFor, type Overwrites } from "./overwrites.ts";
+import { choiceFor, type Overwrites } from "./overwrites.ts";
+import { secretConflictOf } from "./replaced-secrets.ts";
 import { mayWriteList } from "./secret-lists.ts";
 import {
   hasPrefixForSecrets,
@@ -83,11 +77,6 @@ const skipped = ([first]: Group, kind: FindingKind, rest: string): ReviewDraft =
 const areBlank = (puts: readonly Put[]): boolean =>
   puts.every(({ change }) => isBlank(change.wanted));
 
-function choiceOf(puts: readonly Put[], { overwrites }: Placement): Choice {
-  const choices = puts.map((put) => choiceFor(overwrites, put.readers[0]!, put.keyName));
-  return choices.includes("exclude") ? "exclude" : choices.find((each) => each !== undefined);
-}
-
 const whoCanSet = ({ application, environment: { name, secrets } }: Place): string =>
   `A releaser of ${application.name} in ${name} can set it, or anybody else who may read and write ${escapeText(secrets!)}`;
 
@@ -121,41 +110,21 @@ function surplusOf(
   return surplusItems(secret.map(named), puts.map(named)).map(({ item }) => item);
 }
 
-/** A value without a type keeps the stored type. */
-const isSame = (wanted: TypedBytes, stored: TypedBytes): boolean =>
-  wanted.type === undefined ? equalBytes(wanted.value, stored.value) : isSameValue(wanted, stored);
-
-function conflictOf([first]: Group, rest: string): Finding {
-  const isFile = isWholeFile(first.readers[0]!.application.definition, first.keyName);
-  return { ...findingsOf([first], "secret-conflict", true, rest)[0]!, isAboutWholeFile: isFile };
-}
-
-/**
- * Rule 4. Files in git often keep a secret's name with a blank or a placeholder, and nothing tells a
- * placeholder from a new secret. In the returned puts, a blank item has the stored item's value.
- */
-function overStored(
+/** Rule 4. Files in git often keep a secret's name with a blank, so a blank item gets the stored item's value. */
+function withBlanksFilled(
   given: Group,
   secret: readonly StoredSetting[],
-  placement: Placement,
-): { readonly puts: readonly Put[]; readonly conflicts: readonly Finding[] } {
-  if (!placement.isFromFile || secret.length === 0) return { puts: given, conflicts: [] };
+  { isFromFile }: Placement,
+): readonly Put[] {
+  if (!isFromFile || secret.length === 0) return given;
   const place = given[0].readers[0]!;
   const items = new Map(secret.map((each) => [idOf(place, each), each]));
-  const puts = given.map((put): Put => {
+  return given.map((put): Put => {
     const item = items.get(idOf(place, put));
     if (item === undefined || !isBlank(put.change.wanted)) return put;
     const wanted = { value: item.value, lease: item.lease, type: storedTypeOf(item) };
     return { ...put, change: { ...put.change, wanted } };
   });
-  const differs = puts.some((put) => {
-    const item = items.get(idOf(place, put));
-    return item === undefined || !isSame(put.change.wanted, item);
-  });
-  const isEqual = !differs && surplusOf(place, puts, secret).length === 0;
-  if (isEqual || choiceOf(puts, placement) === "overwrite") return { puts, conflicts: [] };
-  const rest = `is a stored secret, which the file would ${differs ? "change" : "shorten"}`;
-  return { puts, conflicts: [conflictOf(given, rest)] };
 }
 
 const keptForBlank = (puts: Group): ReviewDraft =>
@@ -165,28 +134,12 @@ const keptForBlank = (puts: Group): ReviewDraft =>
     "is left as it is, because it is a secret, and the file has no value for it",
   );
 
-/** Returns what the name has among the settings, if that is a secret which has not moved yet. */
-function secretAmong(
-  settings: readonly StoredSetting[],
-  reader: Reader,
-  { snapshot }: Placement,
-): readonly StoredSetting[] {
-  const isSecret = (each: StoredSetting): boolean =>
-    !isBlank(each) && snapshot.secrets.isSecret(reader, each.key, each.value);
-  return settings.some(isSecret) ? settings : [];
-}
-
 /** An environment without a prefix for secrets keeps those of its schema among its settings. */
 function keptInPlace(given: Group, placing: Placing): ReviewDraft {
-  const reader = given[0].readers[0]!;
-  const secret = secretAmong(
-    placing.stored.knownIn(reader, reader.prefix, given[0].keyName),
-    reader,
-    placing,
-  );
+  const { readers, keyName } = given[0];
+  const secret = placing.stored.secretIn(readers[0]!, keyName, readers[0]!.prefix);
   if (placing.isFromFile && secret.length > 0 && areBlank(given)) return keptForBlank(given);
-  const { puts, conflicts } = overStored(given, secret, placing);
-  return { changes: changesOf(puts), findings: conflicts };
+  return { changes: changesOf(withBlanksFilled(given, secret, placing)), findings: [] };
 }
 
 /** The user may not read the secrets. A run must not pass here if it could stop for somebody who may. */
@@ -205,14 +158,14 @@ function uncompared(puts: Group, owner: Reader, placement: Placement): ReviewDra
       changes: changesOf(puts),
       findings: findingsOf(puts, "misplaced-secret", true, `is a secret. ${whoCanSet(owner)}`),
     };
-  if (choiceOf(puts, placement) === "overwrite")
+  if (choiceFor(placement.overwrites, owner, puts[0].keyName) === "overwrite")
     return skipped(
       puts,
       "not-compared",
       `counts as a secret, and was neither compared nor written. ${whoCanSet(owner)}`,
     );
   const rest = `is a secret, which the file may change. It was not compared, because you may not read ${escapeText(owner.environment.secrets!)}`;
-  return { changes: [], findings: [conflictOf(puts, rest)] };
+  return { changes: [], findings: [secretConflictOf(owner, puts[0].change.key, rest)] };
 }
 
 interface Move {
@@ -257,17 +210,24 @@ function moved(given: Group, owner: Reader, placing: Placing): ReviewDraft {
   const secrets = stored.in(owner, prefix, given[0].keyName);
   if (secrets === "unread") return uncompared(given, owner, placing);
   const own = stored.knownIn(owner, owner.prefix, given[0].keyName);
-  const hasValue = secrets.length > 0 || !own.every(isBlank);
-  if (isFromFile && hasValue && areBlank(given)) return keptForBlank(given);
-  const secret = secrets.length > 0 ? secrets : secretAmong(own, owner, placing);
-  const { puts, conflicts } = overStored(given, secret, placing);
+  const secret = stored.secretIn(owner, given[0].keyName);
+  if (isFromFile && (secret.length > 0 || !own.every(isBlank)) && areBlank(given))
+    return keptForBlank(given);
+  if (!isFromFile && secrets.length > 0 && placing.answers(given[0].keyName) === "plain") {
+    const rest =
+      "is a stored secret, which this would replace. To make it a setting, delete it first";
+    return {
+      changes: changesOf(given),
+      findings: findingsOf(given, "misplaced-secret", true, rest),
+    };
+  }
+  const puts = withBlanksFilled(given, secret, placing);
   const settings = own.filter(({ key }) => !changed.has(latin1FromBytes(key)));
   const surplus = isFromFile ? surplusOf(owner, puts, secrets) : [];
   const changes = [
     ...movedChanges({ owner, puts, settings, secrets, respells: isComplete }),
     ...surplus.map(deletionOf),
   ];
-  if (conflicts.length > 0) return { changes, findings: conflicts };
   const exposure =
     own.length > 0
       ? ". Developers can still read its earlier values, so make sure that it has a new one"
@@ -363,7 +323,11 @@ export function withSecretsPlaced(draft: ReviewDraft, placement: Placement): Pla
   for (const [head, ...rest] of groups.values()) {
     const first = head!;
     const group: Group = [first, ...rest];
-    const isExcluded = placement.isComplete && choiceOf(group, placement) === "exclude";
+    const isExcluded =
+      placement.isComplete &&
+      group.some(
+        (put) => choiceFor(placement.overwrites, put.readers[0]!, put.keyName) === "exclude",
+      );
     const isUnlisted = !isExcluded && unlists(group, placing);
     const verdicts = group.map((put) => verdictOf(put, placement, { isUnlisted }));
     const result = isExcluded

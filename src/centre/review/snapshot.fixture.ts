@@ -43,6 +43,7 @@ export interface World {
 }
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
+const documentOf = (value: object) => ({ bytes: bytes(JSON.stringify(value)), modRevision: 1 });
 const ownPrefixIn = ({ app = "shop" }: World): string => `${app}/prod/`;
 
 function applicationOf(
@@ -59,13 +60,14 @@ function applicationOf(
   const encoded = encodeDefinition({ environments, ...fields });
   const definition = parseDefinition(encoded);
   if ("problem" in definition) throw new Error(`${definitionKeyOf(name)}: ${definition.problem}`);
-  const revisions = {
+  return {
+    name,
+    bytes: encoded,
+    definition,
     modRevision: 1,
-    schemaRevision: 0,
-    schemaRevisions: new Map(),
-    secretListRevisions: new Map(),
+    schemas: new Map(),
+    secretLists: new Map(),
   };
-  return { name, bytes: encoded, definition, ...revisions };
 }
 
 const contentOf = (prefix: string, values: Values = {}): PrefixContent =>
@@ -89,7 +91,19 @@ function schemaOf({ schema }: World): StoredSchema {
 export function snapshotOf(world: World): Snapshot {
   const { app = "shop", role = "releaser" } = world;
   const shared = `${app}/shared/`;
-  const application = applicationOf(app, shared, world.fields);
+  const schemaKey = environmentSchemaKeyOf(app, "prod");
+  const names = [...Object.keys(world.secrets ?? {}), ...(world.listed ?? [])];
+  const application = {
+    ...applicationOf(app, shared, world.fields),
+    schemas: new Map([[schemaKey, documentOf(world.schema ?? {})]]),
+    secretLists: new Map([
+      [secretListKeyOf(app, "prod"), documentOf({ version: 1, names })],
+      [
+        secretListKeyOf(app, "staging"),
+        documentOf({ version: 1, names: world.listedInStaging ?? [] }),
+      ],
+    ]),
+  };
   const applications = world.hasNeighbour
     ? [application, applicationOf("blog", shared)]
     : [application];
@@ -106,15 +120,6 @@ export function snapshotOf(world: World): Snapshot {
     prod.secrets!,
     role === "releaser" ? contentOf(prod.secrets!, world.secrets) : "denied",
   );
-  const schemaKey = environmentSchemaKeyOf(app, "prod");
-  const documents = Object.entries({
-    [secretListKeyOf(app, "prod")]: {
-      version: 1,
-      names: [...Object.keys(world.secrets ?? {}), ...(world.listed ?? [])],
-    },
-    [secretListKeyOf(app, "staging")]: { version: 1, names: world.listedInStaging ?? [] },
-    [schemaKey]: world.schema ?? {},
-  }).map(([key, value]) => [key, { bytes: bytes(JSON.stringify(value)), modRevision: 1 }] as const);
   const all = unionOf([rangeOf({ prefix: "" })]);
   const permissions: Permissions = {
     kind: "limited",
@@ -132,7 +137,7 @@ export function snapshotOf(world: World): Snapshot {
       }),
     ),
     permissions,
-    secrets: new Secrets(applications, new Map(documents)),
+    secrets: new Secrets(applications),
     marks: new StoredMarks([]),
     machines: { groups: [], unknown: [], doubts: [] },
   };

@@ -18,7 +18,7 @@ export async function secretsAmongSettings(
   application: Application,
   { prefixes, at }: { readonly prefixes: readonly string[]; readonly at: number },
 ): Promise<ExposedSecret[]> {
-  const secrets = await Secrets.read(etcd, [application]);
+  const secrets = new Secrets([application]);
   const found: ExposedSecret[] = [];
   for (const prefix of new Set(prefixes)) {
     for await (const pair of etcd.list({ prefix }, { revision: at })) {

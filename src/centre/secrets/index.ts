@@ -3,11 +3,12 @@
 export { secretsAmongSettings } from "./among-settings.ts";
 export { mask, maskedDifference, maskedDocument, secrecyAmong } from "./masking.ts";
 export { endsInSecretWord, looksSecret, noWriteOnlyRule, type WriteOnlyRule } from "./secrecy.ts";
-export { listWriteOf } from "./secret-list.ts";
+export { listWriteOf, mergedLists } from "./secret-list.ts";
 export { Secrets } from "./secrets.ts";
 export {
   findSecrets,
   readUnlistedSecrets,
+  type ShownPast,
   type UnlistedSecrets,
   unrotatedSecrets,
 } from "./stored-secrets.ts";

@@ -13,6 +13,16 @@ export function parseSecretList(bytes: Uint8Array): readonly string[] | undefine
   return "problem" in parsed ? undefined : parsed.names;
 }
 
+const encoded = (names: readonly string[]): Uint8Array =>
+  Buffer.from(JSON.stringify({ version: 1, names: names.toSorted() }));
+
+/** Returns undefined if `other` adds no name, or one of the lists cannot be read. */
+export function mergedLists(stored: Uint8Array, other: Uint8Array): Uint8Array | undefined {
+  const names = parseSecretList(stored);
+  const added = parseSecretList(other)?.filter((name) => names?.includes(name) === false) ?? [];
+  return added.length === 0 ? undefined : encoded([...names!, ...added]);
+}
+
 /** The names are keys without their prefix, in any spelling. */
 interface ListUpdate extends Place {
   readonly added: readonly string[];
@@ -46,7 +56,7 @@ export function listWriteOf(
   return {
     key: Buffer.from(secretListKeyOf(application.name, environment.name)),
     replaces: stored?.modRevision ?? 0,
-    value: Buffer.from(JSON.stringify({ version: 1, names: [...kept, ...added].sort() })),
+    value: encoded([...kept, ...added]),
     isOptional: true,
     mergedWith: (now) => listWriteOf(update, now),
   };

@@ -2,7 +2,6 @@
 // lists and its schemas, so every role gets the same answer. A secret that is stored without being listed
 // counts as listed for whoever has found it.
 import { latin1FromBytes } from "../../base/index.ts";
-import type { Etcd, Pair } from "../../client/index.ts";
 import {
   applicationsPrefix,
   type Definition,
@@ -19,6 +18,7 @@ import {
   isOfSecrets,
   isWholeFile,
   type KeyChange,
+  type ListedNames,
   parseSchema,
   type Place,
   type Reader,
@@ -29,14 +29,8 @@ import {
   stemNameOf,
   writeOnlyRuleOf,
 } from "../applications/index.ts";
-import { withPairs } from "../ranges/index.ts";
 import type { WriteOnlyRule } from "./secrecy.ts";
 import { parseSecretList, type StoredList } from "./secret-list.ts";
-
-type Document = Pick<Pair, "bytes" | "modRevision">;
-
-/** The stored schemas and lists of secrets, by their keys. */
-type Documents = ReadonlyMap<string, Document>;
 
 /** The names of the stored secrets, by their prefix. */
 export type FoundSecrets = ReadonlyMap<string, readonly string[]>;
@@ -69,6 +63,7 @@ function declarationsOf(definition: Definition, bytes: Uint8Array): Declarations
 
 /** What is known about one environment. */
 interface Facts {
+  readonly names: readonly string[];
   readonly listed: ReadonlySet<string>;
   /** Rules out nearly all other names, without working out their spellings. */
   readonly related: RelatedNames;
@@ -88,18 +83,15 @@ const keyNameOf = ({ prefix }: Reader, key: Uint8Array): string =>
 
 export class Secrets {
   readonly #applications: readonly Application[];
-  readonly #documents: Documents;
   readonly #found: FoundSecrets;
   readonly #published: ReadonlyMap<string, Uint8Array | undefined>;
   readonly #facts = new Map<Environment, Facts>();
 
   constructor(
     applications: readonly Application[],
-    documents: Documents,
     { found = new Map(), published = [] }: Additions = {},
   ) {
     this.#applications = applications;
-    this.#documents = documents;
     this.#found = found;
     this.#published = new Map(
       published
@@ -108,27 +100,8 @@ export class Secrets {
     );
   }
 
-  /** Reads only the documents that `earlier` does not have in their present version. */
-  static async read(
-    etcd: Etcd,
-    applications: readonly Application[],
-    { earlier, signal }: { earlier?: Secrets | undefined; signal?: AbortSignal | undefined } = {},
-  ): Promise<Secrets> {
-    const documents = new Map<string, Document>();
-    const missing: { key: Uint8Array }[] = [];
-    for (const { schemaRevisions, secretListRevisions } of applications)
-      for (const [key, revision] of [...schemaRevisions, ...secretListRevisions]) {
-        const known = earlier && earlier.#documents.get(key);
-        if (known?.modRevision === revision) documents.set(key, known);
-        else missing.push({ key: Buffer.from(key) });
-      }
-    for await (const [, pair] of withPairs(etcd, missing, { signal }))
-      if (pair !== undefined) documents.set(pair.key, pair);
-    return new Secrets(applications, documents);
-  }
-
   with(additions: Additions): Secrets {
-    return new Secrets(this.#applications, this.#documents, additions);
+    return new Secrets(this.#applications, additions);
   }
 
   /**
@@ -187,6 +160,11 @@ export class Secrets {
   readonly hides: WriteOnlyRule = (key, value) =>
     this.isSecretAnywhere(key, value) || this.isUnknown(key);
 
+  /** The names on the lists that count for an environment of the application. */
+  listedIn(application: Application): ListedNames {
+    return (environment) => this.#factsOf({ application, environment }).names;
+  }
+
   /** The keys of the environment's lists that cannot be read. */
   damagedListsOf(place: Place): readonly string[] {
     return this.#factsOf(place).damagedLists;
@@ -198,7 +176,7 @@ export class Secrets {
   }
 
   storedListOf({ application, environment }: Place): StoredList | undefined {
-    return this.#documents.get(secretListKeyOf(application.name, environment.name));
+    return application.secretLists.get(secretListKeyOf(application.name, environment.name));
   }
 
   /** The environments that have the same prefix for secrets, with this one. The lists of all count. */
@@ -229,13 +207,14 @@ export class Secrets {
     });
     const names = [...lists.flatMap((list) => list.names ?? []), ...this.foundIn(environment)];
     const facts = {
+      names,
       listed: new Set(names.map((keyName) => stemNameOf(definition, keyName))),
       related: RelatedNames.of(
         definition,
         names.map((keyName) => Buffer.from(keyName)),
       ),
       schemas: [schemaKeyOf(name), environmentSchemaKeyOf(name, environment.name)]
-        .flatMap((key) => [this.#documents.get(key)?.bytes, this.#published.get(key)])
+        .flatMap((key) => [application.schemas.get(key)?.bytes, this.#published.get(key)])
         .flatMap((bytes) => (bytes === undefined ? [] : [declarationsOf(definition, bytes)])),
       damagedLists: lists.filter((list) => list.names === undefined).map(({ key }) => key),
     };

@@ -9,46 +9,67 @@ import {
   placesOf,
   type ReadOptions,
 } from "../applications/index.ts";
+import { storedEvents } from "../history/index.ts";
 import { mayHideKeys } from "../permissions/index.ts";
+import { intersect, rangeOf, type RangeSet } from "../ranges/index.ts";
 import type { RecordWrite } from "../writes/index.ts";
 import { listWriteOf } from "./secret-list.ts";
 import { type FoundSecrets, Secrets } from "./secrets.ts";
 
 const parallelReadsMax = 32;
 
+/** The part of the history that is shown. */
+export interface ShownPast {
+  readonly ranges: RangeSet;
+  readonly since: number;
+}
+
+/** With `since`, a secret that has been deleted since then counts too, which takes a watch. */
 async function namesBelow(
   etcd: Etcd,
   prefix: string,
-  signal: AbortSignal | undefined,
+  { since, signal }: { since: number | undefined; signal: AbortSignal | undefined },
 ): Promise<string[]> {
+  const names = new Set<string>();
+  const sources: AsyncIterable<{ readonly keyBytes: Uint8Array }>[] = [
+    etcd.list({ prefix }, { keysOnly: true, signal }),
+  ];
+  const options = { since, signal, previous: false, onCompacted: () => {} };
+  if (since !== undefined) sources.push(storedEvents(etcd, [rangeOf({ prefix })], options));
   try {
-    const pairs = await etcd.list({ prefix }, { keysOnly: true, signal }).all();
-    // Type marks and folders end in a slash.
-    return pairs
-      .flatMap(({ keyBytes }) => keyNameIn(prefix, keyBytes) ?? [])
-      .filter((keyName) => !keyName.endsWith("/"));
+    for (const source of sources)
+      for await (const { keyBytes } of source) names.add(keyNameIn(prefix, keyBytes) ?? "/");
   } catch (error) {
     // The roles behind a token are not known in advance.
     if (!isPermissionDenied(error)) throw error;
-    return [];
   }
+  // Type marks and folders end in a slash.
+  return [...names].filter((keyName) => !keyName.endsWith("/"));
 }
 
 /** Finds the names of those secrets of the applications that the user may read. */
 export async function findSecrets(
   etcd: Etcd,
   applications: readonly Application[],
-  { permissions, signal }: ReadOptions = {},
+  { permissions, signal, past }: ReadOptions & { readonly past?: ShownPast | undefined } = {},
 ): Promise<FoundSecrets> {
-  const prefixes = placesOf(applications)
-    .flatMap(({ environment }) => environment.secrets ?? [])
-    .filter((prefix) => !mayHideKeys({ prefix }, permissions));
+  const isShown = (prefix: string): boolean =>
+    intersect(past?.ranges ?? [], rangeOf({ prefix })).length > 0;
+  const prefixes = applications
+    .flatMap(({ definition: { environments } }) => {
+      // A secret of one environment is masked in all.
+      const hasPast = environments.some((each) => each.prefixes.some(isShown));
+      const since = hasPast ? past?.since : undefined;
+      return environments.flatMap(({ secrets }) => (secrets ? [{ prefix: secrets, since }] : []));
+    })
+    .filter(({ prefix }) => !mayHideKeys({ prefix }, permissions));
   const found = new Map<string, readonly string[]>();
-  for (let at = 0; at < prefixes.length; at += parallelReadsMax) {
-    const batch = prefixes.slice(at, at + parallelReadsMax);
-    const names = await Promise.all(batch.map((prefix) => namesBelow(etcd, prefix, signal)));
-    for (const [index, prefix] of batch.entries()) found.set(prefix, names[index]!);
-  }
+  const find = async ({ prefix, since }: (typeof prefixes)[number]): Promise<void> => {
+    const names = await namesBelow(etcd, prefix, { since, signal });
+    found.set(prefix, [...new Set([...(found.get(prefix) ?? []), ...names])]);
+  };
+  for (let at = 0; at < prefixes.length; at += parallelReadsMax)
+    await Promise.all(prefixes.slice(at, at + parallelReadsMax).map(find));
   return found;
 }
 
@@ -63,7 +84,7 @@ export async function readUnlistedSecrets(
   etcd: Etcd,
   applications: readonly Application[],
 ): Promise<UnlistedSecrets[]> {
-  const stored = await Secrets.read(etcd, applications);
+  const stored = new Secrets(applications);
   const secrets = stored.with({ found: await findSecrets(etcd, applications) });
   return placesOf(applications).flatMap((place) => {
     const { secrets: prefix = "" } = place.environment;

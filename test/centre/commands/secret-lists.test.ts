@@ -153,6 +153,88 @@ test("a revert or an undelete of an environment leaves its secrets alone", async
   assert.equal((await quorate(etcd, "history", "--app=shop")).status, 128);
 });
 
+/** An environment as 0.9.0 has stored it, without a prefix for secrets. */
+const oldShop = {
+  "_quorate/applications/shop/definition":
+    '{"version":1,"environments":[{"name":"dev","prefixes":["dev/"]},{"name":"prod","prefixes":["all/","prod/"],"optional":["all/"]}]}',
+  "_quorate/applications/shop/schema":
+    '{"properties":{"licence":{"writeOnly":true},"partners":{"writeOnly":true}}}',
+};
+
+test("a revert or an undelete of an environment leaves the secrets among its settings alone", async (t) => {
+  const etcd = await serverWith(t, oldShop);
+  await outputOf(etcd, "set", ...prod, "pool=1", "licence=leaked");
+  const start = await revisionOf(etcd);
+  await outputOf(etcd, "set", ...prod, "licence=rotated");
+  await outputOf(etcd, "set", ...prod, "pool=2");
+  await outputOf(etcd, "revert", ...prod, `--to=${start}`);
+  assert.deepEqual(await keysBelow(etcd, "prod/"), { pool: "1", licence: "rotated" });
+  await outputOf(etcd, "set", ...prod, "pool=3", "licence=third");
+  const both = await revisionOf(etcd);
+  const refusal = await refusalOf(etcd, "revert", ...prod, `--to=${start}`);
+  assert.match(refusal, new RegExp(`quorate undo ${both} --app=shop --env=prod`));
+  await outputOf(etcd, "undo", both, ...prod);
+  await etcd.delete("prod/licence");
+  await refusalOf(etcd, "undelete", ...prod);
+  assert.deepEqual(await keysBelow(etcd, "prod/"), { pool: "1" });
+  await outputOf(etcd, "revert", "prod/", "--prefix", `--to=${start}`);
+  assert.equal((await etcd.get("prod/licence"))?.text, "leaked");
+});
+
+test("a file hides no inherited secret, and shortens no list of secrets among the settings", async (t) => {
+  const list = { "prod/partners[0]": "a", "prod/partners[1]": "b" };
+  const etcd = await serverWith(t, { ...oldShop, ...list, "all/licence": "hush" });
+  const importing = (line: string): string[] => [
+    "import",
+    fileOf("a.properties", line),
+    "--prefix=prod/",
+  ];
+  await outputOf(etcd, ...importing("licence="));
+  await outputOf(etcd, ...applying('licence: ""', ...prod));
+  assert.match(await refusalOf(etcd, ...importing("licence=changeme")), /is a stored secret/);
+  assert.match(await refusalOf(etcd, ...importing("partners[0]=a")), /would shorten/);
+  assert.deepEqual(JSON.parse(await outputOf(etcd, "render", ...prod)), {
+    licence: "hush",
+    "partners[0]": "a",
+    "partners[1]": "b",
+  });
+  await outputOf(etcd, ...importing("partners[0]=a"), "--overwrite=partners");
+  assert.deepEqual(await keysBelow(etcd, "prod/"), { "partners[0]": "a" });
+});
+
+test("a promotion shortens a list of secrets only if it names the item", async (t) => {
+  const etcd = await shopOn(t);
+  const list = ["partners[0]=a", "--secret=partners*"];
+  await outputOf(etcd, "set", ...prod, ...list, "partners[1]=b");
+  await outputOf(etcd, "set", "--app=shop", "--env=staging", ...list, "pool=6");
+  const promotion = ["promote", "--app=shop", "staging", "prod"];
+  await outputOf(etcd, ...promotion, "--all");
+  assert.deepEqual(await keysBelow(etcd, secrets), { "partners[0]": "a", "partners[1]": "b" });
+  await outputOf(etcd, ...promotion, "partners[1]", "--delete");
+  assert.deepEqual(await keysBelow(etcd, secrets), { "partners[0]": "a" });
+});
+
+test("the import of an export adds to a list of secrets, and takes no name off", async (t) => {
+  const etcd = await shopOn(t);
+  await outputOf(etcd, "set", ...prod, "a=hush", "--secret=a");
+  const exported = fileOf("all.ndjson", await outputOf(etcd, "export", ""));
+  await outputOf(etcd, "set", ...prod, "b=hush", "--secret=b");
+  await outputOf(etcd, "import", exported);
+  assert.deepEqual(await listOf(etcd), ["a", "b"]);
+  await etcd.put(listKey, '{"version":1,"names":["b"]}');
+  await outputOf(etcd, "import", exported);
+  assert.deepEqual(await listOf(etcd), ["a", "b"]);
+});
+
+test("a developer's comparison does not call a listed secret missing", async (t) => {
+  const { run, admin } = await teamOn(t, "quorate");
+  await admin("set", "--app=shop", "--env=staging", "pool=5", "licence=trial");
+  await admin("set", ...prod, "pool=6", "licence=hush", "--secret=licence");
+  const { out } = await run("dev", "diff", "--app=shop", "staging", "prod");
+  assert.match(out, /pool/);
+  assert.doesNotMatch(out, /licence/);
+});
+
 test("a restore leaves out a setting that has become a secret, and keeps the secret", async (t) => {
   const etcd = await shopOn(t);
   await outputOf(etcd, "set", ...prod, "licence=hush");

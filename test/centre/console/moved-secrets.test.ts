@@ -1,6 +1,8 @@
-// A setting has moved to the secrets, and that secret is gone. The history of the setting still has the value.
+// A setting has moved to the secrets, and that secret is gone before anybody has listed it.
+// The history of the setting still has the value.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { Etcd } from "../../../src/client/index.ts";
 import { outputOf, quorate } from "../../support/quorate.ts";
 import { type Office, startOffice } from "./office.ts";
 import { passwordOf } from "./team.ts";
@@ -43,8 +45,8 @@ async function assertShowOnlyPlainValue(views: Views): Promise<void> {
   const wrong: Record<string, string> = {};
   for (const [name, view] of Object.entries(views)) {
     const shown = await view();
-    const isHidden = /••••|has become a secret/.test(shown);
-    if (shown.includes("hush") || !isHidden || !shown.includes("ordinary")) wrong[name] = shown;
+    if (shown.includes("hush") || !shown.includes("••••") || !shown.includes("ordinary"))
+      wrong[name] = shown;
   }
   assert.deepEqual(wrong, {});
 }
@@ -55,11 +57,12 @@ test("a moved setting stays hidden after its secret's deletion, unlike a deleted
   await outputOf(root, login, "app", "create", "shop", "--env=dev,prod");
   const start = await write({ other: "1" });
   const then = await write({ [`${prefix}merchant`]: "hush", [`${prefix}level`]: "ordinary" });
-  const setting = (...words: string[]) =>
-    outputOf(root, login, "set", "--app=shop", "--env=prod", "--override-check", ...words);
-  await setting("merchant=hush", "--secret=merchant", "--delete=level");
-  const deletion = (await root.get("secrets/shop/prod/merchant"))!.modRevision;
-  await setting("--delete=merchant");
+  const deletion = await write({
+    [`${prefix}merchant`]: null,
+    [`${prefix}level`]: null,
+    "secrets/shop/prod/merchant": "hush",
+  });
+  await write({ "secrets/shop/prod/merchant": null });
   const views = await viewsOf(office, then, deletion);
   await t.test("with the whole history", () => assertShowOnlyPlainValue(views));
   await t.test("unless the user asks for it", async () => {
@@ -68,4 +71,19 @@ test("a moved setting stays hidden after its secret's deletion, unlike a deleted
   });
   await root.compact(start);
   await t.test("after a compaction", () => assertShowOnlyPlainValue(views));
+});
+
+test("the history of the secrets is read only if a shown setting has been deleted", async (t) => {
+  await using office = await startOffice("quorate", {});
+  const { root, write } = office;
+  await outputOf(root, login, "app", "create", "shop", "--env=prod");
+  const then = await write({ [`${prefix}level`]: "info" });
+  await write({ [`${prefix}level`]: "warn" });
+  const history = t.mock.method(Object.getPrototypeOf(root) as Etcd, "history");
+  const show = (): Promise<string> => outputOf(root, login, "show", prefix, `--at=${then}`);
+  assert.match(await show(), /info/);
+  assert.equal(history.mock.callCount(), 0);
+  await write({ [`${prefix}level`]: null });
+  assert.match(await show(), /info/);
+  assert.equal(history.mock.callCount(), 1);
 });

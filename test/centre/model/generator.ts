@@ -404,6 +404,39 @@ const rotation = fc
     ];
   });
 
+/** A list is stored in one form. Somebody then gives it in the other, or promotes that. */
+const otherForm = fc
+  .record({ forms: fc.shuffledSubarray(["nodes", "nodes[]"], { minLength: 2 }), way: fc.nat(2) })
+  .map(({ forms: [first = "", second = ""], way }): Step[] => {
+    const importing = (prefix: string, form: string): Step => ({
+      do: { kind: "import", prefix, file: { [form]: '["a"]' } },
+    });
+    const sequels: Step[][] = [
+      [importing(ownPrefix("prod"), second)],
+      [importing(sharedPrefix, second)],
+      [
+        importing(ownPrefix("staging"), second),
+        { do: { kind: "promote", from: "staging", to: "prod", names: [], all: true } },
+      ],
+    ];
+    return [importing(ownPrefix("prod"), first), ...sequels[way]!];
+  });
+
+/** A list of secrets is longer in production than in a file or in staging. */
+const shorterList = oneOf("apply", "import", "promote").map((way): Step[] => {
+  const short = { "nodes[]": '["a"]' };
+  const sequels: Record<typeof way, Operation> = {
+    apply: { kind: "apply", env: "prod", file: short },
+    import: { kind: "import", prefix: ownPrefix("prod"), file: short },
+    promote: { kind: "promote", from: "staging", to: "prod", names: [], all: true },
+  };
+  return [
+    { do: { kind: "import", prefix: secretsPrefix("prod"), file: { "nodes[]": '["a","b"]' } } },
+    { do: { kind: "import", prefix: secretsPrefix("staging"), file: short } },
+    { do: sequels[way] },
+  ];
+});
+
 /** An environment is removed, and one with its name is added. */
 const comeback = env.map((of): Step[] =>
   [start.environments.filter((each) => each !== of), start.environments].map((environments) => ({
@@ -427,6 +460,8 @@ const anyEpisode = weighted<Step[]>(
   [1, tryOut],
   [1, accident],
   [2, rotation],
+  [1, otherForm],
+  [1, shorterList],
   [1, comeback],
   [1, falseAlarm],
   [4, event.map((each) => [each])],

@@ -7,6 +7,7 @@ import type { ReadOptions } from "../read-options.ts";
 import { bytesOf, fromPydantic, fromZod } from "../schema/schemas.fixture.ts";
 import { readSnapshotOfChanges } from "../snapshot.ts";
 import { checkChanges } from "./changes.ts";
+import { withinTime } from "./time-limit.ts";
 
 const etcd = await emptyCluster();
 const schemaKey = schemaKeyOf("shop");
@@ -24,10 +25,8 @@ async function linesOf(
   const known = await readApplications(etcd, options);
   const at = known.revision;
   const made = changesOf(changes);
-  const check = checkChanges(
-    await readSnapshotOfChanges(etcd, known, made, { ...options, at }),
-    made,
-  );
+  const snapshot = await readSnapshotOfChanges(etcd, known, made, { ...options, at });
+  const check = await withinTime((run) => checkChanges(snapshot, made, run));
   return [
     ...check.keys.map(
       (each) =>

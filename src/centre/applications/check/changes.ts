@@ -13,7 +13,7 @@ import type { StoredSchema } from "../schema/read.ts";
 import { relatedTransitionOf, type SettingsSnapshot, wholeTransitionOf } from "../snapshot.ts";
 import { checkSetting } from "./setting.ts";
 import { subjectsOf, writtenSettings } from "./subjects.ts";
-import { checkTimeLimit, runWithinTime } from "./time-limit.ts";
+import type { RunTasks } from "./time-limit.ts";
 import { notChecked, type Verdict } from "./verdict.ts";
 
 /** A file that is imported into the wrong prefix must not use up the time on suggestions. */
@@ -73,7 +73,7 @@ class Tasks {
     this.#tasks.set(id, task);
   }
 
-  run(): CheckedKey[] {
+  run(runTasks: RunTasks): CheckedKey[] {
     const tasks = [...this.#tasks.values()];
     let failureCount = 0;
     const runs = tasks.map(({ run }) => (): Verdict => {
@@ -81,7 +81,7 @@ class Tasks {
       if (verdict.outcome === "failed") failureCount++;
       return verdict;
     });
-    const verdicts = runWithinTime(runs, checkTimeLimit);
+    const verdicts = runTasks(runs);
     const rankOf = ({ outcome }: Verdict): number => outcomes.indexOf(outcome);
     return tasks
       .map(({ key, application, environments }, at) => ({
@@ -131,6 +131,7 @@ const changesNames = ({ before, after }: Transition): boolean =>
 export function checkChanges(
   snapshot: SettingsSnapshot,
   changes: readonly KeyChange[],
+  runTasks: RunTasks,
   only?: Environment,
 ): Check {
   const { known } = snapshot;
@@ -164,7 +165,7 @@ export function checkChanges(
     if (changesNames(transition))
       missing.push(...newlyMissing(stored.schema, changed, wholeTransitionOf(snapshot, changed)));
   }
-  const keys = tasks.run();
+  const keys = tasks.run(runTasks);
   return {
     schemas: [...schemas.values()],
     keys,

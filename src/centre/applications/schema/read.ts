@@ -51,11 +51,9 @@ export class SchemaReader {
   }
 
   /** An environment's own schema replaces the application's. */
-  keyOf({ name, schemaRevisions }: Application, environment: Environment): string {
+  keyOf({ name, schemas }: Application, environment: Environment): string {
     const own = environmentSchemaKeyOf(name, environment.name);
-    const exists = this.#written.has(own)
-      ? this.#written.get(own) !== undefined
-      : schemaRevisions.has(own);
+    const exists = this.#written.has(own) ? this.#written.get(own) !== undefined : schemas.has(own);
     return exists ? own : schemaKeyOf(name);
   }
 

@@ -51,7 +51,7 @@ export const revertCommand = (given: Call, backups: BackupStorage): Promise<numb
     const isFromBackup =
       flags.bool("from-backup") ||
       ["dir", "s3-bucket", "timeline"].some((name) => flags.isChanged(name));
-    const asked = { ...bulkChoicesOf(call), target };
+    const asked = { ...bulkChoicesOf(call), target, isOfEnvironment: call !== given };
     const plan = isFromBackup
       ? await revertFromBackup(centre, {
           ...asked,
@@ -111,7 +111,8 @@ export const undeleteCommand = (given: Call): Promise<number | void> =>
     const until = await revisionOf(call, etcd, "until");
     if (until !== undefined && until < (since ?? 0))
       throw new ExitError(128, "--until must not be earlier than --since");
-    const plan = await undelete(centre, { ...bulkChoicesOf(call), target, since, until });
+    const asked = { ...bulkChoicesOf(call), target, isOfEnvironment: call !== given };
+    const plan = await undelete(centre, { ...asked, since, until });
     const listed = isPrefix ? plan.openDeletions : [];
     const list = await deletionList(call, etcd, listed, until);
     try {

@@ -88,7 +88,7 @@ export function printFindings(call: Call, findings: readonly Finding[]): void {
 
 type Reviewed = Pick<Plan, "findings" | "mayMove">;
 
-function remedyOf(finding: Finding, { mayMove }: Reviewed): string | undefined {
+function remedyOf(finding: Finding, { mayMove }: Reviewed, verb: string): string | undefined {
   if (finding.kind === "failed-canary")
     return "run the canary again until it passes, or add --override-check";
   if (finding.kind === "equalized")
@@ -100,6 +100,8 @@ function remedyOf(finding: Finding, { mayMove }: Reviewed): string | undefined {
     return "to keep what is stored, put it into the file. To replace it with the file, add --overwrite NAME, with the key's name without its prefix";
   if (finding.kind === "conflict")
     return "to keep a change, copy it into the files. To take it back, add --overwrite NAME, with the key's name without its prefix. --exclude NAME leaves a setting to others";
+  if (finding.kind === "secret-conflict" && verb === "set")
+    return "if that is intended, add --overwrite NAME";
   if (finding.kind === "secret-conflict")
     return "add --exclude NAME if the file has a placeholder, or --overwrite NAME to replace the secret, with the key's name without its prefix";
   if (finding.kind !== "looks-secret") return undefined;
@@ -123,6 +125,6 @@ export function checkFindings(call: Call, review: Reviewed, verb: string): boole
   if (blockers.length === 0) return findings.some(isOverridable);
   const error = `nothing was ${verb}, because of the ${blockers.length === 1 ? "problem" : counted(blockers.length, "problem")} above`;
   if (isJson(call)) call.out(jsonLine({ findings: findingsJson(findings), error }));
-  const remedies = new Set(blockers.flatMap((each) => remedyOf(each, review) ?? []));
+  const remedies = new Set(blockers.flatMap((each) => remedyOf(each, review, verb) ?? []));
   throw new Refusal(error, [...remedies].join("\nhint: ") || undefined);
 }

@@ -62,7 +62,7 @@ export const show = (given: Call): Promise<number | void> =>
   withCentre(given, async (centre) => {
     const { call, ranges } = await selectionOf(given, centre, { isPrefix: true });
     const at = await revisionOf(call, centre.etcd, "at");
-    const hide = await readShow(centre, { earlier: { ranges } });
+    const hide = await readShow(centre, { earlier: { ranges, revisions: [at] } });
     await explainHiding(call, centre);
     for (const range of ranges)
       for await (const pairs of pagesAt(call, centre.etcd, at, range))

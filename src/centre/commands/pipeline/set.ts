@@ -77,7 +77,7 @@ async function runSet(call: CentreCall): Promise<void> {
   for (const { text } of await plan.typeWarnings()) call.err(`warning: ${text}\n`);
   const outcome = await submitPlan(call, plan, "set");
   if (!isJson(call)) call.out(plan.changes.map((change) => changeLine(call, change)).join(""));
-  call.err(outcomeText(call, outcome, { ...plan, verb: "set" }));
+  call.err(outcomeText(call, outcome, { ...plan, verb: values.length === 0 ? "changed" : "set" }));
   const change = outcome.kind === "written" ? plan.deliveredAt(outcome.revision) : undefined;
   const delivery = await waitForDelivery(call, { kind: "current", environment, change });
   if (isJson(call)) {

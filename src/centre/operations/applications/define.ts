@@ -111,7 +111,7 @@ export async function editApplication(
 async function exposureFindings(centre: Centre, name: string, at: number): Promise<Finding[]> {
   const { etcd, known, permissions } = await centre.knowledge();
   const application = known.applications.find((each) => each.name === name);
-  if (application === undefined || application.schemaRevisions.size === 0) return [];
+  if (application === undefined || application.schemas.size === 0) return [];
   const prefixes = application.definition.environments
     .flatMap((each) => each.prefixes)
     .filter((prefix) => !mayHideKeys({ prefix }, permissions));

@@ -1,5 +1,6 @@
 // Plans a change of any size. Unlike a release, it may take several transactions, so it reports its progress.
 import { latin1FromBytes } from "../../../base/index.ts";
+import type { EnvironmentName } from "../../../settings/index.ts";
 import { accessStepText, runAccessStep } from "../../access/index.ts";
 import {
   type Change,
@@ -54,6 +55,8 @@ export interface Obstacle {
     | "chooseDeletion"
     | "wholeTransaction"
     | "fixExclusion";
+  /** The one that the remedy "wholeTransaction" means. */
+  readonly transaction?: EnvironmentName & { readonly revision: number };
 }
 
 type Outcomes = "done" | "conflicts" | "uncertain" | "remaining";
@@ -91,6 +94,7 @@ interface Parts extends Pick<ApplyOptions, "onConflict" | "acceptsWanted"> {
   /** Its changes are written, because it may have completed the planned ones. */
   readonly review: ChangeReview;
   readonly sourceOf?: SourceOf;
+  readonly takenAt?: number | undefined;
   readonly obstacle?: Obstacle | undefined;
   /** Says more than that the user may not write some of the changes. */
   readonly forbidden?: Refusal | undefined;
@@ -179,6 +183,7 @@ export async function planBulk(
     revision: planned.revision,
     review,
     sourceOf,
+    takenAt: parts.takenAt,
     refusal,
     steps: [...roles.additions, ...roles.removals].map(accessStepText),
     async write() {

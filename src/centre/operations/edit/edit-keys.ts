@@ -4,7 +4,7 @@ import { readAs, typeNames, type ValueType } from "../../../settings/index.ts";
 import { isOfSecrets, keyNameIn, PrefixReader, readersOf } from "../../applications/index.ts";
 import { type Change, currentOf, isSameState, type StoredKeyState } from "../../changes/index.ts";
 import { changesMax, withPairs } from "../../ranges/index.ts";
-import type { ChangeReview } from "../../review/index.ts";
+import type { ChangeReview, Unseen } from "../../review/index.ts";
 import { escapeBytes, keyCount, textOf } from "../../values/index.ts";
 import type { Centre } from "../centre.ts";
 import type { Plan, Refusal } from "../plan.ts";
@@ -25,8 +25,7 @@ interface Editing extends Omit<Choices, "at"> {
   readonly putsEqualValues?: boolean;
   /** The keys get a new lease with this time to live. */
   readonly ttlSeconds?: number | undefined;
-  /** Why the caller cannot go ahead with these edits. */
-  readonly refusal?: Refusal | undefined;
+  readonly unseen?: Unseen;
   /** The reader with which the caller has found the keys. Everything else is read at its revision. */
   readonly reader?: PrefixReader;
 }
@@ -98,7 +97,7 @@ async function reviewEdits(
     const targets = asked.edits.map(({ key }) => key);
     const review = await reviewChange(
       centre,
-      { kind: "edit", changes },
+      { kind: "edit", changes, unseen: asked.unseen },
       { ...asked, targets, reader },
     );
     const isSecret = ({ key }: Change): boolean => readersOfKey(key).some(isOfSecrets);
@@ -149,7 +148,7 @@ export async function editKeys(centre: Centre, asked: Editing): Promise<EditPlan
     ? reviewEdits(centre, { revision, read }, asked)
     : reviewExpiring(centre, read, asked));
   const stale = read.flatMap((each) => staleOf(each, secretOf(each.edit)) ?? []);
-  const refusal = asked.refusal ?? outdatedBy(stale) ?? refusalOfMarkers(edits);
+  const refusal = outdatedBy(stale) ?? refusalOfMarkers(edits);
   const guards = edits.flatMap(({ origin, modRevision }) =>
     origin && modRevision === 0 ? [{ key: origin.key, replaces: origin.modRevision }] : [],
   );

@@ -36,7 +36,7 @@ export async function readHelp(centre: Centre, key: Uint8Array): Promise<Setting
   const schemas = new SchemaReader(etcd, { permissions, signal });
   const bySchema = new Map(
     readersOf(known.applications, key)
-      .filter(({ application }) => application.schemaRevisions.size > 0)
+      .filter(({ application }) => application.schemas.size > 0)
       .map((reader) => [schemas.keyOf(reader.application, reader.environment), reader]),
   );
   const helps: SettingHelp[] = [];

@@ -1,19 +1,9 @@
 // Edits the settings of one environment by their names, in any spelling.
 import { latin1FromBytes, OperationError } from "../../../base/index.ts";
-import {
-  type EnvironmentName,
-  readAs,
-  settingKeysOf,
-  storedTypeOf,
-  typeNames,
-  typeOf,
-  type ValueType,
-  valueTypes,
-} from "../../../settings/index.ts";
+import { type EnvironmentName, settingKeysOf, type ValueType } from "../../../settings/index.ts";
 import {
   type EffectiveSettings,
   type PrefixReader,
-  readAllowedTypes,
   readEffective,
   RelatedNames,
   settingNameOf,
@@ -24,7 +14,6 @@ import { openReader } from "../../review/index.ts";
 import { escapeBytes, escapeText, textOf } from "../../values/index.ts";
 import type { Centre } from "../centre.ts";
 import { type EnvironmentParts, readEnvironment } from "../environment.ts";
-import type { Refusal } from "../plan.ts";
 import type { Choices } from "../reviewed-change.ts";
 import { checkType, editKeys, type EditPlan } from "./edit-keys.ts";
 import type { KeyEdit } from "./key-edit.ts";
@@ -110,50 +99,6 @@ function checkDistinct(ids: readonly (readonly [id: string, shown: string])[]): 
   }
 }
 
-/** In a script, `NAME=$VALUE` is empty if the variable is not set. */
-function refusalOfBlank({ effective, idOf }: NamedPlace, asked: Setting): Refusal | undefined {
-  const confirmed = asked.overwrites?.overwrite.map(idOf) ?? [];
-  const blank = asked.values.find(({ name, value }) => {
-    const stored = effective.settings.get(idOf(name));
-    const isSecret = stored?.isStoredAsSecret === true && stored.value.length > 0;
-    return isSecret && value.length === 0 && !confirmed.includes(idOf(name));
-  });
-  if (blank === undefined) return undefined;
-  const name = escapeText(blank.name);
-  const reason = `the secret ${name} would become empty. If that is intended, add --overwrite ${name}`;
-  return { kind: "impossible", reason };
-}
-
-/** A program that gets a number or a list must not get text after a slip, such as a variable that is not set. */
-async function refusalOfLostType(
-  centre: Centre,
-  { effective, idOf, own }: NamedPlace,
-  asked: Setting,
-): Promise<Refusal | undefined> {
-  const lost = asked.values.flatMap(({ name, value }) => {
-    const stored = effective.settings.get(idOf(name));
-    const type = (stored && storedTypeOf(stored)) ?? "string";
-    const text = textOf(value) ?? "";
-    const isNamed = asked.types.some((each) => idOf(each.name) === idOf(name));
-    const becomesText = typeOf({ text }) === "string" && readAs(text, type) === undefined;
-    return becomesText && type !== "null" && !isNamed
-      ? [{ name, type, key: Buffer.from(own + stored!.keyName) }]
-      : [];
-  });
-  if (lost.length === 0) return undefined;
-  const { etcd, known, permissions, signal } = await centre.knowledge();
-  const allowedTypes = await readAllowedTypes(etcd, known.applications, Buffer.from(own), {
-    permissions,
-    signal,
-  });
-  // A schema's rule decides by itself, and a format without types has none to lose.
-  const first = lost.find(({ key }) => allowedTypes(key, [])?.length === valueTypes.length);
-  if (first === undefined) return undefined;
-  const name = escapeText(first.name);
-  const reason = `${name} is ${typeNames[first.type]}, and would become text. If that is intended, add --type ${name}=string`;
-  return { kind: "impossible", reason };
-}
-
 /** @throws OperationError if a name cannot be set or deleted. */
 export async function setSettings(centre: Centre, asked: Setting): Promise<SetPlan> {
   const reader = await openReader(await centre.knowledge());
@@ -186,7 +131,7 @@ export async function setSettings(centre: Centre, asked: Setting): Promise<SetPl
     secret: respelled(asked.secret),
     notSecret: respelled(asked.notSecret),
     reader,
-    refusal: refusalOfBlank(place, asked) ?? (await refusalOfLostType(centre, place, asked)),
+    unseen: { environment: place.declared, typedNames: asked.types.map(({ name }) => name) },
   });
   return { ...plan, prefix: Buffer.from(own) };
 }

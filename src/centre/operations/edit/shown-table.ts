@@ -36,8 +36,10 @@ interface CellFacts {
 /** `ownKey` is the key in the environment's own prefix, which an edit writes. */
 function shownCell(show: Show, cell: Cell, { environment, keyName, isMissing, help }: CellFacts) {
   const own = ownPrefixOf(environment);
-  if (cell.state !== "set")
-    return { state: cell.state, ownKey: escapeText(own + keyName), isMissing, help };
+  if (cell.state !== "set") {
+    const isSecret = cell.state === "not-readable" && cell.isSecret === true;
+    return { state: cell.state, ownKey: escapeText(own + keyName), isMissing, isSecret, help };
+  }
   const key = escapeBytes(cell.key);
   return {
     state: cell.state,
@@ -152,7 +154,7 @@ async function readShownTable(centre: Centre, application: Application, at: numb
       ? undefined
       : {
           key: escapeText(key),
-          revision: application.schemaRevisions.get(key),
+          revision: application.schemas.get(key)?.modRevision,
           problem: schema.state === "broken" ? schema.problem : undefined,
         };
   return {
@@ -175,7 +177,7 @@ async function readShownTable(centre: Centre, application: Application, at: numb
     schema: {
       state: stored.state,
       problem: stored.state === "broken" ? stored.problem : undefined,
-      revision: application.schemaRevision,
+      revision: application.schemas.get(schemaKeyOf(application.name))?.modRevision ?? 0,
     },
     ...shownRows(await readShow(centre), application, table, schemas),
     keysMax: tableLimit.keys,

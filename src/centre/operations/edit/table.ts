@@ -9,6 +9,7 @@ import {
   readSnapshotOfChanges,
   readTable,
   type SettingsTable,
+  withinTime,
 } from "../../applications/index.ts";
 import { mayHideKeys, type Permissions } from "../../permissions/index.ts";
 import { escapeBytes, valueMentions } from "../../values/index.ts";
@@ -40,12 +41,13 @@ function columnsOf(definition: Definition, permissions: Permissions): Definition
 
 export async function readSettingsTable(
   centre: Centre,
-  { definition }: Application,
+  application: Application,
   at: number,
 ): Promise<SettingsTable> {
-  const { etcd, permissions, signal } = await centre.knowledge();
+  const { etcd, secrets, permissions, signal } = await centre.knowledge();
   const options = { at, permissions, limit: tableLimit, signal };
-  return readTable(etcd, columnsOf(definition, permissions), options);
+  const columns = columnsOf(application.definition, permissions);
+  return readTable(etcd, columns, options, secrets.listedIn(application));
 }
 
 /** Undefined if the user knows no such application with a valid definition. */
@@ -86,7 +88,8 @@ export async function checkTable(centre: Centre, name: string): Promise<TableChe
   );
   const options = { at: table.revision, permissions, signal };
   const stored = [...changes.values()];
-  const check = checkChanges(await readSnapshotOfChanges(etcd, known, stored, options), stored);
+  const snapshot = await readSnapshotOfChanges(etcd, known, stored, options);
+  const check = await withinTime((run) => checkChanges(snapshot, stored, run));
   const keys = check.keys.filter((each) => each.application === name);
   return {
     failed: keys

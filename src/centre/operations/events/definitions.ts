@@ -1,15 +1,13 @@
 // The definitions as they were at each revision, so that an environment's events outlast its removal.
 import type { WatchEvent } from "../../../client/index.ts";
 import { applicationsPrefix } from "../../../settings/index.ts";
-import { type Application, applicationOf, readersOf } from "../../applications/index.ts";
 import {
-  eventsBetween,
-  intersect,
-  listRanges,
-  rangeOf,
-  type RangeSet,
-  withPairs,
-} from "../../ranges/index.ts";
+  type Application,
+  applicationOf,
+  readDefinitionsAt,
+  readersOf,
+} from "../../applications/index.ts";
+import { eventsBetween, intersect, rangeOf, type RangeSet } from "../../ranges/index.ts";
 import type { Centre } from "../centre.ts";
 import type { Scope } from "./event.ts";
 
@@ -20,20 +18,12 @@ export const isDefinitionKey = (key: string): boolean =>
   applicationKey.test(key) && key.endsWith("/definition");
 
 export async function definitionsAt(
-  { etcd, signal }: Centre,
+  centre: Centre,
   readable: RangeSet,
   revision: number,
-): Promise<Application[]> {
-  const ranges = intersect(readable, rangeOf({ prefix: applicationsPrefix }));
-  const keys: { key: Uint8Array }[] = [];
-  for await (const pair of listRanges(etcd, ranges, { keysOnly: true, revision, signal }))
-    if (isDefinitionKey(pair.key)) keys.push({ key: pair.keyBytes });
-  const applications: Application[] = [];
-  for await (const [, pair] of withPairs(etcd, keys, { revision, signal })) {
-    const application = applicationOf(pair!, new Map());
-    if ("definition" in application) applications.push(application);
-  }
-  return applications;
+): Promise<readonly Application[]> {
+  const { etcd, known, signal } = await centre.knowledge();
+  return readDefinitionsAt(etcd, readable, known.applications, { revision, signal });
 }
 
 /** Returns the same list if the revision changes no definition. An invalid one leaves the earlier in force. */
@@ -43,7 +33,7 @@ export function definitionsAfter(
 ): readonly Application[] {
   let applications = before;
   for (const event of events.filter(({ key }) => isDefinitionKey(key))) {
-    const written = event.type === "put" ? [applicationOf(event, new Map())] : [];
+    const written = event.type === "put" ? [applicationOf(event)] : [];
     const valid = written.filter((each) => "definition" in each);
     if (valid.length < written.length) continue;
     const name = applicationKey.exec(event.key)![1];

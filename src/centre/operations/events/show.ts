@@ -110,7 +110,7 @@ export async function showEvents(
   if (found.length === 0) return [];
   // `doubtfulKeys` searches the past itself, because it also knows the definitions of that time.
   const earlier = found.flatMap(({ written = [] }) =>
-    written.map(({ keyBytes: key }) => ({ key })),
+    written.map(({ keyBytes: key }) => ({ key, revision: undefined })),
   );
   const readHiding = async (): Promise<Show> => {
     const doubtful = await doubtfulKeys(centre, found);

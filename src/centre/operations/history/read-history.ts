@@ -77,7 +77,7 @@ export async function readHistory(centre: Centre, asked: HistoryQuestion): Promi
   const { etcd, signal } = centre;
   const { key, ranges, since, hasReasons, onCompacted } = asked;
   const [show, timeOf, authors] = await Promise.all([
-    readShow(centre, { earlier: { ranges } }),
+    readShow(centre, { earlier: { ranges, since } }),
     timesFrom(etcd, since),
     asked.hasAuthors ? openAuthors(centre) : undefined,
   ]);

@@ -43,7 +43,9 @@ type Found = Omit<RevisionEvents, "events"> & { readonly events: readonly Stored
 
 async function showRevisions(centre: Centre, found: readonly Found[]): Promise<RevisionChanges[]> {
   if (found.length === 0) return [];
-  const earlier = found.flatMap(({ events }) => events.map(({ keyBytes: key }) => ({ key })));
+  const earlier = found.flatMap(({ revision, events }) =>
+    events.map(({ keyBytes: key }) => ({ key, revision })),
+  );
   const show = await readShow(centre, { earlier });
   const reasons = await readReasons(
     centre,

@@ -41,7 +41,7 @@ export async function* compareRevisions(
   centre: Centre,
   { ranges, from, to }: Compared,
 ): AsyncGenerator<KeyDifference> {
-  const show = await readShow(centre, { earlier: { ranges } });
+  const show = await readShow(centre, { earlier: { ranges, revisions: [from, to] } });
   for (const range of ranges)
     for await (const pairs of changesBetween(centre.etcd, range, from, to, centre.signal))
       yield showDifference(show, ...pairs);
@@ -68,7 +68,7 @@ export async function* compareSettings(
   centre: Centre,
   { ranges, from, to, target }: Compared & { readonly to: number; readonly target: Target },
 ): AsyncGenerator<SettingDifference> {
-  const show = await readShow(centre, { earlier: { ranges } });
+  const show = await readShow(centre, { earlier: { ranges, revisions: [from, to] } });
   const { applications } = (await centre.knowledge()).known;
   const namesRecords = isOwnTarget(target);
   let retyped: Uint8Array | undefined;

@@ -59,19 +59,19 @@ function showComparison(show: Show, { name, source, target }: Comparison): Setti
   return { name, source: sideOf(source), target: sideOf(target), values };
 }
 
-function readShowOf(centre: Centre, { route }: FoundRoute): Promise<Show> {
+function readShowOf(centre: Centre, { route }: FoundRoute, at: number | undefined): Promise<Show> {
   const prefixes: readonly (string | Uint8Array)[] =
     route.kind === "prefixes"
       ? [route.source, route.target]
       : [...route.source.prefixes, ...route.target.prefixes];
   const ranges = unionOf(prefixes.map((prefix) => rangeOf({ prefix })));
-  return readShow(centre, { earlier: { ranges } });
+  return readShow(centre, { earlier: { ranges, revisions: [at] } });
 }
 
 /** `counts` is complete once all differences have been read. Prefixes are never held in memory. */
 export async function compareEnvironments(centre: Centre, { route, ...given }: Asked) {
   const found = await readRoute(centre, route, given);
-  const show = await readShowOf(centre, found);
+  const show = await readShowOf(centre, found, given.at);
   const counts = { same: 0, different: 0, leased: 0, unknown: 0 };
   async function* differences(): AsyncGenerator<SettingDifference> {
     for await (const compared of compare(centre.etcd, found.route, found.options)) {
@@ -115,7 +115,7 @@ export async function listPromotable(
   const fixed = unpromotable([...new Set([...page, ...listItems])]);
   const { known, secrets, permissions } = await centre.knowledge();
   const isWriteOnly = secrets.hides;
-  const show = await readShowOf(centre, found);
+  const show = await readShowOf(centre, found, given.at);
   const prefix = prefixesOfRoute(route).target;
   return {
     at: options.at,

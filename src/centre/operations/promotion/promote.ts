@@ -105,7 +105,7 @@ export async function promote(centre: Centre, asked: Promoting): Promise<Promoti
   const sourceOf = sourceKeysOf(promotion);
   const plan = await planTransaction(
     centre,
-    { revision: at, review, sourceOf, findings, refusal },
+    { revision: at, review, sourceOf, takenAt: shownAt, findings, refusal },
     asked,
   );
   return { ...plan, prefix };

@@ -9,6 +9,7 @@ import {
 } from "../../environments/index.ts";
 import { escapeBytes } from "../../values/index.ts";
 import type { Centre } from "../centre.ts";
+import type { Knowledge } from "../knowledge.ts";
 
 export type NamedRoute =
   | { readonly kind: "prefixes"; readonly source: Uint8Array; readonly target: Uint8Array }
@@ -26,17 +27,23 @@ export interface FoundRoute {
   readonly unreadSecrets: readonly string[];
 }
 
+function routeIn(
+  { known, secrets }: Knowledge,
+  named: Extract<NamedRoute, { kind: "environments" }>,
+): Route {
+  const application = declaredApplicationOf(known, named.application);
+  return routeBetween(application, named, secrets.listedIn(application));
+}
+
 /** The user must be able to read both sides completely, because a hidden key would look deleted. */
 export async function readRoute(
   centre: Centre,
   named: NamedRoute,
   given: Partial<Pick<ReadAtOptions, "limit">> & { readonly at?: number | undefined },
 ): Promise<FoundRoute> {
-  const { etcd, known, permissions, signal } = await centre.knowledge();
-  const route =
-    named.kind === "prefixes"
-      ? named
-      : routeBetween(declaredApplicationOf(known, named.application), named);
+  const knowledge = await centre.knowledge();
+  const { etcd, permissions, signal } = knowledge;
+  const route = named.kind === "prefixes" ? named : routeIn(knowledge, named);
   const { source } = prefixesOfRoute(route);
   const at =
     given.at ??

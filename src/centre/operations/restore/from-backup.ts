@@ -84,5 +84,5 @@ export async function revertFromBackup(centre: Centre, asked: BackupRevert): Pro
   const to = isTimelineNamed ? 0 : backup.revision;
   const options = { ...planOptionsOf(centre, asked), replace: target, to };
   const planned = await planState(etcd, wantedOf(backup, target), options);
-  return planRestore(centre, { planned }, asked);
+  return planRestore(centre, { planned, takenAt: to }, asked);
 }

@@ -1,11 +1,6 @@
 // What undo, undelete and revert share. Each is a new, guarded write, so it can be undone too.
 import type { Target } from "../../../client/index.ts";
-import {
-  isOfSecrets,
-  keyNameIn,
-  type KnownApplications,
-  stemNameOf,
-} from "../../applications/index.ts";
+import { readersOf } from "../../applications/index.ts";
 import { type KeyPlan, type PlanOptions, withoutOwnedMarks } from "../../changes/index.ts";
 import { planNarrowing } from "../../definitions/index.ts";
 import { mayHideKeys, readableParts } from "../../permissions/index.ts";
@@ -19,7 +14,6 @@ import {
   planBulk,
   planOptionsOf,
 } from "../bulk/bulk-plan.ts";
-import { readersOf } from "../../applications/index.ts";
 import type { Centre } from "../centre.ts";
 import type { Refusal } from "../plan.ts";
 import { reviewChange } from "../reviewed-change.ts";
@@ -28,6 +22,8 @@ export interface Restoring extends BulkChoices {
   readonly target: Target;
   /** Covers the parts of the target that the user may read. Otherwise etcd refuses a partly readable one. */
   readonly narrows?: boolean | undefined;
+  /** The user has named an environment, whose own prefix is the target. */
+  readonly isOfEnvironment?: boolean | undefined;
 }
 
 export interface RestorePlan extends BulkPlan {
@@ -45,6 +41,8 @@ export async function restoreOptionsOf(centre: Centre, asked: Restoring): Promis
 
 interface Parts {
   readonly planned: KeyPlan;
+  /** The oldest revision from which a value may come back. */
+  readonly takenAt: number;
   readonly obstacle?: Obstacle | undefined;
   readonly forbidden?: Refusal | undefined;
 }
@@ -58,31 +56,15 @@ function withoutLeftOut(planned: KeyPlan, { changes }: ChangeReview): KeyPlan {
   return { ...planned, changes, leftOut: [...planned.leftOut, ...leftOut] };
 }
 
-/** A user name and its password may have changed together, and then work only together. */
-function obstacleOfSecrets(
-  { changes, leftOut, otherKeys }: KeyPlan,
-  { applications }: KnownApplications,
-): Obstacle | undefined {
-  const readersIn = (keys: readonly { readonly key: Uint8Array }[]) =>
-    keys.flatMap(({ key }) =>
-      readersOf(applications, key).map((reader) => ({
-        key,
-        half: JSON.stringify([reader.environment.secrets, isOfSecrets(reader)]),
-        otherHalf: JSON.stringify([reader.environment.secrets, !isOfSecrets(reader)]),
-        name: stemNameOf(reader.application.definition, keyNameIn(reader.prefix, key) ?? ""),
-      })),
-    );
-  if (otherKeys.count === 0) return undefined;
-  const restored = new Set(readersIn(changes).map(({ half }) => half));
-  const staying = new Set(
-    readersIn(leftOut.filter(({ reason }) => reason === "secret")).map(({ name }) => name),
-  );
-  const split = readersIn(otherKeys.keys).filter(
-    ({ otherHalf, name }) => restored.has(otherHalf) && !staying.has(name),
-  );
-  if (split.length === 0) return undefined;
-  const reason = `that would separate settings from the secrets that changed with them. It leaves out ${keyList([...new Map(split.map((each) => [each.key, each])).values()])}`;
-  return { reason, remedy: "wholeTransaction" };
+function obstacleOfSecrets({ separated, snapshot }: ChangeReview): Obstacle | undefined {
+  const last = separated.toSorted((a, b) => a.revision - b.revision).at(-1);
+  if (last === undefined) return undefined;
+  const { application, environment } = readersOf(snapshot.known.applications, last.key)[0]!;
+  return {
+    reason: `that would separate settings from the secrets that changed with them. It leaves out ${keyList(separated)}`,
+    remedy: "wholeTransaction",
+    transaction: { revision: last.revision, app: application.name, env: environment.name },
+  };
 }
 
 /** A wrong schema must not stand in the way of going back, so no finding of the review blocks. */
@@ -92,7 +74,12 @@ export async function planRestore(
   asked: Restoring,
 ): Promise<RestorePlan> {
   const { known, permissions } = await centre.knowledge();
-  const review = await reviewChange(centre, { kind: "restore", changes: parts.planned.changes });
+  const review = await reviewChange(centre, {
+    kind: "restore",
+    changes: parts.planned.changes,
+    otherKeys: parts.planned.otherKeys.keys,
+    isOfEnvironment: asked.isOfEnvironment,
+  });
   const planned = withoutLeftOut(parts.planned, review);
   const unchecked = known.whyUnknown && `the change was not checked: ${known.whyUnknown}`;
   const plan = await planBulk(
@@ -101,8 +88,7 @@ export async function planRestore(
       ...parts,
       planned: unchecked ? { ...planned, warnings: [unchecked, ...planned.warnings] } : planned,
       review,
-      obstacle:
-        parts.obstacle ?? (asked.partial === true ? undefined : obstacleOfSecrets(planned, known)),
+      obstacle: parts.obstacle ?? (asked.partial === true ? undefined : obstacleOfSecrets(review)),
       roles: await planNarrowing(centre.etcd, planned.changes),
     },
     asked,

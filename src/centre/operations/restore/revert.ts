@@ -10,7 +10,7 @@ export async function revert(
 ): Promise<RestorePlan> {
   const options = { ...(await restoreOptionsOf(centre, asked)), to: asked.to };
   const planned = await planRevert(centre.etcd, asked.target, options);
-  return planRestore(centre, { planned }, asked);
+  return planRestore(centre, { planned, takenAt: asked.to }, asked);
 }
 
 interface NamespaceRevert extends BulkChoices {
@@ -26,5 +26,5 @@ export async function revertNamespace(
 ): Promise<RestorePlan> {
   const options = { ...planOptionsOf(centre, choices), to, root };
   const planned = await planNamespace(centre.etcd, namespace, options);
-  return planRestore(centre, { planned }, { ...choices, target: { prefix: root } });
+  return planRestore(centre, { planned, takenAt: to }, { ...choices, target: { prefix: root } });
 }

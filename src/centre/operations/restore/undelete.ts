@@ -30,7 +30,7 @@ export async function undelete(centre: Centre, asked: Undeleting): Promise<Undel
   const whole = await planUndelete(centre.etcd, target, options);
   const planned = since === undefined ? whole : await onlyListedKeys(centre, whole, since, listed);
   const obstacle = planned.isAmbiguous ? ambiguity : undefined;
-  const plan = await planRestore(centre, { planned, obstacle }, asked);
+  const plan = await planRestore(centre, { planned, takenAt: since ?? 1, obstacle }, asked);
   const isRefused = planned.isAmbiguous || planned.splitKeys.length > 0;
   const openDeletions = planned.deletions.filter(({ isPlanned }) => isRefused || !isPlanned);
   return { ...plan, openDeletions };

@@ -82,5 +82,5 @@ export async function undo(centre: Centre, asked: Undoing): Promise<RestorePlan>
   const planned = await onlyListedKeys(centre, whole, revision, listed);
   const obstacle = asked.discardsLater ? undefined : obstacleOfLater(planned);
   const forbidden = listed && (await refusalOfWhole(centre, revision));
-  return planRestore(centre, { planned, obstacle, forbidden }, asked);
+  return planRestore(centre, { planned, takenAt: revision, obstacle, forbidden }, asked);
 }

@@ -149,7 +149,8 @@ export async function removeFolder(
       if (position >= start) deletions.push(deletionOf(pair));
       if (++position === end) break;
     }
-    const show = await readShow(centre, { earlier: deletions, alsoHides: review.isWriteOnly });
+    const earlier = deletions.map(({ key }) => ({ key, revision: asked.at }));
+    const show = await readShow(centre, { earlier, alsoHides: review.isWriteOnly });
     return deletions.map((change) => showChange(show, change));
   }
 

@@ -111,7 +111,12 @@ function Value({ cell, label }: { cell: Cell; label: string }) {
   return (
     <div class="content">
       {cell.state === "set" && <ShortValue value={cell.value} markedType={cell.markedType} />}
-      {cell.state === "not-readable" && <i class="muted">not readable</i>}
+      {cell.state === "not-readable" && !cell.isSecret && <i class="muted">not readable</i>}
+      {cell.state === "not-readable" && cell.isSecret && (
+        <span title="This name is a secret here. You may not read its value, if it has one.">
+          <ShortValue value={undefined} />
+        </span>
+      )}
       {cell.state === "absent" && cell.isMissing && (
         <span class="badge warn">required, but not set</span>
       )}
