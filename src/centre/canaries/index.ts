@@ -1,5 +1,6 @@
 // centre/canaries: starts, follows and stops the canaries of a request. It works with any etcd. The rules
 // for what a machine gets are in `settings`, because the machines apply them too, and `delivery` judges them.
+export { readCanaryFailures } from "./failures.ts";
 export { greenMsOf } from "./hold.ts";
 export { type Choice, choose, type Offer, planStart, planStop } from "./plan.ts";
 export {

@@ -8,13 +8,22 @@ import {
 } from "../../../client/index.ts";
 import {
   canariesPrefix,
-  canaryFailuresIn,
+  canaryKeyOf,
   parseCanaryFailure,
-  reportsPrefix,
+  parsePointer,
+  type StoredCanaryFailure,
 } from "../../../settings/index.ts";
-import { parsePasses, parseVerdicts, verdictsKeyOf } from "../../canaries/index.ts";
+import type { Application } from "../../applications/index.ts";
+import {
+  parsePasses,
+  parseVerdicts,
+  readCanaryFailures,
+  verdictsKeyOf,
+  verdictsSuffix,
+} from "../../canaries/index.ts";
 import type { Centre } from "../centre.ts";
 import { pairAfter, pairBefore } from "../history/shown-event.ts";
+import { scopesOf } from "./definitions.ts";
 import type { Facts, Happening } from "./event.ts";
 import { environmentOfFolder, isFailureKey } from "./rollouts.ts";
 
@@ -26,6 +35,16 @@ const pairAt = ({ etcd, signal }: Centre, key: string | Uint8Array, revision: nu
     if (isCompacted(error) || isPermissionDenied(error)) return undefined;
     throw error;
   });
+
+async function failuresAt(
+  { etcd, identify, signal }: Centre,
+  { slot, digest }: Pick<StoredCanaryFailure, "slot" | "digest">,
+  revision: number,
+): Promise<StoredCanaryFailure[]> {
+  const { permissions } = await identify();
+  const all = await readCanaryFailures(etcd, { digests: [digest], revision, permissions, signal });
+  return all.filter((each) => each.slot === slot);
+}
 
 const verdictsIn = (pair: Pair | undefined) => (pair ? parseVerdicts(pair.bytes) : []);
 
@@ -52,30 +71,44 @@ export async function actionOfVerdicts(
   if (newest === undefined || (!("problem" in earlier) && verdicts.length < earlier.length))
     return "cleared";
   if (newest.outcome !== "failed") return newest.isSkipped === true ? "skipped" : newest.outcome;
-  const [folder] = /^\+[^/]+\/[^/]+\//.exec(event.key.slice(canariesPrefix.length)) ?? [];
-  if (folder === undefined) return "failed";
-  const key = canaryFailuresIn(reportsPrefix + folder) + newest.digest;
-  const stored = await pairAt(centre, key, event.modRevision);
-  return (stored?.modRevision ?? 0) > (before?.modRevision ?? 0) ? undefined : "failed";
+  const slot = event.key.slice(canariesPrefix.length, -verdictsSuffix.length);
+  const stored = await failuresAt(centre, { slot, digest: newest.digest }, event.modRevision);
+  const isReported = stored.some(({ modRevision }) => modRevision > (before?.modRevision ?? 0));
+  return isReported ? undefined : "failed";
 }
 
-/** The failures that the machines of an environment have stored in this revision. */
+/** A group of machines with plain prefixes has no environment, so its canary's request says what it is about. */
+async function scopesOfFailure(
+  centre: Centre,
+  { key, modRevision }: WatchEvent,
+  { slot, applications }: { readonly slot: string; readonly applications: readonly Application[] },
+): Promise<Facts["scopes"]> {
+  const environment = environmentOfFolder(key);
+  if (environment !== undefined) return [environment];
+  const pair = await pairAt(centre, canaryKeyOf(slot), modRevision);
+  const pointer = pair && parsePointer(Uint8Array.from(pair.bytes));
+  return pointer === undefined || "problem" in pointer ? [] : scopesOf(applications, pointer.id);
+}
+
+/** The first failure of each canary that machines have stored in this revision. */
 export async function machineFailureFacts(
   centre: Centre,
   events: readonly WatchEvent[],
+  applications: readonly Application[],
 ): Promise<Facts[]> {
   const facts: Facts[] = [];
   for (const event of events.filter(({ key }) => isFailureKey(key))) {
-    const { key, keyBytes, modRevision: revision } = event;
-    const [before, failure] = [pairBefore(event), pairAfter(event)].map(
-      (pair) => pair && parseCanaryFailure(pair),
-    );
-    const environment = environmentOfFolder(key);
-    if (!environment || !failure || failure.canary === before?.canary) continue;
-    const verdicts = await pairAt(centre, verdictsKeyOf(failure.slot), revision);
-    if (before === undefined && hasFailure(verdicts, failure.digest)) continue;
-    const place = { key: keyBytes, revision, keys: [], scopes: [environment] };
-    facts.push({ ...place, kind: "canary", action: "failed", machine: failure.name });
+    const { keyBytes: key, modRevision: revision } = event;
+    const pair = pairAfter(event);
+    const failure = pair && parseCanaryFailure(pair);
+    if (failure === undefined) continue;
+    const { slot, digest, canary, name: machine } = failure;
+    const earlier = await failuresAt(centre, failure, revision - 1);
+    if (earlier.some((each) => each.canary === canary)) continue;
+    const verdicts = await pairAt(centre, verdictsKeyOf(slot), revision);
+    if (earlier.length === 0 && hasFailure(verdicts, digest)) continue;
+    const scopes = await scopesOfFailure(centre, event, { slot, applications });
+    facts.push({ kind: "canary", action: "failed", key, revision, keys: [], scopes, machine });
   }
   return facts;
 }

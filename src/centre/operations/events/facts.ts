@@ -189,7 +189,7 @@ export async function factsOf(
       request: hasRequest ? reason.id : undefined,
     }),
     ...ofCanaries,
-    ...(await machineFailureFacts(centre, events)),
+    ...(await machineFailureFacts(centre, events, revision.applications)),
     ...(await rollouts.of(centre, events)),
   ].filter(({ scopes }) => isWanted(revision, scopes));
 }

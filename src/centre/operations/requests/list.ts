@@ -1,16 +1,7 @@
 // One page of the open requests or of the decisions, for the targets that the user may read.
 import { isPermissionDenied, type Pair } from "../../../client/index.ts";
-import {
-  canaryFailuresIn,
-  type ChangeRequest,
-  digestOfChanges,
-  parseCanaryFailure,
-  parseDecision,
-  statusesPrefixOf,
-  type StoredCanaryFailure,
-} from "../../../settings/index.ts";
-import { readersOf } from "../../applications/index.ts";
-import { readSlots, withFailures } from "../../canaries/index.ts";
+import { type ChangeRequest, digestOfChanges, parseDecision } from "../../../settings/index.ts";
+import { readCanaryFailures, readSlots, withFailures } from "../../canaries/index.ts";
 import { namedKeysMax } from "../../values/index.ts";
 import type { Moment } from "../../history/index.ts";
 import { grantedParts, type Limits, mayHideKeys } from "../../permissions/index.ts";
@@ -89,30 +80,6 @@ async function hasChangedKey(
   }
 }
 
-/** The failures that the machines of the request's environments have stored. */
-async function readFailures(
-  centre: Centre,
-  { changes }: ChangeRequest,
-  digest: string,
-): Promise<StoredCanaryFailure[]> {
-  const { etcd, known, permissions, signal } = await centre.knowledge();
-  const folders = changes
-    .flatMap(({ key }) => readersOf(known.applications, key))
-    .map(({ application, environment }) =>
-      statusesPrefixOf({ app: application.name, env: environment.name }),
-    );
-  const keys = [...new Set(folders)]
-    .map((folder) => canaryFailuresIn(folder) + digest)
-    .filter((key) => !mayHideKeys(key, permissions));
-  const pairs = await Promise.all(keys.map((key) => etcd.get(key, { signal }))).catch(
-    (error: unknown) => {
-      if (!isPermissionDenied(error)) throw error;
-      return [];
-    },
-  );
-  return pairs.flatMap((pair) => (pair && parseCanaryFailure(pair)) ?? []);
-}
-
 async function openSummaries(
   centre: Centre,
   pairs: readonly Pair[],
@@ -122,19 +89,21 @@ async function openSummaries(
   const { etcd, signal } = centre;
   const { permissions } = await centre.identify();
   const versions = pairs.map((pair) => ({ key: pair.keyBytes, revision: pair.modRevision }));
-  const [authors, slots] = await Promise.all([
+  const requests = pairs.map(({ bytes }) => parseRequest(bytes));
+  const digests = requests.map((each) => ("problem" in each ? "" : digestOfChanges(each.changes)));
+  const [authors, slots, failures] = await Promise.all([
     writersOf(etcd, versions, { signal }),
     readSlots(etcd, { permissions, signal }),
+    readCanaryFailures(etcd, { digests, permissions, signal }),
   ]);
+  const verdicts = withFailures(slots, failures).filter(({ outcome }) => outcome === "failed");
   return Promise.all(
-    pairs.map(async ({ keyBytes, bytes, modRevision: revision }, at) => {
+    pairs.map(async ({ keyBytes, modRevision: revision }, at) => {
       const id = keyBytes.subarray(requestsPrefix.length);
-      const request = parseRequest(bytes);
+      const request = requests[at]!;
       const summary = openSummaryOf({ id, revision, request, author: authors[at] });
       if ("problem" in request) return summary;
-      const digest = digestOfChanges(request.changes);
-      const verdicts = withFailures(slots, await readFailures(centre, request, digest));
-      const failed = verdicts.filter((each) => each.digest === digest && each.outcome === "failed");
+      const failed = verdicts.filter(({ digest }) => digest === digests[at]);
       return {
         ...summary,
         isOutdated: readsKeys ? await hasChangedKey(centre, request) : undefined,
