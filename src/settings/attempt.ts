@@ -15,7 +15,7 @@ const attemptBytesMax = 64 * 1024;
 const attemptShape = v.object({
   /** The machine's name. */
   name: v.string(),
-  /** Stays the same when the process restarts. */
+  /** The same for each renderer of one file, and another for each process of `run`. */
   place: v.string(),
   /** The same for all machines with the same program or file. Attempts of 0.11.0 have none. */
   role: v.optional(v.string()),

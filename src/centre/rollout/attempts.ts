@@ -123,18 +123,18 @@ export function obsoleteAmong(
 
 /**
  * The interrupted attempts that a machine disproves, because it has the same program or file, has received the same
- * change, and has stayed healthy with it.
+ * change, and has stayed healthy with it. An attempt without a role is known by its name.
  */
 export const disprovedAmong = (
   attempts: readonly StoredAttempt[],
   target: Target,
-  role: string,
+  { role, name }: Pick<Attempt, "role" | "name">,
 ): StoredAttempt[] =>
   attempts.filter(
     (attempt) =>
       !attempt.failed &&
       !attempt.isLive &&
-      attempt.role === role &&
+      (attempt.role === undefined ? attempt.name === name : attempt.role === role) &&
       attempt.canary === undefined &&
       !differs(attempt, target),
   );

@@ -53,14 +53,14 @@ function needlessAmong(
     return attempts.filter(({ place, failed }) => place === config.place && !failed);
   const isRepeated = program.confirmed === healthyWith;
   const obsolete = obsoleteAmong(attempts, healthyWith, config.place).filter(
-    // Replicas on one host can share a place, so what has appeared since may be a sibling's.
+    // Renderers in containers can share a place, so what has appeared since may be a sibling's.
     (each) => !isRepeated || differs(each, healthyWith) || !(each.failed || each.isLive),
   );
   const isProof =
     healthyWith.canary === undefined &&
     program.proven?.hasArrived === true &&
     step.hasStayedHealthy();
-  const disproved = isProof ? disprovedAmong(attempts, healthyWith, config.role) : [];
+  const disproved = isProof ? disprovedAmong(attempts, healthyWith, config) : [];
   return [...new Set([...obsolete, ...disproved])];
 }
 

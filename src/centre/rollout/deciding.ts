@@ -58,7 +58,10 @@ function decideForHealthy(step: Step, target: Target, found: Found): Request {
     return isNew(step, found) ? tryWithoutTurn(step, target) : consult(step, target, found);
   if (step.hasStayedHealthy() || step.state.program.confirmed === target)
     return confirm(step, target);
-  step.show(target, { step: "starting" });
+  // A program that its own supervisor keeps restarting is never down, and never stays healthy.
+  const { timeoutMs, minHealthyMs } = step.state.config;
+  const isOverdue = (step.startingMs ?? 0) > timeoutMs + minHealthyMs;
+  step.show(target, { step: isOverdue ? "unhealthy" : "starting" });
   return step.lookAfter(startingMs);
 }
 
@@ -77,8 +80,10 @@ function decideForUnhealthy(
   return stayUnhealthy(step, target);
 }
 
+/** A pipeline skips its canary for a program that is unhealthy, so one that is slow to start is not called that (I4). */
 function stayUnhealthy(step: Step, target: Target): Request {
-  step.show(target, { step: "unhealthy" });
+  const isStarting = (step.startingMs ?? Infinity) < step.state.config.timeoutMs;
+  step.show(target, { step: isStarting ? "starting" : "unhealthy" });
   return step.rest(doubtMs);
 }
 

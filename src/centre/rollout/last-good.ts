@@ -40,6 +40,8 @@ export interface LastGood {
   readonly canary: Target | undefined;
   /** The name of the last canary that has passed, on any stored settings. */
   readonly passedName: string | undefined;
+  /** An earlier process has saved them, so the program may have other settings. */
+  readonly wasLoaded: boolean;
 }
 
 export const contentOf = ({ canary, stored }: LastGood): Uint8Array | undefined =>
@@ -51,5 +53,10 @@ export async function loadLastGood(program: Program): Promise<LastGood> {
   const stored = saved ?? (await program.inspect()).content;
   // An empty file that only sets the owner is nothing to go back to.
   const isPlaceholder = stored?.length === 0 && !responds(await program.check());
-  return { stored: isPlaceholder ? undefined : stored, canary, passedName: canary?.canary };
+  return {
+    stored: isPlaceholder ? undefined : stored,
+    canary,
+    passedName: canary?.canary,
+    wasLoaded: saved !== undefined,
+  };
 }

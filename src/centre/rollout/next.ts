@@ -6,14 +6,19 @@
 // I2  A machine never replaces its settings with a held change. One that has none takes the stored ones.
 // I3  A fix always gets through. So a hold is about one version of the settings, a program that is down needs no turn,
 //     newer settings replace those of a failing trial, and a canary makes way for the stored settings.
+//     A program that never stays healthy says so in time, because canaries/readiness.ts then skips a canary.
 // I4  Green means observed. A machine says "healthy" only of a program that has stayed healthy with those settings.
 // I5  A failure is stored by the machine when it happens, and again until the cluster has it.
 //
-//   resting     leads to consulting if the program lacks the target, and to clearing if it has stayed healthy with it
+//   resting     leads to consulting if the program lacks the target, to clearing if it has stayed healthy with it,
+//               to trying if it has no settings, and to going-back if it is down with a canary
 //   consulting  leads to queueing, to claiming, to trying if the program is down, or to going-back during a hold
+//   queueing    leads to resting, which the turn ends
 //   claiming    leads to trying
-//   trying      leads to clearing, to going-back, or after replacing to another trial
-//   going-back  leads to resting, or after replacing to a trial
+//   trying      leads to clearing, to going-back, or to replacing
+//   going-back  leads to resting, or to replacing
+//   replacing   leads back, and from there to a trial of the newer settings if the next check fails too
+//   clearing    leads to resting
 //
 // A change that has begun always ends, also while the cluster is down. Between two changes, a machine decides only
 // from what it finds in the program and in the cluster, so a process that was killed needs no recovery.

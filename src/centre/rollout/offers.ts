@@ -46,7 +46,7 @@ export function standingOf(state: State, offered: Target): Standing {
 export function isReadyForCanary({ lastGood, shown }: State, stored: Uint8Array): boolean {
   if (lastGood.stored === undefined || !equalBytes(stored, lastGood.stored)) return false;
   // A new process may find its canary in place. Its first steps show whether the program is down.
-  if (shown === undefined) return true;
+  if (shown === undefined) return lastGood.wasLoaded;
   const { target, is } = shown;
   if (target.canary !== undefined) return is.step !== "unhealthy" && is.step !== "refused";
   // After an undo, the canary that has passed on these settings simply continues.

@@ -133,6 +133,8 @@ export interface Offer {
 /** What is known about the program. */
 export interface ProgramRecord {
   readonly health: HealthRecord;
+  /** The time of its first check, until it has stayed healthy once. */
+  readonly start: { readonly atMs: number } | "unchecked" | "over";
   /** What it was last given, unless that was the last good stored settings. */
   readonly given: Target | undefined;
   /** Whether it responded to the last check that it had with the last good settings. */
@@ -177,12 +179,13 @@ export const initialState = (config: Config): State => ({
   },
   program: {
     health: uncheckedHealth,
+    start: "unchecked",
     given: undefined,
     respondedBefore: false,
     proven: undefined,
     confirmed: undefined,
   },
-  lastGood: { stored: undefined, canary: undefined, passedName: undefined },
+  lastGood: { stored: undefined, canary: undefined, passedName: undefined, wasLoaded: false },
   cluster: { unstoredFailure: undefined, changedEarlier: [], failedRequests: 0 },
   shown: undefined,
   retryMs: doubtMs,

@@ -48,7 +48,16 @@ export class Step {
   }
 
   noteCheck(health: Health, nowMs: number): void {
-    this.update("program", { health: withCheck(this.state.program.health, health, nowMs) });
+    const { program } = this.state;
+    const start = program.start === "unchecked" ? { atMs: nowMs } : program.start;
+    this.update("program", { health: withCheck(program.health, health, nowMs), start });
+    if (this.hasStayedHealthy()) this.update("program", { start: "over" });
+  }
+
+  /** For how long the program has been starting. Undefined once it has stayed healthy. */
+  get startingMs(): number | undefined {
+    const { start, health } = this.state.program;
+    return typeof start === "object" ? health.checkedAtMs - start.atMs : undefined;
   }
 
   /** Enters a phase, with the request whose result it waits for. */

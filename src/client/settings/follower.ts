@@ -1,5 +1,5 @@
 // Keeps a destination up to date with its sources, and reports how far it has come.
-import type { Reading, Source } from "../../settings/index.ts";
+import type { DeliveryState, Reading, Source } from "../../settings/index.ts";
 import type { Kv } from "../kv.ts";
 import type { Batch, Watch } from "../watch/watch.ts";
 import type { ProgressCheck } from "../watch/watcher.ts";
@@ -17,8 +17,6 @@ const watchRetryMsDefault = 1000;
 export interface Destination {
   /** What messages call it. */
   readonly name: string;
-  /** What the status says until the first read. */
-  readonly reading: Reading;
   /** Reads the sources, delivers their content, and tells `progress` what the destination now has. */
   readonly render: (progress: DeliveryProgress) => Promise<RenderResult>;
   /** Called if a render has asked for it. Returns the reason if it fails. */
@@ -45,7 +43,6 @@ interface SourceWatch {
 }
 
 export class Follower {
-  readonly #destination: Destination;
   readonly #options: FollowerOptions;
   readonly #progress: DeliveryProgress;
   readonly #reporter: Reporter | undefined;
@@ -53,11 +50,11 @@ export class Follower {
   readonly #watches = new Map<string, SourceWatch>();
   #onChange = (): void => {};
 
-  constructor(destination: Destination, options: FollowerOptions) {
+  /** The status has `reading` until the first read. */
+  constructor(reading: Reading, options: FollowerOptions) {
     const { report, host } = options;
-    this.#destination = destination;
     this.#options = options;
-    this.#progress = new DeliveryProgress(destination.reading, options.reader.canary);
+    this.#progress = new DeliveryProgress(reading, options.reader.canary);
     const onLost = (): void => {
       this.#progress.doubtRevisions();
       this.requestRender();
@@ -65,6 +62,11 @@ export class Follower {
     const state = () => this.#progress.state;
     const failures = options.reader.canary?.failures;
     this.#reporter = report && new Reporter(report, { ...host, state, onLost, failures });
+  }
+
+  /** Writes a status before `run`. It returns when that has succeeded or failed, and the caller must call `close`. */
+  async announce(state: DeliveryState): Promise<void> {
+    await this.#reporter?.announce(state);
   }
 
   /** Has the sources read again, as if they had changed. */
@@ -82,9 +84,8 @@ export class Follower {
    * Runs until the signal aborts. However it ends, the caller must then abort the signal and call `close`.
    * @throws OperationError if the first render fails for another reason than an outage.
    */
-  run(signal: AbortSignal): Promise<void> {
+  run(destination: Destination, signal: AbortSignal): Promise<void> {
     const { reader, settleMs, isInProgram, host } = this.#options;
-    const destination = this.#destination;
     const progress = this.#progress;
     this.#updateWatches(signal);
     reader.relyOn(() => this.#beginCheck());

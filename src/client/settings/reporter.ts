@@ -113,6 +113,14 @@ export class Reporter {
     this.#cluster = undefined;
   }
 
+  /** Writes a status before `run`, which tries again after a failure, and logs it. */
+  async announce(state: DeliveryState): Promise<void> {
+    const signal = AbortSignal.timeout(verifyMs);
+    await this.#verify(signal)
+      .then(() => this.#write(state, signal))
+      .catch(() => {});
+  }
+
   /** Runs until the signal aborts. */
   async run(signal: AbortSignal): Promise<void> {
     // A write gets time to finish, because a cancelled grant can leave a lease whose ID nobody knows.

@@ -89,7 +89,7 @@ export class Subscription<Value> {
       signal: this.ended,
       onUpdate: () => this.#notify(),
     });
-    this.#follower = new Follower(this.loader, {
+    this.#follower = new Follower(this.loader.reading, {
       etcd: watches,
       reader,
       settleMs,
@@ -116,7 +116,7 @@ export class Subscription<Value> {
     const session = this.#session;
     const defaultMs = Math.min(session.timeoutMs, this.#cache ? cacheAfterMsMax : Infinity);
     using waiting = session.abortScope([signal, this.ended], timeoutMs ?? defaultMs);
-    this.#follower.run(this.ended).catch((cause: unknown) => {
+    this.#follower.run(this.loader, this.ended).catch((cause: unknown) => {
       this.crash = new CallError(Code.Internal, errorText(cause), { cause });
       void this.close({ isOrderly: false });
     });

@@ -45,7 +45,7 @@ const startFailures: Readonly<Record<string, string>> = {
 function isInForegroundOfTerminal(): boolean {
   if (process.platform === "win32") return true;
   // A container runtime sends its stop signal to process 1 alone, even if there is a terminal.
-  if (!isatty(0) || process.pid === 1) return false;
+  if (![0, 1, 2].some(isatty) || process.pid === 1) return false;
   try {
     const stat = readFileSync("/proc/self/stat", "utf8");
     const [, , group, , , foregroundGroup] = stat.slice(stat.lastIndexOf(")") + 2).split(" ");

@@ -196,16 +196,12 @@ function firstReadingOf({ call, selection }: Job): Reading {
   return { ...reportedSourcesOf([]), format: "", separator: "/", keepsCase: false };
 }
 
-function follow(
-  job: Job,
-  watcher: Watcher,
-  destination: Omit<Destination, "reading">,
-): Promise<void> {
+function follow(job: Job, watcher: Watcher, destination: Destination): Promise<void> {
   // Node resets the SIGHUP disposition that nohup sets, so without a handler a logout would stop
   // the updates.
   process.on("SIGHUP", () => watcher.requestRender());
   job.call.err(`watching for changes to render into ${destination.name}\n`);
-  return watcher.follow({ ...destination, reading: firstReadingOf(job) }, { isInProgram: false });
+  return watcher.follow(destination, { reading: firstReadingOf(job) });
 }
 
 async function watch(job: Job): Promise<void> {

@@ -21,7 +21,7 @@ import { type HealthCheck, healthCheckOf } from "./health.ts";
 import { refuseFlags, selectionOf, variableOptionsOf, wrongUsage } from "./options.ts";
 import { programEnvironment } from "./program-environment.ts";
 import { identityOf, readingOf } from "./report.ts";
-import { type ContentSource, Watcher, type WatchJob } from "./watcher.ts";
+import { type ContentSource, Watcher } from "./watcher.ts";
 
 /** Without --watch, a program that ends within this time is a job, and leaves no status. */
 const jobMsMax = 3000;
@@ -68,7 +68,9 @@ function contentSources(call: Call): (read: SettingsRead) => ContentSource {
 }
 
 /** A program that has just been started. */
-interface Started extends WatchJob {
+interface Started {
+  readonly call: Call;
+  readonly watcher: Watcher;
   readonly child: Foreground;
   readonly base: NodeJS.ProcessEnv;
   readonly content: Uint8Array;
@@ -82,15 +84,9 @@ const logFailure = (call: Call) => (error: unknown) =>
 
 /** Reports whether the program still has the current settings, until it exits. */
 async function report(started: Started): Promise<void> {
-  const { call, child, content, reading, sourceOf } = started;
-  const watcher = new Watcher(started);
+  const { call, watcher, child, content, reading, sourceOf } = started;
   void child.exited.then(() => watcher.stop());
-  let isJob = true;
-  void pause(jobMsMax, watcher.signal).then(() => {
-    if (watcher.signal.aborted) return;
-    isJob = false;
-    watcher.requestRender();
-  });
+  void pause(jobMsMax, watcher.signal).then(() => watcher.signal.aborted || watcher.keepStatus());
   let isCurrent = true;
   const receiverOf = (read: SettingsRead, progress: DeliveryProgress): Receiver => {
     const source = sourceOf(read);
@@ -110,23 +106,20 @@ async function report(started: Started): Promise<void> {
   const render = (progress: DeliveryProgress) =>
     watcher.render(progress, (read) => receiverOf(read, progress));
   await watcher
-    .follow(
-      { name: "the program's status", reading, render },
-      { isInProgram: true, mayBeJob: () => isJob },
-    )
+    .follow({ name: "the program's status", render }, { reading })
     .catch(logFailure(call));
 }
 
 /** Restarts the program for each change, until it exits by itself or is told to stop. */
 async function supervise(started: Started, healthCheck: HealthCheck | undefined): Promise<void> {
-  const { call, child, reading, sourceOf } = started;
-  const watcher = new Watcher(started);
+  const { call, watcher, child, reading, sourceOf } = started;
+  watcher.keepStatus();
   const onExit = (): void => rollout.wake();
   const rollout = watcher.rolloutOf(childProgram(child, { ...started, healthCheck, onExit }));
-  const destination = { name: "the program", reading, render: watcher.offering(rollout, sourceOf) };
-  const followed = watcher
-    .follow(destination, { isInProgram: true, hasExited: () => !child.stopRequest.aborted })
-    .catch(logFailure(call));
+  const destination = { name: "the program", render: watcher.offering(rollout, sourceOf) };
+  const hasExited = (): boolean =>
+    !child.stopRequest.aborted && !(child.exit?.kind === "code" && child.exit.code === 0);
+  const followed = watcher.follow(destination, { reading, hasExited }).catch(logFailure(call));
   await rollout.run(child.stopRequest).catch(logFailure(call));
   await child.exited;
   // Whatever starts `run` again needs the port, and must not find a process with the old settings.
@@ -170,15 +163,24 @@ export async function run(call: Call): Promise<number> {
   let exit: Exit;
   try {
     await withEtcd(call, async (etcd) => {
-      const read = await new SettingsReader(etcd, selection).read();
-      const layers = layersOf(read.layout, read.keys);
-      const { reading, contentOf, note } = sourceOf(read);
-      const content = contentOf(layers);
-      note(layers, "stored");
+      const readStored = async () => {
+        const read = await new SettingsReader(etcd, selection).read();
+        const layers = layersOf(read.layout, read.keys);
+        const { reading, contentOf, note } = sourceOf(read);
+        const content = contentOf(layers);
+        note(layers, "stored");
+        return { read, reading, content };
+      };
+      const first = await readStored();
+      const watcher = new Watcher({ call, etcd, selection, identity });
+      const { reading, content } =
+        identity === undefined
+          ? first
+          : await watcher.announce(first.read, first.reading, readStored);
       child = new Foreground(command, flags.durationMs("stop-timeout"));
       child.start(environmentWith(base, content));
       if (!isFollowed) return;
-      const started = { call, etcd, selection, identity, child, base, content, reading, sourceOf };
+      const started = { call, watcher, child, base, content, reading, sourceOf };
       await (flags.bool("watch") ? supervise(started, healthCheck) : report(started));
     });
     exit = await child!.exited;

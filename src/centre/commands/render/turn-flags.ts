@@ -1,4 +1,5 @@
 // How the flags of render and run decide whether a machine takes turns, and who it is in them.
+import { randomUUID } from "node:crypto";
 import { escapeForTerminal } from "../../../base/index.ts";
 import type { Etcd } from "../../../client/index.ts";
 import type { Selection } from "../../../client/settings/index.ts";
@@ -28,8 +29,8 @@ export function rolloutConfigOf({ call: { flags }, selection, identity }: Machin
   const hasHealthCheck = flags.isChanged("health");
   const waitsLonger =
     !hasHealthCheck && selection.environment !== undefined && !flags.isChanged("min-healthy");
-  // Replicas that `run` starts on one host differ only in such things.
-  const instance = identity?.kind === "program" ? [flags.string("health"), process.cwd()] : [];
+  // A file outlasts its renderer. The program of `run` does not, and nothing tells it from a sibling on its host.
+  const instance = identity?.kind === "program" ? [randomUUID()] : [];
   const received = [flags.strings("allow"), flags.string("env-prefix")];
   return {
     name: identity?.name ?? "this machine",

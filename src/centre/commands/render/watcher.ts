@@ -22,7 +22,7 @@ import {
   targetOfRead,
 } from "../../rollout/index.ts";
 import type { Call } from "../../../io/command-line/index.ts";
-import { type Identity, nameOfCanary } from "../../../settings/index.ts";
+import { type Identity, nameOfCanary, type Reading } from "../../../settings/index.ts";
 import { pause } from "../../../terminal/connection/index.ts";
 import { rolloutConfigOf, turnsOf } from "./turn-flags.ts";
 
@@ -39,9 +39,9 @@ export type ContentSource = Pick<Receiver, "reading" | "contentOf"> & {
 };
 
 interface Following {
-  readonly isInProgram: boolean;
-  /** Only `run` has these: whether its program may still turn out to be a short job, and has exited by itself. */
-  readonly mayBeJob?: () => boolean;
+  /** What the status says until the first read. */
+  readonly reading: Reading;
+  /** Only `run` has it: whether its program has crashed. */
   readonly hasExited?: () => boolean;
 }
 
@@ -51,6 +51,7 @@ export class Watcher {
   readonly #stop = new AbortController();
   readonly #host;
   #follower: Follower | undefined;
+  #mayBeJob = false;
 
   /** Only a process with --watch can take a canary. */
   constructor(job: WatchJob) {
@@ -92,30 +93,71 @@ export class Watcher {
       .catch((error: unknown) => readFailureOf(error, this.#job.etcd.endpoints));
   }
 
-  /** Runs until `stop`, and then writes the last status. */
-  async follow(
-    destination: Destination,
-    { isInProgram, mayBeJob, hasExited }: Following,
-  ): Promise<void> {
-    const { call, etcd, selection, identity } = this.#job;
-    const { environment } = selection;
-    const outlastsProcess = !call.flags.bool("no-record");
-    const follower = new Follower(destination, {
-      isInProgram,
-      etcd,
-      reader: this.reader,
-      settleMs: call.flags.durationMs("settle"),
-      report: identity && { etcd, identity, environment, outlastsProcess, mayBeJob },
-      host: this.#host,
+  /**
+   * Reports that a program is about to start with this read, and then reads again. A wait has either
+   * seen the report, or is about a change that the second read has. The status ends with the process until `keepStatus`.
+   */
+  async announce<Read>(
+    { revision, version: { keyCounts } }: SettingsRead,
+    reading: Reading,
+    readAgain: () => Promise<Read>,
+  ): Promise<Read> {
+    const { canary } = this.reader;
+    const delivered = { revision, contentRevision: revision, keyCounts };
+    const starting = {
+      revision: 0,
+      contentRevision: 0,
+      keyCounts: [],
+      rollout: { step: "starting", revision, keyCounts },
+    } as const;
+    this.#mayBeJob = true;
+    const follower = this.#followerOf(reading);
+    await follower.announce({
+      ...reading,
+      ...(this.#job.call.flags.bool("watch") ? starting : delivered),
+      stale: null,
+      reloadFailed: false,
+      ...(canary && { canary: { group: canary.group, revision: 0, state: "none", holds: 0 } }),
     });
-    this.#follower = follower;
     try {
-      await follower.run(this.signal);
+      return await readAgain();
+    } catch (error) {
+      await follower.close({ isOrderly: true });
+      throw error;
+    }
+  }
+
+  /** The program is no short job, so its status outlasts it. */
+  keepStatus(): void {
+    this.#mayBeJob = false;
+    this.requestRender();
+  }
+
+  /** Runs until `stop`, and then writes the last status. */
+  async follow(destination: Destination, { reading, hasExited }: Following): Promise<void> {
+    const follower = this.#followerOf(reading);
+    try {
+      await follower.run(destination, this.signal);
     } finally {
       const isOrderly = this.signal.aborted;
       this.stop();
       await follower.close({ isOrderly, hasExited: hasExited?.() === true });
     }
+  }
+
+  #followerOf(reading: Reading): Follower {
+    const { call, etcd, selection, identity } = this.#job;
+    const { environment } = selection;
+    const outlastsProcess = !call.flags.bool("no-record");
+    const mayBeJob = (): boolean => this.#mayBeJob;
+    return (this.#follower ??= new Follower(reading, {
+      isInProgram: reading.isEnvironment === true,
+      etcd,
+      reader: this.reader,
+      settleMs: call.flags.durationMs("settle"),
+      report: identity && { etcd, identity, environment, outlastsProcess, mayBeJob },
+      host: this.#host,
+    }));
   }
 
   rolloutOf(program: Program): Rollout {
