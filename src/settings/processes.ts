@@ -89,14 +89,17 @@ export const holdsCanary = ({ status }: Process): boolean => (status.canary?.hol
 const describesFile = (process: Process): boolean =>
   process.status.revision > 0 || holdsCanary(process);
 
+/** A crash stays on display until a successor has become healthy, or has crashed too. */
+const supersedes = (later: Process, ended: Process): boolean =>
+  describesFile(later) ||
+  (ended.status.exited === true ? later.status.exited === true : !describesFile(ended));
+
 /** A successor has started after the last report. A process reports again when a sibling starts. */
 function replaces(later: Process, ended: Process): boolean {
   const since = ended.life === "stopped" ? ended.createRevision : ended.modRevision;
   // A machine of another environment could claim any name.
   const isTrusted = ended.environment === undefined || later.folder === ended.folder;
-  return (
-    isTrusted && later.createRevision > since && (describesFile(later) || !describesFile(ended))
-  );
+  return isTrusted && later.createRevision > since && supersedes(later, ended);
 }
 
 /** Processes in the same place are siblings, or replace each other. */

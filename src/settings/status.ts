@@ -135,7 +135,7 @@ const statusShape = v.object({
   cluster: v.string(),
   /** True in the last status of a process that was asked to stop. */
   stopped: v.boolean(),
-  /** True in the last status of `run` if nobody had asked its program to stop. */
+  /** True in the last status of `run` if its program has failed, and nobody had asked it to stop. */
   exited: v.optional(v.boolean()),
 });
 

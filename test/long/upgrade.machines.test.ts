@@ -43,9 +43,9 @@ test("machines of 0.11.0 and of today share their turns and holds", async () => 
       await outputOf(etcd, ...status, "--wait", "--machines=2");
     }
     await etcd.put("shop/prod/greeting", "bad");
-    await shows(new RegExp(`${first}: went back`));
+    await shows(new RegExp(`${first}: failed. It went back`));
     await using _held = machineOf(second).start();
-    await shows(new RegExp(`${second}: held back`));
+    await shows(new RegExp(`${second}: failed. It is held back`));
     assert.match(readFileSync(machineOf(second).output, "utf8"), /good/);
     await etcd.put("shop/prod/greeting", "fixed");
     await outputOf(etcd, ...status, "--wait", "--machines=2");

@@ -120,6 +120,25 @@ test("a crash loop holds the change back, although the checks miss some of its c
   assert.ok(fleet.machines.every(({ loaded }) => loaded === "good 0"));
 });
 
+for (const [kind, upMs] of Object.entries({ "is down": 0, "keeps restarting": 400 }))
+  test(`a new program that ${kind} is starting until its timeout, and then not healthy`, async () => {
+    const fleet = await quietFleet(1);
+    const flapFor = async (ms: number): Promise<string[]> => {
+      const standings = new Set<string>();
+      for (let atMs = 0; atMs < ms; atMs += 100) {
+        fleet.site.hasOutage = atMs % (upMs + 300) >= upMs;
+        await fleet.runFor(100);
+        standings.add(fleet.machines[0]!.standing);
+      }
+      return [...standings];
+    };
+    assert.ok(!(await flapFor(3500)).includes("unhealthy"));
+    await flapFor(3500);
+    assert.deepEqual(await flapFor(7000), ["unhealthy"]);
+    fleet.site.hasOutage = false;
+    await fleet.allHave("good 0");
+  });
+
 test("an outage during a turn does not let the waiting machines skip theirs", async () => {
   const options = { endpoints, atOnce: 1, count: 3, timeoutMs: 15_000 };
   const fleet = await startFleet(startQuietWorld(1), options);
@@ -277,6 +296,22 @@ test("a machine that is stopped before a check has passed holds the change, unti
   assert.ok(fleet.others.every(({ standing }) => standing === "held"));
   await add("replacement", "web");
   await fleet.allAre("healthy");
+});
+
+test("an interrupted attempt without a role, as 0.11.0 stored it, ends with a healthy machine of its name", async () => {
+  const fleet = await quietFleet(2);
+  const fields = { place: "gone", turn: "0", revision: 1, sources: {}, changed: [] };
+  for (const name of ["web0", "other"]) {
+    const attempt = { version: 1, name, ...fields, wasDown: false, failed: false };
+    await fleet.release(JSON.stringify(attempt), `${folder}~attempt-${name}`);
+  }
+  await fleet.runFor(10_000);
+  const left = fleet.etcd.list({ prefix: `${folder}~attempt-` }).all();
+  await fleet.write(left);
+  assert.deepEqual(
+    (await left).map(({ key }) => key),
+    [`${folder}~attempt-other`],
+  );
 });
 
 test("a stop does not release a change that has failed a check, and neither does a replacement that fails", async () => {

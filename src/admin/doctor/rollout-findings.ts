@@ -5,7 +5,7 @@ import { type Finding, notApplicable, type Outcome, unchecked } from "./finding.
 interface Trouble {
   readonly app: string;
   readonly env: string;
-  readonly kind: "held" | "down";
+  readonly kind: "held" | "refused" | "down";
   readonly summary: string;
 }
 
@@ -20,6 +20,12 @@ function findingOf({ app, env, kind, summary }: Trouble): Finding {
       severity: "warning",
       what: `a change of ${name} is held back, and new machines still get it. ${summary}`,
       advice: `see ${command("status")}, and fix or undo the change; if it is not the cause, run ${command("retry")}`,
+    };
+  if (kind === "refused")
+    return {
+      severity: "warning",
+      what: `the machines of ${name} refuse its settings. ${summary}`,
+      advice: `see ${command("status")} and the machines' logs, and fix or undo the change`,
     };
   return {
     severity: "warning",

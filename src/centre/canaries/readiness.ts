@@ -2,7 +2,7 @@
 // with the stored settings, so on a bad day a pipeline must continue without one, or its fix would never be released.
 import { groupBy } from "../../base/index.ts";
 import type { KeyChanges, Process } from "../../settings/index.ts";
-import { type Fleet, type MachineRow, namesOf } from "../delivery/index.ts";
+import { type Fleet, isDown, type MachineRow, namesOf } from "../delivery/index.ts";
 
 interface Named {
   readonly machines?: readonly string[] | undefined;
@@ -20,6 +20,16 @@ const failedStates = new Set<MachineRow["state"] | undefined>([
   "went-back",
   "still-down",
 ]);
+
+const machinesOf = (processes: readonly Process[]) =>
+  groupBy(processes, ({ status }) => status.name);
+
+const hasRunning = (processes: readonly Process[]): boolean =>
+  processes.some(({ life }) => life === "running");
+
+/** A running process speaks for an ended one of its machine, unless that has crashed before it was ever healthy. */
+const mayHaveRecovered = ({ life, status }: Process, machine: readonly Process[]): boolean =>
+  life !== "running" && hasRunning(machine) && !(status.exited === true && status.revision === 0);
 
 /** The state of each running process with the stored settings, by its ID. */
 async function statesOf(fleet: Fleet, processes: readonly Process[]) {
@@ -54,22 +64,41 @@ export async function whyNoCanary(
     const refusesStored = status.stale !== null && status.canary?.state === "suspended";
     return isExiting || refusesStored || failedStates.has(states.get(id));
   };
-  const named = members.filter((each) => isNamed(choice, each) && !replaced.has(each.key));
-  const byName = groupBy(named, ({ status }) => status.name);
-  if (named.length === 0 || choice.machines?.some((name) => !byName.has(name)))
-    return running.every(isUnhealthy) ? "no machine is healthy" : undefined;
+  // One process is enough, because a machine has a canary only if all of its processes have it.
+  const isMachineUnhealthy = (processes: readonly Process[]): boolean =>
+    processes.filter((each) => !mayHaveRecovered(each, processes)).some(isUnhealthy);
+  const present = members.filter(({ key }) => !replaced.has(key));
+  const named = present.filter((each) => isNamed(choice, each));
+  const byName = machinesOf(named);
+  if (named.length === 0 || choice.machines?.some((name) => !byName.has(name))) {
+    const machines = [...machinesOf(present).values()].filter(hasRunning);
+    return machines.every(isMachineUnhealthy) ? "no machine is healthy" : undefined;
+  }
   const folders = new Set(named.map(({ folder }) => folder));
   if (running.some(({ id, folder }) => folders.has(folder) && heldStates.has(states.get(id))))
     return "a change is held back";
-  const isMachineUnhealthy = (processes: readonly Process[]): boolean => {
-    const alive = processes.filter(({ life }) => life === "running");
-    return alive.length > 0 ? alive.every(isUnhealthy) : processes.some(isUnhealthy);
-  };
-  if (![...byName.values()].every(isMachineUnhealthy)) return undefined;
-  return `the program on ${namesOf([...byName.keys()])} is not healthy with the stored settings`;
+  // The pods of a group come and go, so its canary needs only those that run.
+  const needsAll = choice.machines !== undefined || !hasRunning(named);
+  const unhealthy = [...byName]
+    .filter(([, processes]) => (needsAll || hasRunning(processes)) && isMachineUnhealthy(processes))
+    .map(([name]) => name);
+  if (unhealthy.length === 0) return undefined;
+  return `the program on ${namesOf(unhealthy)} is not healthy with the stored settings`;
 }
 
-/** True if the process has tried the request of this revision, or is about to. */
-export const hasTried = ({ status: { canary } }: Process, revision: number): boolean =>
-  canary?.holds === revision ||
-  (canary?.revision === revision && !["none", "suspended"].includes(canary.state));
+/** A failed canary protects healthy machines. These slots have none, and no canary can begin there that would clear it. */
+export async function downSlotsAmong(fleet: Fleet, slots: readonly string[]): Promise<Set<string>> {
+  const down = new Set<string>();
+  for (const slot of fleet.mayBeMore ? [] : slots) {
+    const [, app, env] = /^\+([^/]+)\/([^/]+)\/canary$/.exec(slot) ?? [];
+    if (app === undefined || env === undefined) continue;
+    if (isDown(await fleet.judge({ kind: "current", environment: { app, env } }))) down.add(slot);
+  }
+  return down;
+}
+
+/** True if the program has been given the request of this revision, or the process has refused that. */
+export function hasTried({ status: { canary, rollout } }: Process, revision: number): boolean {
+  if (canary?.revision !== revision || ["none", "suspended"].includes(canary.state)) return false;
+  return canary.state !== "pending" || rollout === undefined || rollout.step === "trying";
+}

@@ -30,7 +30,7 @@ import {
   type StoredPointer,
   withFailures,
 } from "./read.ts";
-import { hasTried, whyNoCanary } from "./readiness.ts";
+import { downSlotsAmong, hasTried, whyNoCanary } from "./readiness.ts";
 
 export interface CanaryRun extends Canary {
   readonly verdict: Verdict;
@@ -53,6 +53,8 @@ export interface CanaryRun extends Canary {
 export interface RequestCanaries extends Slots {
   readonly runs: readonly CanaryRun[];
   readonly offers: readonly Offer[];
+  /** Those with a verdict whose programs are all down. */
+  readonly downSlots: ReadonlySet<string>;
   /** The running processes that say they have this request, but whose pointer the user cannot see. */
   readonly unseen: readonly Process[];
   /** The machines that may still have a canary that has ended. */
@@ -195,9 +197,16 @@ export async function readCanaries(
     rows.some(({ name }) => name === status.name);
   const judged = runs.flatMap(({ verdict }) => verdict.rows);
   const others = running.filter((each) => !isListed(each, judged) && !isListed(each, lingering));
+  const verdicts = withFailures(slots, fleet.canaryFailures).filter(
+    (each) => each.digest === digest,
+  );
   return {
     ...slots,
-    verdicts: withFailures(slots, fleet.canaryFailures).filter((each) => each.digest === digest),
+    verdicts,
+    downSlots: await downSlotsAmong(
+      fleet,
+      verdicts.map(({ slot }) => slot),
+    ),
     passes: slots.passes.filter((each) => each.digest === digest),
     whyNoCanary: (choice) => whyNoCanary(fleet, changesOf(request), choice),
     runs,

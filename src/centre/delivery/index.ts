@@ -6,6 +6,7 @@ export { type Trouble, readTroubles } from "./troubles.ts";
 export { type Baseline, baselineOf, type Question } from "./judge.ts";
 export { slotOfProcess } from "./members.ts";
 export {
+  isDown,
   isHeldBack,
   type MachineRow,
   nameOrder,

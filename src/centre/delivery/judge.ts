@@ -90,7 +90,7 @@ function rowOf(
   machine: Pick<MachineRow, "name"> & Partial<MachineRow>,
   { state, detail, keys = [] }: Finding,
 ): MachineRow {
-  const { outcome, label, text } = words[state];
+  const { outcome, text } = words[state];
   return {
     id: "",
     host: "",
@@ -99,9 +99,9 @@ function rowOf(
     followsDefinition: false,
     revision: 0,
     ...machine,
+    outcome,
     state,
     tone: tones[outcome],
-    label,
     reason: [text, detail].join(" ").trim(),
     keys: keys.slice(0, namedKeysMax).map(escapeBytes),
   };

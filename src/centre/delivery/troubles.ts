@@ -1,12 +1,12 @@
-// The environments that need a person: a change is held back, or no machine is healthy.
+// The environments that need a person: a change is held back or refused, or no machine is healthy.
 import type { Etcd } from "../../client/index.ts";
 import type { EnvironmentName } from "../../settings/index.ts";
 import { readApplications } from "../applications/index.ts";
 import { Fleet } from "./fleet.ts";
-import { isDown, isHeldBack } from "./verdict.ts";
+import { isHeldBack, isRefused, lacksHealthyMachine } from "./verdict.ts";
 
 export interface Trouble extends EnvironmentName {
-  readonly kind: "held" | "down";
+  readonly kind: "held" | "refused" | "down";
   /** What its machines report. It is safe to show. */
   readonly summary: string;
 }
@@ -26,7 +26,8 @@ export async function readTroubles(
       const verdict = await fleet.judge({ kind: "current", environment: { app, env } });
       const summary = `${verdict.headline} ${verdict.endedText}`.trim();
       if (isHeldBack(verdict)) troubles.push({ app, env, kind: "held", summary });
-      if (isDown(verdict)) troubles.push({ app, env, kind: "down", summary });
+      if (isRefused(verdict)) troubles.push({ app, env, kind: "refused", summary });
+      if (lacksHealthyMachine(verdict)) troubles.push({ app, env, kind: "down", summary });
     }
   return troubles;
 }

@@ -1,6 +1,15 @@
 // What the judge says: a row for each process, and the count. It does no I/O.
 import { groupBy } from "../../base/index.ts";
-import { type Outcome, outcomes, states, type State, type Tone, tones, words } from "./words.ts";
+import {
+  type Outcome,
+  outcomes,
+  type RowOutcome,
+  states,
+  type State,
+  type Tone,
+  tones,
+  words,
+} from "./words.ts";
 
 /** All texts are safe to show. */
 export interface MachineRow {
@@ -14,10 +23,11 @@ export interface MachineRow {
   readonly followsDefinition: boolean;
   /** The last revision that it has delivered, or 0. */
   readonly revision: number;
-  readonly state: State;
+  readonly outcome: RowOutcome;
   readonly tone: Tone;
-  readonly label: string;
   readonly reason: string;
+  /** The code of the reason. It is not for display. */
+  readonly state: State;
   /** The keys that it skips, or those that override the change. */
   readonly keys: readonly string[];
 }
@@ -60,7 +70,7 @@ type Count = Omit<Verdict, "outcome" | "tone" | "headline" | "endedText">;
 
 function outcomeOf({ rows, exited, missing, isComplete }: Count): Outcome {
   if (exited.length > 0) return "failed";
-  const found = new Set(rows.map(({ state }) => words[state].outcome));
+  const found = new Set(rows.map(({ outcome }) => outcome));
   if (missing.length > 0) found.add("unknown");
   const worst = outcomes.find((outcome) => found.has(outcome)) ?? "unknown";
   return worst === "delivered" && !isComplete ? "partial" : worst;
@@ -131,20 +141,36 @@ function endedTextOf(ended: readonly MachineRow[]): string {
 export const isHeldBack = ({ rows }: Verdict): boolean =>
   rows.some(({ state }) => ["went-back", "still-down", "held", "interrupted"].includes(state));
 
-/** True if there are machines, and each has died, or has a program that is down. */
-export const isDown = ({ rows, ended }: Verdict): boolean =>
-  rows.every(({ state }) => state === "unhealthy" || state === "still-down") &&
-  (rows.length > 0 || ended.some(({ state }) => state === "silent" || state === "exited"));
+/** True if no machine has the settings, and one refuses them. Every later change is then stuck too. */
+export const isRefused = ({ rows, having }: Verdict): boolean =>
+  having === 0 &&
+  rows.some(({ state }) => ["no-keys", "invalid-settings", "check-failed"].includes(state));
+
+const machineOf = ({ name, host }: MachineRow): string => JSON.stringify([name, host]);
+
+/** True if a program is known to be down, or to have crashed, on each running machine, and on at least one at all. */
+export function isDown({ rows, ended }: Verdict): boolean {
+  const down = [...rows, ...ended].filter(({ state }) =>
+    ["unhealthy", "still-down", "exited"].includes(state),
+  );
+  const machines = new Set(down.map(machineOf));
+  return machines.size > 0 && rows.every((row) => machines.has(machineOf(row)));
+}
+
+/** It also counts machines that have all gone silent, although their programs may still run. */
+export const lacksHealthyMachine = (verdict: Verdict): boolean =>
+  isDown(verdict) ||
+  (verdict.rows.length === 0 && verdict.ended.some(({ state }) => state === "silent"));
 
 const linesMax = 50;
 
 /** The count, and a line for each process that needs attention. */
 export function verdictLines({ headline, endedText, rows, ended }: Verdict): string[] {
-  const listed = [...rows.filter(({ state }) => state !== "delivered"), ...ended];
+  const listed = [...rows.filter(({ outcome }) => outcome !== "delivered"), ...ended];
   const lines = listed
     .slice(0, linesMax)
-    .map(({ name, label, reason, keys }) =>
-      `  ${name}: ${label}. ${reason} ${keys.join(", ")}`.trimEnd(),
+    .map(({ name, outcome, reason, keys }) =>
+      `  ${name}: ${outcome}. ${reason} ${keys.join(", ")}`.trimEnd(),
     );
   if (listed.length > linesMax) lines.push(`  and ${number(listed.length - linesMax)} more`);
   return [`${headline} ${endedText}`.trimEnd(), ...lines];
@@ -157,7 +183,7 @@ export function verdictOf(
 ): Verdict {
   const rows = sortedRows(found.rows);
   const ended = sortedRows(found.ended);
-  const machines = [...groupBy(rows, ({ name, host }) => JSON.stringify([name, host])).values()];
+  const machines = [...groupBy(rows, machineOf).values()];
   const running = machines.length;
   const having = machines.filter((each) => each.every(({ state }) => words[state].has)).length;
   const isComplete =

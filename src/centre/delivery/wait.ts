@@ -4,7 +4,7 @@ import { Code, type Etcd, EtcdError, isCompacted } from "../../client/index.ts";
 import { reportsPrefix } from "../../settings/index.ts";
 import { Fleet, type FleetOptions } from "./fleet.ts";
 import type { Question } from "./judge.ts";
-import { isDown, type MachineRow, namesOf, type Verdict } from "./verdict.ts";
+import { lacksHealthyMachine, type MachineRow, namesOf, type Verdict } from "./verdict.ts";
 import { type State, words } from "./words.ts";
 
 const pollMs = 1000;
@@ -110,7 +110,7 @@ function timeoutOf(verdict: Verdict | undefined, question: WaitQuestion): Failur
       cause: "a machine has stopped or vanished while it tried them, so they are held back",
       advice: `start it again, or another one like it. To continue without it, run: ${commandOf("retry", question)}`,
     };
-  if (isDown(verdict))
+  if (lacksHealthyMachine(verdict))
     return { cause: "no machine is healthy", advice: "look at their logs, and release a fix" };
   return { cause: "the time has run out", advice: undefined };
 }

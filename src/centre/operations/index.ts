@@ -148,7 +148,7 @@ export {
 export { rejectRequest, withdrawRequest } from "./requests/close.ts";
 export { deliveryQuestionOf } from "./requests/delivery.ts";
 export { findEarlierDecision } from "./requests/earlier-decision.ts";
-export { judgeCanary, type Judgement } from "./requests/judge-canary.ts";
+export { holdCanary, judgeCanary, type Judgement } from "./requests/judge-canary.ts";
 export { listRequests } from "./requests/list.ts";
 export type { Releasing, RequestPlan } from "./requests/release.ts";
 export { renewRequest } from "./requests/renew.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { describe, test, type TestContext } from "node:test";
 import { untilTrue } from "../../support/until.ts";
-import { putRequest } from "../console/canary-fleet.ts";
+import { liveReports, putRequest } from "../console/canary-fleet.ts";
 import { serves, startShop } from "./replicas.ts";
 
 type Shop = Awaited<ReturnType<typeof startShop>>;
@@ -29,7 +29,7 @@ async function releasesDuringHold(t: TestContext): Promise<void> {
   await shop.shows(/3 of 3/);
   await shop.release("bad");
   // The first may fail before a second machine has taken its turn.
-  await shop.shows(/: went back.*: (went|held) back.*: held back/s);
+  await shop.shows(/It went back.*It (went|is held) back.*It is held back/s);
   assert.ok([1, 2].includes(shop.startsWith("bad").length));
   assert.match(await doctor(shop), /a change of shop\/prod is held back/);
 
@@ -64,7 +64,7 @@ async function releasesWhileDown(t: TestContext): Promise<void> {
   shop.start(0, `--watch ${shop.healthOf(0)}`);
   await shop.shows(/1 of 1/);
   shop.space.write("outage", "");
-  await shop.shows(/web0: not healthy/);
+  await shop.shows(/web0: failed. Its program fails/);
   assert.match(await doctor(shop), /shop\/prod has no healthy machine/);
   assert.match((await shop.app("status", "--wait", "--timeout=2s")).err, /no machine is healthy/);
   const fix = await request(shop, 2, "three");
@@ -74,6 +74,72 @@ async function releasesWhileDown(t: TestContext): Promise<void> {
   assert.match((await fix("canary", "--machine=web0", "--hold=0s")).err, /has passed/);
   await fix("approve");
   assert.match((await shop.root.get("_quorate/decisions/shop/prod/2"))!.text, /"canary":"passed"/);
+}
+
+async function releasesAfterFailedCanary(t: TestContext): Promise<void> {
+  await using shop = await startShop(t, "quorate", 2);
+  // The greeting "two" needs something that exists only later, and "one" then stops working.
+  const health = (at: number): string =>
+    `--health '[ $GREETING = "$(cat works)" ] && [ ! -e down${at} ]' --health-timeout 1h --min-healthy 200ms`;
+  shop.space.write("works", "one");
+  for (const at of [0, 1]) shop.start(at, `--watch ${health(at)}`);
+  shop.space.start(
+    "exec quorate render --user web:pw --app shop --env prod -o side.json --watch --report web0",
+  );
+  await shop.shows(/2 of 2.*web0: delivered.*web0: delivered/s);
+  const fix = await request(shop, 1, "two");
+  const failing = fix("canary", "--machine=web0", "--hold=1h");
+  await serves(shop.ports[0]!, "two");
+  await shop.shows(/It is the turn of web0/);
+  await fix("canary", "--stop");
+  assert.equal((await failing).status, 1);
+  await shop.shows(/2 of 2 running machines have the current settings.\n/);
+
+  shop.space.write("down0", "");
+  await shop.shows(/web0: failed. Its program fails the health check/);
+  const partial = await fix("canary", "--machine=web0,web1");
+  assert.match(partial.err, /skipped, because the program on web0 is not healthy/);
+  assert.match((await fix("approve")).err, /problem: the canary on shop\/prod has failed/);
+  assert.doesNotMatch(await doctor(shop), /shop\/prod has no healthy machine/);
+
+  shop.space.write("works", "two");
+  await shop.shows(/web1: failed. Its program fails the health check/);
+  rmSync(shop.space.path("down0"));
+  assert.match(await doctor(shop), /shop\/prod has no healthy machine/);
+  assert.match((await fix("canary", "--machine=web0")).err, /skipped/);
+  const approval = await fix("approve", "--wait");
+  assert.match(approval.err, /warning: the canary on shop\/prod cannot be repeated/);
+  assert.equal(approval.status, 0, approval.err);
+  assert.match((await shop.root.get("_quorate/decisions/shop/prod/1"))!.text, /"canary":"failed"/);
+}
+
+async function waitsForSlowStart(t: TestContext): Promise<void> {
+  await using shop = await startShop(t, "quorate", 1);
+  const health = "--health '[ -e listens ]' --health-timeout 1h --min-healthy 200ms";
+  const run = shop.start(0, `--watch ${health}`);
+  await run.prints(/the program is not healthy/);
+  const change = await request(shop, 1, "two");
+  const canary = change("canary", "--machine=web0", "--hold=0s");
+  await run.prints(/waits until the program is healthy with the stored settings/);
+  shop.space.write("listens", "");
+  assert.match((await canary).err, /the canary has passed/);
+}
+
+async function skipsInNewOutage(t: TestContext): Promise<void> {
+  await using shop = await startShop(t, "quorate", 1);
+  const health =
+    "[ ! -e hang ] || touch hung; while [ -e hang ]; do sleep 0.05; done; [ ! -e hung ]";
+  shop.start(0, `--watch --health '${health}' --min-healthy 200ms`);
+  await shop.shows(/1 of 1/);
+  // The outage has begun, but no check has ended since.
+  shop.space.write("hang", "");
+  await untilTrue("a check hangs", () => shop.space.read("hung") !== undefined);
+  const canary = (await request(shop, 1, "two"))("canary", "--machine=web0");
+  await untilTrue("the machine has found the canary", async () =>
+    (await liveReports(shop.root)).some((each) => each.canary!.revision > 0),
+  );
+  rmSync(shop.space.path("hang"));
+  assert.match((await canary).err, /skipped, because the program on web0 is not healthy/);
 }
 
 async function remembersCanary(t: TestContext): Promise<void> {
@@ -102,6 +168,40 @@ async function remembersCanary(t: TestContext): Promise<void> {
   assert.deepEqual(events, ["started", "failed", "started", "failed", "stopped"]);
 }
 
+async function reportsFailureOfGroup(t: TestContext): Promise<void> {
+  await using shop = await startShop(t, "quorate", 0);
+  for (const name of ["a", "b"])
+    shop.space.start(
+      `exec quorate render --user root:pw shop/prod/ -o ${name}.json --watch --report ${name} --canary first --check '! grep -q bad "$QUORATE_FILE"'`,
+    );
+  await untilTrue("both report", async () => (await liveReports(shop.root)).length === 2);
+  const revision = await putRequest(shop.root, "shop/prod/1", { "shop/prod/greeting": "bad" });
+  const pointer = { version: 1, request: "shop/prod/1", revision, group: "first" };
+  await shop.root.put("_quorate/canaries/first", JSON.stringify(pointer));
+  for (const name of ["a", "b"]) {
+    const failures = { prefix: `_quorate/delivery/${name}/~failed-canary-` };
+    await untilTrue("the failure", async () => (await shop.root.count(failures)) > 0);
+  }
+  assert.match(await shop.admin("request", "list"), /its canary has failed on first/);
+  await shop.admin("request", "canary", "shop/prod/1", "--stop");
+  for (const scope of [[], ["--app=shop"]]) {
+    const events = await shop.admin("events", "--kind=canary", ...scope);
+    assert.equal(events.match(/"action":"failed"/g)?.length, 1, events);
+    assert.match(events, /shop\/prod: A canary has failed on [ab]/);
+  }
+}
+
+async function namesRefusal(t: TestContext): Promise<void> {
+  await using shop = await startShop(t, "quorate", 0);
+  shop.space.start(
+    `exec quorate render --user web:pw --app shop --env prod -o a.json --watch --check '! grep -q bad "$QUORATE_FILE"'`,
+  );
+  await shop.shows(/1 of 1/);
+  await shop.release("bad");
+  await shop.shows(/failed. Its check command rejects/);
+  assert.match(await doctor(shop), /the machines of shop\/prod refuse its settings/);
+}
+
 async function replacesInterrupted(t: TestContext): Promise<void> {
   await using shop = await startShop(t, "quorate", 3);
   // On the first machine, the check passes only with the old greeting.
@@ -115,7 +215,7 @@ async function replacesInterrupted(t: TestContext): Promise<void> {
   await serves(shop.ports[0]!, "two").finally(() => other.child.kill("SIGCONT"));
   victim.child.kill("SIGTERM");
   await victim.status;
-  await shop.shows(/web1: held back. Another machine has stopped/);
+  await shop.shows(/web1: pending. It is held back, because another machine has stopped/);
   const wait = shop.app("status", "--wait", "--machines=2");
   start(2);
   assert.equal((await wait).status, 0);
@@ -135,10 +235,101 @@ async function restartsWithoutGrant(t: TestContext): Promise<void> {
   assert.equal(shop.startsWith("bad").length, 1);
 }
 
+async function separatesSiblings(t: TestContext): Promise<void> {
+  await using shop = await startShop(t, "quorate", 2);
+  // With the new greeting, the program kills its `run` during the trial.
+  shop.space.write(
+    "program.sh",
+    `echo "$1 $GREETING" >> starts; [ "$GREETING" != two ] || exec kill -KILL $PPID; exec sleep 1000`,
+  );
+  const start = (at: number) =>
+    shop.start(0, "--watch --min-healthy 200ms", `sh program.sh ${shop.ports[at]}`);
+  const siblings = [start(0), start(1)];
+  await shop.shows(/web0: delivered.*web0: delivered/s);
+  await shop.release("two");
+  await Promise.race(siblings.map(({ status }) => status));
+  await shop.shows(/another machine has stopped or vanished/);
+  assert.equal(shop.startsWith("two").length, 1);
+}
+
+async function countsFromStart(t: TestContext): Promise<void> {
+  await using shop = await startShop(t, "quorate", 0);
+  const { revision } = await shop.release("old");
+  const statuses = { prefix: "_quorate/delivery/+shop/prod/~status/" };
+  await using watch = shop.root.watch(statuses, { revision });
+  // The program's first act freezes `run`, which can then report nothing more.
+  const run = shop.start(0, "", "sh -c 'kill -STOP $PPID; echo started; exec sleep 1000'");
+  try {
+    await run.prints(/started/);
+    await shop.root.put(`${statuses.prefix}later`, "");
+    for await (const { key } of watch) {
+      assert.doesNotMatch(key, /later/);
+      break;
+    }
+    await shop.root.delete(`${statuses.prefix}later`);
+  } finally {
+    run.child.kill("SIGCONT");
+  }
+  await shop.shows(/web0: delivered/);
+  const rotation = await shop.run(
+    "ann",
+    "set",
+    "--app=shop",
+    "--env=prod",
+    "greeting=new",
+    "--wait",
+  );
+  assert.match(rotation.err, /the program on web0 needs a restart/);
+}
+
+async function skipsForExitingProgram(t: TestContext): Promise<void> {
+  await using shop = await startShop(t, "quorate", 2);
+  const healthy = shop.start(1, `--watch ${shop.healthOf(1)}`);
+  await shop.shows(/1 of 1/);
+  // The program on web0 lives until the test ends it, and a supervisor starts `run` again.
+  const program =
+    "sh -c 'echo $GREETING >> greetings; until rm exit 2>/dev/null; do sleep 0.05; done; exit 3'";
+  shop.space.start(
+    `while :; do quorate run --user web:pw --app shop --env prod --report web0 --allow GREETING --watch --min-healthy 1h -- ${program} || true; done`,
+  );
+  await shop.shows(/web0: pending. Its program is starting/);
+  const fix = await request(shop, 1, "two");
+  const canary = fix("canary", "--machine=web0", "--hold=1h");
+  const pointer = "_quorate/canaries/+shop/prod/canary";
+  await untilTrue("the canary", async () => (await shop.root.get(pointer)) !== undefined);
+  shop.space.write("exit", "");
+  const { status, err } = await canary;
+  assert.equal(status, 0, err);
+  assert.match(err, /the canary is skipped, because its program keeps exiting/);
+  assert.doesNotMatch(shop.space.read("greetings")!, /two/);
+  await shop.shows(/web0: pending.*web0: ended. Its program has crashed/s);
+  assert.match((await fix("canary", "--machine=web0")).err, /skipped, because the program on web0/);
+  assert.doesNotMatch(await doctor(shop), /shop\/prod has no healthy machine/);
+  healthy.child.kill("SIGTERM");
+  await healthy.status;
+  assert.match(await doctor(shop), /shop\/prod has no healthy machine/);
+  assert.equal((await fix("approve")).status, 0);
+  assert.match((await shop.root.get("_quorate/decisions/shop/prod/1"))!.text, /"canary":"skipped"/);
+}
+
 describe("a bad day", { concurrency: 2 }, () => {
   test("a hold is reported once, keeps files, and lets a fix skip its canary", releasesDuringHold);
   test("a canary is skipped while no machine runs, or none is healthy", releasesWhileDown);
+  test(
+    "changes whose canary has failed get through once no machine is healthy",
+    releasesAfterFailedCanary,
+  );
+  test("a canary waits for a program that is slow to start", waitsForSlowStart);
+  test("a canary is skipped if an outage has begun just before it", skipsInNewOutage);
   test("a failed canary is remembered although nobody has recorded it", remembersCanary);
+  test(
+    "a canary that fails on a group with plain prefixes is reported once",
+    reportsFailureOfGroup,
+  );
+  test("the doctor names settings that every machine refuses", namesRefusal);
   test("an interrupted attempt holds a change until its machine is replaced", replacesInterrupted);
+  test("replicas that nothing tells apart do not finish each other's attempts", separatesSiblings);
+  test("a program counts before its first instruction", countsFromStart);
+  test("a canary is skipped for a program that keeps exiting", skipsForExitingProgram);
   test("run without the grant warns, restarts at once, and goes back", restartsWithoutGrant);
 });

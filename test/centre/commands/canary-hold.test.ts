@@ -51,14 +51,14 @@ async function failsRepair(t: TestContext): Promise<void> {
   shop.render(0, `${shop.healthOf(0)} --health-timeout 3s`);
   await shop.shows(/1 of 1/);
   await shop.root.put("shop/prod/greeting/more", "collides");
-  await shop.shows(/refused/);
+  await shop.shows(/failed. The keys do not fit/);
   const set = ["set", "--app=shop", "--env=prod", "--delete=greeting/more", "greeting=bad"];
   const { out } = await shop.run("ann", ...set, "--request", "--reason=repair", "--json");
   const made = JSON.parse(out) as { request: string; requestRevision: number };
   const request = (verb: string, ...words: string[]) =>
     shop.run("ann", "request", verb, made.request, `--revision=${made.requestRevision}`, ...words);
   const canary = await request("canary", "--machine=web0", "--timeout=60s");
-  assert.match(canary.err, /web0: went back.*the canary has failed/s);
+  assert.match(canary.err, /web0: failed. It went back.*the canary has failed/s);
   const approval = await request("approve");
   assert.match(approval.out + approval.err, /the canary on .* has failed/);
   assert.equal(approval.status, 1);

@@ -51,7 +51,10 @@ for (const kind of kinds) {
     const first = await request("shop/prod/pool", "70");
     await said(1, "canary", ...first, "--machine=small");
     assert.match(await said(1, "approve", ...first), blocked);
-    assert.match(await said(1, "show", first[0]), /has failed, as recorded at .* small: refused/);
+    assert.match(
+      await said(1, "show", first[0]),
+      /has failed, as recorded at .* small: failed. The keys do not fit/,
+    );
     assert.match(await said(0, "list"), /its canary has failed on shop\/prod/);
     assert.doesNotMatch((await root.get(verdictsKey))!.text, /pool/);
     await said(0, "withdraw", first[0]);
@@ -106,7 +109,10 @@ test("a canary that repairs an invalid setting passes, and one that leaves it fa
     return statuses.some(({ text }) => text.includes("invalid-settings"));
   });
   const other = await request("shop/prod/mode", "on");
-  assert.match(await said(1, "canary", ...other, "--machine=small"), /small: refused/);
+  assert.match(
+    await said(1, "canary", ...other, "--machine=small"),
+    /small: failed. The keys do not fit/,
+  );
   const fix = await request("shop/prod/pool", "7");
   await said(0, "canary", ...fix, "--machine=small", "--hold=0s");
   assert.equal(small.value.pool, 7);

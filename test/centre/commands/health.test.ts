@@ -76,7 +76,7 @@ async function failsCanary(t: TestContext): Promise<void> {
   const copy = readdirSync(directory).find((name) => name.endsWith(".last-good"))!;
   assert.equal(statSync(join(directory, copy)).mode & 0o777, 0o600);
   await fetch(`http://127.0.0.1:${port}/exit`).catch(() => {});
-  assert.match((await canary).err, /web0: went back.*the canary has failed/s);
+  assert.match((await canary).err, /web0: failed. It went back.*the canary has failed/s);
   await serves(port!, "one");
   await shop.shows(/1 of 1/);
   assert.ok(!readdirSync(directory).includes(copy));
@@ -155,9 +155,11 @@ async function curesOutage(t: TestContext): Promise<void> {
   for (const at of [0, 1]) shop.start(at, `--watch ${shop.healthOf(at)}`);
   await shop.shows(/2 of 2/);
   shop.space.write("outage", "");
-  await shop.shows(/web0: not healthy.*web1: not healthy/s);
+  await shop.shows(/web0: failed. Its program fails.*web1: failed. Its program fails/s);
   await shop.release("cure");
-  await shop.shows(/0 of 2.*web0: starting.*web1: starting/s);
+  await shop.shows(
+    /0 of 2.*web0: pending. Its program is starting.*web1: pending. Its program is starting/s,
+  );
   assert.equal(await shop.root.count({ prefix: "_quorate/delivery/+shop/prod/~attempt-" }), 0);
   rmSync(shop.space.path("outage"));
   assert.equal((await shop.app("status", "--wait")).status, 0);
@@ -171,7 +173,7 @@ async function passesBrokenMachine(t: TestContext): Promise<void> {
   const renderer = shop.render(1);
   await shop.shows(/2 of 2/);
   shop.space.write(`${shop.ports[0]}.broken`, "");
-  await shop.shows(/web0: not healthy/);
+  await shop.shows(/web0: failed. Its program fails/);
   renderer.child.kill("SIGTERM");
   await renderer.status;
   await shop.release("fix");
@@ -201,7 +203,7 @@ async function reportsRun(t: TestContext): Promise<void> {
   const watched = shop.start(
     1,
     "--watch --min-healthy 5s",
-    `sh -c 'python3 -S web.py ${shop.ports[1]}; exit $?'`,
+    `sh -c 'sh start.sh ${shop.ports[1]}; exit $?'`,
   );
   assert.equal((await shop.app("status", "--wait")).status, 0);
   await serves(shop.ports[1]!, "two");

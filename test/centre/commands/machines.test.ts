@@ -301,7 +301,7 @@ async function noticesUndoneKey(t: TestContext): Promise<void> {
   await root.put("shop/prod/bad", "1");
   await space.becomes("busy", "");
   await root.delete("shop/prod/bad");
-  await shows(/0 of 1.*waiting/s);
+  await shows(/0 of 1.*pending. It has not reported/s);
   space.write("done", "");
   await shows(/1 of 1/);
   assert.doesNotMatch(space.read("out.json")!, /bad/);
@@ -316,7 +316,10 @@ async function judgesAddedPrefixes(t: TestContext): Promise<void> {
   await shows(/1 of 1 .*\(not checked on 1\)/);
   assert.equal((await status("ann", "--wait")).status, 0);
   const applied = await run("root", ...applying("b: 3", "--wait"));
-  assert.match(applied.err, /1 of 1 .*\(overridden on 1\).*one: overridden.* hosts\/one\/b/s);
+  assert.match(
+    applied.err,
+    /1 of 1 .*\(overridden on 1\).*one: partial. A later prefix overrides.* hosts\/one\/b/s,
+  );
 
   await putRequest(root, "shop/shared/1", { "shop/shared/z": "9" });
   const { modRevision } = (await root.get("_quorate/requests/shop/shared/1"))!;
@@ -327,7 +330,9 @@ async function judgesAddedPrefixes(t: TestContext): Promise<void> {
   }
 
   space.start(`exec ${render.replace("web", "root")} shop/staging/ -o a.json --watch --report two`);
-  await shows(/two: other prefixes.*also reads shop\/staging\/ of another environment/);
+  await shows(
+    /two: failed. Its arguments differ.*also reads shop\/staging\/ of another environment/,
+  );
 }
 
 async function takesLargeCanary(t: TestContext): Promise<void> {

@@ -152,20 +152,21 @@ test("run passes on signals, and dies of the signal that stopped the program", a
 
 const skip = spawnSync("script", ["--version"]).status !== 0 && "needs script of util-linux";
 
-test("Ctrl-C in a terminal reaches the program once", { skip }, async () => {
-  await using space = new Workspace(server.endpoint);
-  space.write("listener.js", listener);
-  const job = space.start(`exec script -qec '${runListener}' /dev/null`);
-  await job.prints(/ready/);
-  const pid = Number(/parent (\d+)/.exec(job.output())![1]);
-  job.child.stdin.write("\x03");
-  await job.prints(/SIGINT/);
-  process.kill(pid, "SIGUSR2");
-  await job.prints(/SIGUSR2/);
-  process.kill(pid, "SIGTERM");
-  await job.status;
-  assert.equal(job.output().match(/SIGINT/g)?.length, 1);
-});
+for (const redirection of ["", " </dev/null"])
+  test(`Ctrl-C in a terminal reaches the program once${redirection}`, { skip }, async () => {
+    await using space = new Workspace(server.endpoint);
+    space.write("listener.js", listener);
+    const job = space.start(`exec script -qec '${runListener}${redirection}' /dev/null`);
+    await job.prints(/ready/);
+    const pid = Number(/parent (\d+)/.exec(job.output())![1]);
+    job.child.stdin.write("\x03");
+    await job.prints(/SIGINT/);
+    process.kill(pid, "SIGUSR2");
+    await job.prints(/SIGUSR2/);
+    process.kill(pid, "SIGTERM");
+    await job.status;
+    assert.equal(job.output().match(/SIGINT/g)?.length, 1);
+  });
 
 test("run closes a debugger that a signal opened while Node was starting", async () => {
   await using space = new Workspace(server.endpoint);

@@ -8,10 +8,11 @@ import { type Job, Workspace } from "./render-workspace.ts";
 import { startCluster } from "./shop.ts";
 
 /** With the greeting `bad` it exits at once, with `late` after its first response, and with `sick` it runs but fails its health check. */
-const program = `import http.server, json, os, sys
+const program = `import atexit, http.server, json, os, sys
 greeting = os.environ.get("GREETING") or json.load(open(sys.argv[2]))["greeting"]
 open("starts", "a").write(f"{sys.argv[1]} {greeting}\\n")
 is_broken = lambda: os.path.exists(f"{sys.argv[1]}.broken")
+atexit.register(lambda: open(f"{sys.argv[1]}.ready", "w"))
 if greeting == "bad" or is_broken(): sys.exit(3)
 class Handler(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
@@ -21,8 +22,13 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.wfile.write(greeting.encode())
         if greeting == "late": os._exit(4)
     def log_message(self, *_): pass
-http.server.ThreadingHTTPServer(("127.0.0.1", int(sys.argv[1])), Handler).serve_forever()
+server = http.server.ThreadingHTTPServer(("127.0.0.1", int(sys.argv[1])), Handler)
+open(f"{sys.argv[1]}.ready", "w")
+server.serve_forever()
 `;
+
+/** Python may need longer to start than any `--min-healthy`, so a shell does the exit that `run` must see. */
+const start = `[ "$GREETING" != bad ] || { echo "$1 bad" >> starts; exit 3; }; exec python3 -S web.py "$1"`;
 
 /**
  * Stands for a service manager. It starts the program at each request, and not again after a crash.
@@ -31,10 +37,10 @@ http.server.ThreadingHTTPServer(("127.0.0.1", int(sys.argv[1])), Handler).serve_
 const manager = `while read -r _; do
   if [ -n "$pid" ]; then kill "$pid" 2>/dev/null || true; wait "$pid" || true; fi
   python3 -S web.py "$1" "$1.json" & pid=$!
-  touch "$1.started"
 done <> "$1.requests"`;
 
-const restart = `rm -f "$1.started"; echo > "$1.requests"; until [ -e "$1.started" ]; do sleep 0.02; done`;
+/** It ends when the program listens or has exited, so that no `--health-timeout` depends on how fast that starts. */
+const restart = `rm -f "$1.ready"; echo > "$1.requests"; until [ -e "$1.ready" ]; do sleep 0.02; done`;
 
 export const greetingOn = (port: number): Promise<string | undefined> =>
   fetch(`http://127.0.0.1:${port}/`, { headers: { connection: "close" } })
@@ -53,6 +59,7 @@ export async function startShop(t: TestContext, kind: (typeof kinds)[number], co
   await release("one");
   const space = new Workspace(cluster.endpoint);
   space.write("web.py", program);
+  space.write("start.sh", start);
   space.write("manager.sh", manager);
   space.write("restart.sh", restart);
   const ports = await freePorts(count);
@@ -86,7 +93,7 @@ export async function startShop(t: TestContext, kind: (typeof kinds)[number], co
         `until [ -p ${ports[at]}.requests ]; do sleep 0.02; done
         exec quorate render ${machineOf(at)} -o ${ports[at]}.json --watch --reload 'sh restart.sh ${ports[at]}' ${flags}`,
       ),
-    start: (at: number, flags: string, command = `python3 -S web.py ${ports[at]}`): Job =>
+    start: (at: number, flags: string, command = `sh start.sh ${ports[at]}`): Job =>
       space.start(`exec quorate run ${machineOf(at)} --allow GREETING ${flags} -- ${command}`),
   };
 }

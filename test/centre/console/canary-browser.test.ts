@@ -28,11 +28,19 @@ async function followOwnCanary(page: Page, url: string): Promise<void> {
   await press(listed.getByRole("link"));
 }
 
-/** Only a completed hold clears the failure of an earlier canary. */
+/** Only a completed hold clears the failure of an earlier canary. The test shortens it. */
 async function approveAfterFailure(page: Page): Promise<void> {
   await press(button(page, "Approve"));
-  await dialog(page).getByLabel("Override the check").check();
-  await confirm(page, "Approve anyway");
+  assert.ok(await button(dialog(page), "Approve anyway").isDisabled());
+  await press(button(dialog(page), "Cancel"));
+  await page.route("**/api/canaryHold", (route) => {
+    const postData = route.request().postData()!.replace('"holdMs":30000', '"holdMs":0');
+    return route.continue({ postData });
+  });
+  await press(button(page, "Hold for 45 seconds"));
+  await button(page, "Hold for 45 seconds").waitFor({ state: "detached" });
+  await press(button(page, "Approve"));
+  await confirm(page, "Approve");
 }
 
 test("an edit becomes a request, a canary and then a release", async () => {
@@ -124,12 +132,12 @@ test("a machine that cannot go back stays visible after an edit, a rejection or 
   await fleet.stop();
   await fleet.request("prod/1", { "prod/a": "3" });
   await fleet.judges("prod/1", "stuck lingering", "dead lingering", "0 unchanged");
-  await sees(row("stuck"), "still has it");
+  await sees(row("stuck"), "It still has the values");
   await fleet.reject("prod/1");
   await page.goto(`${url}#requests?id=prod/1`);
   await sees(page, "Rejected by");
   await sees(row("stuck"), "Its check command rejects");
-  await sees(row("dead"), "silent");
+  await sees(row("dead"), "Its process has died");
   await inspect(page);
   fleet.render("dead", "prod/");
   await space.run("rm down");

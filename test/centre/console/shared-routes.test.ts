@@ -139,6 +139,7 @@ function callArguments(store: Store): Record<keyof Calls, object[]> {
     authors: [{ revisions: [revision] }],
     canaries: [{}],
     canary: [closedRequest],
+    canaryHold: [{ ...closedRequest, startedAt: 1, holdMs: 0 }],
     changeAuthors: [{ changes: [{ key: closedKey, revision, digest: "" }] }],
     changeReasons: [{ changes: [{ key: closedKey, revision }] }],
     changeRequest: [closedRequest],

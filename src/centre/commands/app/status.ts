@@ -15,10 +15,12 @@ import { checkWaitFlags, waitOptionsOf } from "../pipeline/wait.ts";
 
 function print(call: Call, { app, env }: EnvironmentName, verdict: Verdict): void {
   if (isJson(call)) return call.out(jsonLine({ app, env, ...verdict }));
-  const delivered = verdict.rows.filter(({ state }) => state === "delivered");
+  const delivered = verdict.rows.filter(({ outcome }) => outcome === "delivered");
   const lines = [
     ...verdictLines(verdict),
-    ...delivered.map(({ name, label, reason }) => `  ${name}: ${label}${reason && `. ${reason}`}`),
+    ...delivered.map(
+      ({ name, outcome, reason }) => `  ${name}: ${outcome}${reason && `. ${reason}`}`,
+    ),
   ];
   call.out(`${escapeForTerminal(env)}: ${lines.join("\n")}\n`);
 }

@@ -56,8 +56,7 @@ function print(call: Call, outcome: string, runs: Judgement["runs"] = []): void 
 function warnOfSkip(call: Call, cause: string): void {
   print(call, "skipped");
   call.err(
-    `warning: the canary is skipped, because ${cause}. The request can be approved without one, ` +
-      "and its decision will say so\n",
+    `warning: the canary is skipped, because ${cause}. The request's decision will say so\n`,
   );
 }
 
@@ -123,6 +122,7 @@ async function judge(call: Call, centre: Centre, startedAt: number): Promise<num
   const signalCode = trap?.exitCode();
   print(call, signalCode === undefined ? outcome : "interrupted", runs);
   if (outcome === "passed") {
+    printFindings(call, findings);
     call.err("the canary has passed. It keeps running until the request is decided\n");
     return 0;
   }

@@ -1,5 +1,6 @@
 // Every call that the page can make. The page takes its types from this table.
 import { type Handler } from "./arguments.ts";
+import { canaryHold } from "./actions/canaries.ts";
 import { newTicket, preview, previewMore, run } from "./actions/index.ts";
 import { applications, applicationSummaries, prefixSuggestions } from "./applications/list.ts";
 import {
@@ -44,6 +45,7 @@ const calls = {
   authors,
   canaries,
   canary,
+  canaryHold,
   changeAuthors,
   changeReasons,
   changeRequest,

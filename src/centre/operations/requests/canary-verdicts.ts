@@ -60,9 +60,14 @@ function stillCounts({ slot, outcome }: SlotVerdict, runs: readonly CanaryRun[])
   return outcome === "failed" && outcomeOf(run) !== "failed";
 }
 
-function findingOfVerdict({ slot, outcome, isSkipped, time, cause }: SlotVerdict): Finding {
+function findingOfVerdict(
+  { slot, outcome, isSkipped, time, cause }: SlotVerdict,
+  { downSlots }: RequestCanaries,
+): Finding {
   const source = time === undefined ? "as its machine has recorded" : `as recorded at ${time}`;
-  const state = isSkipped === true ? "was skipped" : stateOf(outcome);
+  let state = isSkipped === true ? "was skipped" : stateOf(outcome);
+  if (outcome === "failed" && downSlots.has(slot))
+    state = "cannot be repeated while no machine is healthy. It has failed";
   return findingOf(slot, state, escapeForTerminal(`, ${source}. ${cause}`));
 }
 
@@ -109,7 +114,9 @@ export async function canaryFindings(
 ): Promise<Finding[]> {
   const { runs, verdicts, unreadable, hasHiddenSlots } = canaries;
   const { permissions } = await centre.identify();
-  const recorded = verdicts.filter((verdict) => stillCounts(verdict, runs)).map(findingOfVerdict);
+  const recorded = verdicts
+    .filter((verdict) => stillCounts(verdict, runs))
+    .map((verdict) => findingOfVerdict(verdict, canaries));
   const unknown = [...(await slotsOf(centre, request, canaries))].flatMap((slot) => {
     const hidden = [canaryKeyOf(slot), verdictsKeyOf(slot)].filter((key) =>
       mayHideKeys(key, permissions),
@@ -127,12 +134,16 @@ export async function canaryFindings(
   return [...runs.flatMap(findingsOfRun), ...recorded, ...unknown];
 }
 
-function unrecorded({ slot }: { readonly slot: string }, why: "denied" | "no-space"): Finding {
+function unrecorded(
+  { slot }: { readonly slot: string },
+  why: "denied" | "no-space",
+  fact = "did not pass",
+): Finding {
   const cause =
     why === "denied"
       ? `you may not write ${escapeBytes(verdictsKeyOf(slot))}`
       : "the cluster is full";
-  const text = `the approver will not learn that the canary on ${labelOfSlot(slot)} did not pass, because ${cause}`;
+  const text = `the approver will not learn that the canary on ${labelOfSlot(slot)} ${fact}, because ${cause}`;
   return { kind: "canary", blocks: false, text };
 }
 
@@ -174,11 +185,17 @@ export async function recordVerdicts(
 }
 
 /** Only this clears an earlier failure. */
-export async function recordPasses({ etcd }: Centre, runs: readonly CanaryRun[]): Promise<void> {
+export async function recordPasses(
+  { etcd }: Centre,
+  runs: readonly CanaryRun[],
+): Promise<Finding[]> {
+  const warnings: Finding[] = [];
   for (const { slot, digest, pointer, startedAt, seenAt } of runs) {
     const pass = { digest, request: pointer.revision, startedAt, revision: seenAt };
-    await writeVerdict(etcd, slot, { ...pass, outcome: "passed" });
+    const result = await writeVerdict(etcd, slot, { ...pass, outcome: "passed" });
+    if (result !== "written") warnings.push(unrecorded({ slot }, result, "has passed"));
   }
+  return warnings;
 }
 
 /** Records for the approval that no canary could begin. */

@@ -16,6 +16,7 @@ import { type RangeSet, unionOf } from "../../ranges/index.ts";
 import { grantsOfMachine, missingGrants } from "../../requests/index.ts";
 import { escapeBytes, escapeText, namedKeysMax } from "../../values/index.ts";
 import type { Centre } from "../centre.ts";
+import { outcomeOf } from "./canary-verdicts.ts";
 import { readOpen } from "./stored.ts";
 
 const summaryOf = ({ slot, label, startedAt, pointer, status }: Canary) => ({
@@ -75,6 +76,10 @@ export async function showCanaries(centre: Centre, id: Uint8Array) {
     ...summaryOf(run),
     ...grantsOf(run.slot),
     verdict: run.verdict,
+    /** An earlier canary of the same changes has failed, so only a completed hold lets them be approved. */
+    needsHold:
+      outcomeOf(run) === "passed" &&
+      canaries.verdicts.some(({ slot, outcome }) => slot === run.slot && outcome === "failed"),
     unreadKeys: run.unreadKeys.slice(0, namedKeysMax).map(escapeBytes),
   });
   const offerOf = ({ processes, occupant, ...offer }: Offer) => ({

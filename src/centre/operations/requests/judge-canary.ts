@@ -62,16 +62,22 @@ function earlyOutcomeOf(run: CanaryRun): ReturnType<typeof outcomeOf> {
 async function record(centre: Centre, result: WatchResult, startedAt: number): Promise<Finding[]> {
   const { outcome, runs, whySkipped } = result;
   const own = runs.filter((run) => run.startedAt === startedAt);
-  if (outcome === "passed") {
-    await recordPasses(centre, own);
-    return [];
-  }
+  if (outcome === "passed") return recordPasses(centre, own);
   if (whySkipped !== undefined) {
     const slots = own.map(({ slot }) => slot);
     return recordSkip(centre, { slots, digest: runs[0]!.digest, cause: whySkipped });
   }
   const judged = runs.filter((run) => own.includes(run) || outcomeOf(run) === "failed");
   return recordVerdicts(centre, judged, earlyOutcomeOf);
+}
+
+/** Follows a canary that runs already, by the same rule. It records only a pass, and leaves the canary running. */
+export async function holdCanary(centre: Centre, asked: Judging): Promise<Judgement> {
+  const result = await watch(centre, asked);
+  const own = result.runs.filter(({ startedAt }) => startedAt === asked.startedAt);
+  const outcome = own.length === 0 && result.outcome === "passed" ? "ended" : result.outcome;
+  const findings = outcome === "passed" ? await recordPasses(centre, own) : [];
+  return { ...result, outcome, wasStopped: false, findings };
 }
 
 export async function judgeCanary(centre: Centre, asked: Judging): Promise<Judgement> {

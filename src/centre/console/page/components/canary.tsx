@@ -1,8 +1,9 @@
 // The canaries on the page of an open request: the machines on which it can be started, and how it is doing.
 import { useRef, useState } from "preact/hooks";
+import { errorText } from "../../../../base/index.ts";
 import type { CanaryView } from "../../server/index.ts";
-import { type Answer, stream } from "../api.ts";
-import { refresh, refreshes, useFollowing } from "../loading.ts";
+import { type Answer, call, stream } from "../api.ts";
+import { refresh, refreshes, useFollowing, useTask } from "../loading.ts";
 import { Action } from "./action-dialog.tsx";
 import { counted, KeyLink } from "./basics.tsx";
 import { CanaryBadge, CanaryStart } from "./canary-list.tsx";
@@ -31,7 +32,9 @@ function useCanaries(id: string): Answer<"canary"> | undefined {
       if (!("runs" in next)) return "finished";
       wasRunning = next.runs.length > 0;
       // The findings of the page and of an open approval depend on the outcomes.
-      const outcomes = next.runs.map(({ verdict }) => verdict.outcome).join();
+      const outcomes = next.runs
+        .map(({ verdict, needsHold }) => [verdict.outcome, needsHold])
+        .join();
       if (outcomes !== (judged.current ?? outcomes)) refresh();
       judged.current = outcomes;
     }
@@ -74,6 +77,35 @@ function Caveats({ run }: { run: Run }) {
   );
 }
 
+/** The default of `request canary`. A machine that has died shows 15 seconds later. */
+const holdMs = 30_000;
+
+function Hold({ run: { id, startedAt } }: { run: Run }) {
+  const [isHolding, setIsHolding] = useState(false);
+  const [failure, setFailure] = useState("");
+  const hold = async (abort: AbortSignal): Promise<void> => {
+    if (!isHolding) return;
+    setFailure("");
+    await call("canaryHold", { id, startedAt, holdMs }, abort).catch((error: unknown) =>
+      setFailure(errorText(error)),
+    );
+    setIsHolding(false);
+  };
+  useTask(hold, [isHolding]);
+  return (
+    <div class="row">
+      <p class="grow" aria-live="polite">
+        {isHolding
+          ? "The hold is running. Keep this page open."
+          : `An earlier canary of these changes has failed. That counts until one has completed a hold. ${failure}`}
+      </p>
+      <button type="button" disabled={isHolding} onClick={() => setIsHolding(true)}>
+        Hold for 45 seconds
+      </button>
+    </div>
+  );
+}
+
 const RunCard = ({ run }: { run: Run }) => (
   <section class="card stack delivery" aria-label={`Canary on ${run.label}`}>
     <div class="row">
@@ -102,6 +134,7 @@ const RunCard = ({ run }: { run: Run }) => (
     </p>
     <MachineRows {...run.verdict.exceptions} />
     <MachineRows {...run.verdict.delivered} />
+    {run.needsHold && !run.missingGrants && <Hold key={run.startedAt} run={run} />}
     <Caveats run={run} />
   </section>
 );

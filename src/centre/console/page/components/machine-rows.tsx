@@ -1,4 +1,4 @@
-// A count of machines, and the machines with their states.
+// A count of machines, and the machines with their outcomes.
 import type { ComponentChildren } from "preact";
 import type { MachineList, ShownVerdict } from "../../server/index.ts";
 import { KeyLink } from "./basics.tsx";
@@ -21,7 +21,7 @@ interface RowOptions {
 const MachineRow = ({ row, isDetailed = false, actionOf }: RowOptions & { row: Row }) => (
   <li>
     <b class="key">{row.name}</b>
-    <span class={`badge ${row.tone}`}>{row.label}</span>
+    <span class={`badge ${row.tone}`}>{row.outcome}</span>
     <div>
       {row.reason}
       {row.keys.length > 0 && (

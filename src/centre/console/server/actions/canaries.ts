@@ -1,7 +1,7 @@
-// Starting and stopping the canary of a change request.
+// Starting, holding and stopping the canary of a change request.
 import * as v from "valibot";
-import { startCanary, stopCanary } from "../../../operations/index.ts";
-import { escapeBytes } from "../../../values/index.ts";
+import { holdCanary, startCanary, stopCanary } from "../../../operations/index.ts";
+import { escapeBytes, unescaped } from "../../../values/index.ts";
 import { arg, checked } from "../arguments.ts";
 import { centreOf } from "../centre.ts";
 import type { PlanAction } from "./present-plan.ts";
@@ -49,5 +49,35 @@ const stop = checked(slotShape, async (context, args): Promise<PlanAction> => ({
   plan: await stopCanary(centreOf(context), args),
   prompt: "Its machines go back to the stored values. The request stays open.",
 }));
+
+const holdTimeoutMs = 120_000;
+
+/** Responds when the hold is over. It ends with its request, so a page that is closed clears nothing. */
+export const canaryHold = checked(
+  v.object({ id: arg.text, startedAt: arg.number, holdMs: arg.number }),
+  async (context, args) => {
+    const { clock, signal } = context;
+    const pause = (ms: number, abort: AbortSignal) =>
+      new Promise<void>((resolve) => {
+        const end = (): void => {
+          cancel();
+          abort.removeEventListener("abort", end);
+          resolve();
+        };
+        const cancel = clock.after(abort.aborted ? 0 : ms, end);
+        abort.addEventListener("abort", end);
+      });
+    const { outcome, findings } = await holdCanary(centreOf(context), {
+      ...args,
+      id: unescaped(args.id),
+      timeoutMs: holdTimeoutMs,
+      interruption: signal,
+      pause,
+    });
+    if (outcome !== "passed") throw new Error("The canary has not completed its hold.");
+    if (findings[0] !== undefined) throw new Error(`It has passed, but ${findings[0].text}.`);
+    return {};
+  },
+);
 
 export const canaryActions = { startCanary: start, stopCanary: stop };

@@ -11,8 +11,8 @@ export const listOf = (rows: readonly MachineRow[]) => ({
 
 export const shownVerdictOf = ({ rows, ended, ...verdict }: Verdict) => ({
   ...verdict,
-  exceptions: listOf([...rows.filter(({ state }) => state !== "delivered"), ...ended]),
-  delivered: listOf(rows.filter(({ state }) => state === "delivered")),
+  exceptions: listOf([...rows.filter(({ outcome }) => outcome !== "delivered"), ...ended]),
+  delivered: listOf(rows.filter(({ outcome }) => outcome === "delivered")),
 });
 
 export type MachineList = ReturnType<typeof listOf>;

@@ -65,8 +65,8 @@ export function MachineList({ summaries }: { summaries: readonly MachineSummary[
           <MachineRows
             {...summary.exceptions}
             isDetailed
-            actionOf={({ name, state }) =>
-              ["silent", "stopped", "exited"].includes(state) && (
+            actionOf={({ name, outcome }) =>
+              outcome === "ended" && (
                 <Action
                   action="forgetMachines"
                   title={`Forget ${name}`}
