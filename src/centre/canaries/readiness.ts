@@ -43,12 +43,20 @@ async function statesOf(fleet: Fleet, processes: readonly Process[]) {
   return states;
 }
 
-/** Returns the reason if no canary can begin, and undefined if one can, or if that is unknown. */
-export async function whyNoCanary(
+/** What keeps a canary from beginning. A program that is `starting` will soon be healthy or not, so nobody guesses. */
+export interface Obstacle {
+  readonly kind: "starting" | "lasting";
+  readonly cause: string;
+}
+
+const lasting = (cause: string): Obstacle => ({ kind: "lasting", cause });
+
+/** Returns undefined if a canary can begin, or if that is unknown. */
+export async function obstacleToCanary(
   fleet: Fleet,
   changes: KeyChanges,
   choice: Named,
-): Promise<string | undefined> {
+): Promise<Obstacle | undefined> {
   const { members, replaced, unknown, mayBeMore } = await fleet.select({
     kind: "change",
     revision: 0,
@@ -56,7 +64,7 @@ export async function whyNoCanary(
   });
   if (mayBeMore || unknown.length > 0) return undefined;
   const running = members.filter(({ life }) => life === "running");
-  if (running.length === 0) return "no machine is running";
+  if (running.length === 0) return lasting("no machine is running");
   const states = await statesOf(fleet, running);
   const isUnhealthy = ({ id, life, status }: Process): boolean => {
     if (life !== "running") return life === "silent" || status.exited === true;
@@ -72,18 +80,22 @@ export async function whyNoCanary(
   const byName = machinesOf(named);
   if (named.length === 0 || choice.machines?.some((name) => !byName.has(name))) {
     const machines = [...machinesOf(present).values()].filter(hasRunning);
-    return machines.every(isMachineUnhealthy) ? "no machine is healthy" : undefined;
+    return machines.every(isMachineUnhealthy) ? lasting("no machine is healthy") : undefined;
   }
   const folders = new Set(named.map(({ folder }) => folder));
   if (running.some(({ id, folder }) => folders.has(folder) && heldStates.has(states.get(id))))
-    return "a change is held back";
+    return lasting("a change is held back");
   // The pods of a group come and go, so its canary needs only those that run.
   const needsAll = choice.machines !== undefined || !hasRunning(named);
   const unhealthy = [...byName]
     .filter(([, processes]) => (needsAll || hasRunning(processes)) && isMachineUnhealthy(processes))
     .map(([name]) => name);
-  if (unhealthy.length === 0) return undefined;
-  return `the program on ${namesOf(unhealthy)} is not healthy with the stored settings`;
+  if (unhealthy.length > 0)
+    return lasting(`the program on ${namesOf(unhealthy)} is not healthy with the stored settings`);
+  const starting = named.filter(({ id }) => states.get(id) === "starting");
+  if (starting.length === 0) return undefined;
+  const names = namesOf(starting.map(({ status }) => status.name));
+  return { kind: "starting", cause: `the program on ${names} is still starting` };
 }
 
 /** A failed canary protects healthy machines. These slots have none, and no canary can begin there that would clear it. */

@@ -30,7 +30,7 @@ import {
   type StoredPointer,
   withFailures,
 } from "./read.ts";
-import { downSlotsAmong, hasTried, whyNoCanary } from "./readiness.ts";
+import { downSlotsAmong, hasTried, type Obstacle, obstacleToCanary } from "./readiness.ts";
 
 export interface CanaryRun extends Canary {
   readonly verdict: Verdict;
@@ -41,10 +41,7 @@ export interface CanaryRun extends Canary {
   /** A machine has stored a failure of this start, whatever it reports now. */
   readonly hasFailed: boolean;
   readonly isTried: boolean;
-  /** Each of its processes has yet to become healthy with the stored settings, or its program has exited. */
-  readonly isStarting: boolean;
-  /** Says why its machines cannot take it. */
-  readonly whyNotTaken: () => Promise<string | undefined>;
+  readonly obstacle: () => Promise<Obstacle | undefined>;
   /** The requested keys that none of its machines reads. */
   readonly unreadKeys: readonly Uint8Array[];
 }
@@ -64,7 +61,7 @@ export interface RequestCanaries extends Slots {
   readonly mayBeMore: boolean;
   /** The user may read at least some statuses. */
   readonly seesStatuses: boolean;
-  readonly whyNoCanary: (choice: Choice) => Promise<string | undefined>;
+  readonly obstacleTo: (choice: Choice) => Promise<Obstacle | undefined>;
   /** The cluster's ID, for `planStart`. */
   readonly cluster: string;
 }
@@ -90,15 +87,12 @@ async function runOf(fleet: Fleet, request: Request, canary: Canary): Promise<Ca
   const name = nameOfCanary(pointer);
   const hasFailed = fleet.canaryFailures.some((each) => each.slot === slot && each.canary === name);
   const present = members.filter((each) => each.life === "running" || each.modRevision > startedAt);
-  const isStarting = ({ status: { rollout, exited } }: Process): boolean =>
-    exited === true || rollout?.step === "starting";
   return {
     ...canary,
     seenAt: fleet.revision,
     hasFailed,
     isTried: hasFailed || present.some((each) => hasTried(each, pointer.revision)),
-    isStarting: present.length > 0 && present.every(isStarting),
-    whyNotTaken: () => whyNoCanary(fleet, changes, pointer),
+    obstacle: () => obstacleToCanary(fleet, changes, pointer),
     verdict: await fleet.judge(question),
     digest: digestOfChanges(changes),
     unreadKeys: unread.map(({ key }) => key),
@@ -208,7 +202,7 @@ export async function readCanaries(
       verdicts.map(({ slot }) => slot),
     ),
     passes: slots.passes.filter((each) => each.digest === digest),
-    whyNoCanary: (choice) => whyNoCanary(fleet, changesOf(request), choice),
+    obstacleTo: (choice) => obstacleToCanary(fleet, changesOf(request), choice),
     runs,
     offers: offers.toSorted((a, b) => nameOrder.compare(a.label, b.label)),
     unseen: others.filter(({ status }) => status.canary?.holds === revision),

@@ -18,14 +18,10 @@ export interface WatchResult {
   readonly whySkipped?: string;
 }
 
-/** An exit counts against a canary, unless the program was still starting with the stored settings. */
-async function whySkippedOf(
-  run: CanaryRun,
-  last: CanaryRun | undefined,
-): Promise<string | undefined> {
-  if (run.verdict.exited.length === 0) return run.whyNotTaken();
-  const wasStarting = run.isStarting || last?.isStarting === true;
-  return wasStarting ? "its program keeps exiting with the stored settings" : undefined;
+/** A status can be some seconds old, so an outage may show only after the start. An exit counts against the canary. */
+async function whySkippedOf(run: CanaryRun): Promise<string | undefined> {
+  const obstacle = run.verdict.exited.length === 0 ? await run.obstacle() : undefined;
+  return obstacle?.kind === "lasting" ? obstacle.cause : undefined;
 }
 
 export async function watchCanaries(
@@ -46,9 +42,7 @@ export async function watchCanaries(
     const runs = request ? await readRuns(etcd, request, { permissions, signal }) : [];
     const term = await etcd.cluster.term({ signal });
     isTried ||= runs.some((run) => run.isTried);
-    const causes = isTried
-      ? []
-      : await Promise.all(runs.map((run, at) => whySkippedOf(run, last[at])));
+    const causes = isTried ? [] : await Promise.all(runs.map(whySkippedOf));
     const followsFailedRead = unfinishedReads > 1;
     unfinishedReads = 0;
     return {

@@ -68,6 +68,10 @@ export class Rollout {
     return standingOf(this.#state, target);
   }
 
+  get hasBeenHealthy(): boolean {
+    return this.#state.program.start === "over";
+  }
+
   /** Call it when the program has exited. */
   wake(): void {
     this.#wakeUp.abort();

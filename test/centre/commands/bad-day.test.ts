@@ -15,6 +15,13 @@ async function request(shop: Shop, number: number, greeting: string) {
     shop.run("ann", "request", verb, id, `--revision=${revision}`, ...words);
 }
 
+async function startCanary(shop: Shop) {
+  const revision = await putRequest(shop.root, "shop/prod/1", { "shop/prod/greeting": "two" });
+  return shop.space.start(
+    `exec quorate request canary shop/prod/1 --user ann:pw --revision ${revision} --machine web0 --hold 0s --timeout 1h`,
+  );
+}
+
 async function eventsOf(shop: Shop, kind: string): Promise<string[]> {
   const { out } = await shop.run("dev", "events", "--app=shop", `--kind=${kind}`);
   const lines = out.split("\n").filter(Boolean);
@@ -118,11 +125,10 @@ async function waitsForSlowStart(t: TestContext): Promise<void> {
   const health = "--health '[ -e listens ]' --health-timeout 1h --min-healthy 200ms";
   const run = shop.start(0, `--watch ${health}`);
   await run.prints(/the program is not healthy/);
-  const change = await request(shop, 1, "two");
-  const canary = change("canary", "--machine=web0", "--hold=0s");
-  await run.prints(/waits until the program is healthy with the stored settings/);
+  const canary = await startCanary(shop);
+  await canary.prints(/waiting, because the program on web0 is still starting/);
   shop.space.write("listens", "");
-  assert.match((await canary).err, /the canary has passed/);
+  await canary.prints(/the canary has passed/);
 }
 
 async function skipsInNewOutage(t: TestContext): Promise<void> {
@@ -286,21 +292,22 @@ async function skipsForExitingProgram(t: TestContext): Promise<void> {
   await using shop = await startShop(t, "quorate", 2);
   const healthy = shop.start(1, `--watch ${shop.healthOf(1)}`);
   await shop.shows(/1 of 1/);
-  // The program on web0 lives until the test ends it, and a supervisor starts `run` again.
+  // The program on web0 lives until the test ends it, with the status 0, and a supervisor starts `run` again.
   const program =
-    "sh -c 'echo $GREETING >> greetings; until rm exit 2>/dev/null; do sleep 0.05; done; exit 3'";
+    "sh -c 'echo $GREETING >> greetings; until rm exit 2>/dev/null; do sleep 0.05; done'";
   shop.space.start(
     `while :; do quorate run --user web:pw --app shop --env prod --report web0 --allow GREETING --watch --min-healthy 1h -- ${program} || true; done`,
   );
-  await shop.shows(/web0: pending. Its program is starting/);
-  const fix = await request(shop, 1, "two");
-  const canary = fix("canary", "--machine=web0", "--hold=1h");
-  const pointer = "_quorate/canaries/+shop/prod/canary";
-  await untilTrue("the canary", async () => (await shop.root.get(pointer)) !== undefined);
+  shop.space.start(
+    "exec quorate render --user web:pw --app shop --env prod -o side.json --watch --report web0",
+  );
+  await shop.shows(/web0: pending. Its program is starting.*web0: delivered/s);
+  const canary = await startCanary(shop);
+  await canary.prints(/waiting, because/);
   shop.space.write("exit", "");
-  const { status, err } = await canary;
-  assert.equal(status, 0, err);
-  assert.match(err, /the canary is skipped, because its program keeps exiting/);
+  await canary.prints(/the canary is skipped, because the program on web0 is not healthy/);
+  assert.equal(await canary.status, 0);
+  const fix = await request(shop, 1, "two");
   assert.doesNotMatch(shop.space.read("greetings")!, /two/);
   await shop.shows(/web0: pending.*web0: ended. Its program has crashed/s);
   assert.match((await fix("canary", "--machine=web0")).err, /skipped, because the program on web0/);

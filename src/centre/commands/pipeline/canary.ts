@@ -25,6 +25,8 @@ import {
 } from "./stored-request.ts";
 import { printProgress } from "./wait.ts";
 
+const replanMs = 1000;
+
 function choiceOf({ flags }: Call, offers: readonly CanaryOffer[]): CanaryChoice {
   if (flags.isChanged("group")) return { group: flags.string("group") };
   if (flags.isChanged("machine")) return { machines: flags.strings("machine") };
@@ -71,6 +73,17 @@ async function start(call: Call, centre: Centre): Promise<number | undefined> {
       willBeJudged: true,
     });
   let plan = await planFor(centre, namedRequest(call));
+  if (plan?.whyTooEarly !== undefined) call.err(`waiting, because ${plan.whyTooEarly}\n`);
+  const untilMs = centre.clock.nowMs() + call.flags.durationMs("timeout");
+  while (plan?.whyTooEarly !== undefined) {
+    if (centre.clock.nowMs() > untilMs)
+      throw new Refusal(
+        `the canary cannot begin, because ${plan.whyTooEarly}`,
+        "repeat the job, or raise --timeout",
+      );
+    await pause(replanMs);
+    plan = await planFor(centre.renewed(), namedRequest(call));
+  }
   if (plan === undefined) {
     print(call, "skipped");
     call.err("no canary is needed, because the request changes nothing that a machine reads\n");

@@ -117,8 +117,9 @@ async function supervise(started: Started, healthCheck: HealthCheck | undefined)
   const onExit = (): void => rollout.wake();
   const rollout = watcher.rolloutOf(childProgram(child, { ...started, healthCheck, onExit }));
   const destination = { name: "the program", render: watcher.offering(rollout, sourceOf) };
-  const hasExited = (): boolean =>
-    !child.stopRequest.aborted && !(child.exit?.kind === "code" && child.exit.code === 0);
+  const hasFinished = (): boolean =>
+    rollout.hasBeenHealthy && child.exit?.kind === "code" && child.exit.code === 0;
+  const hasExited = (): boolean => !child.stopRequest.aborted && !hasFinished();
   const followed = watcher.follow(destination, { reading, hasExited }).catch(logFailure(call));
   await rollout.run(child.stopRequest).catch(logFailure(call));
   await child.exited;

@@ -83,6 +83,8 @@ interface CanaryPlan extends RequestPlan {
   readonly occupant: string | undefined;
   /** Set if the machines cannot take a canary. The plan then only records that for the approval. */
   readonly whySkipped?: string;
+  /** Set while it is open whether the machines can take a canary. The caller should plan again later. */
+  readonly whyTooEarly?: string | undefined;
 }
 
 /** Returns undefined if the request needs no canary, because it changes nothing that a machine reads. */
@@ -109,7 +111,8 @@ export async function startCanary(
   const pick = (): Choice =>
     typeof asked.choice === "function" ? asked.choice(offers) : asked.choice;
   const choice = refusal === undefined ? pick() : undefined;
-  const whySkipped = choice && asked.willBeJudged ? await canaries.whyNoCanary(choice) : undefined;
+  const obstacle = choice && asked.willBeJudged ? await canaries.obstacleTo(choice) : undefined;
+  const whySkipped = obstacle?.kind === "lasting" ? obstacle.cause : undefined;
   if (whySkipped !== undefined) {
     const skip = await planRelease(centre, request, asked, {
       verb: "start a canary",
@@ -148,7 +151,7 @@ export async function startCanary(
       return commit(etcd, start);
     },
   });
-  return { ...plan, occupant };
+  return { ...plan, occupant, whyTooEarly: obstacle?.cause };
 }
 
 interface Stop {
