@@ -46,7 +46,7 @@ const sources = filesMatching(
 const words = new Set(sources.flatMap((file) => readFileSync(file, "utf8").match(/\w+/g) ?? []));
 /** Names of other projects, such as etcd's tests, folders that a run makes, and a pattern. */
 const notInCode =
-  /^(actionlint|log_unstable\.go|pkijs|pread|threadcreate|(common\/)?Test[A-Z]\w+|x\.fuzz\.ts|tools\/site\/dist|bench\/results|(member|quorate)\/.*)$/;
+  /^(log_unstable\.go|pkijs|pread|threadcreate|(common\/)?Test[A-Z]\w+|x\.fuzz\.ts|tools\/site\/dist|bench\/results|(member|quorate)\/.*)$/;
 
 /** Checks a code span that is a file's name, a folder, or a name such as `Store.put()` or `CI=true`. */
 function checkName(span: string): string | undefined {

@@ -19,8 +19,8 @@ const bugs: readonly Omit<CentreMutant, "net">[] = [
   {
     name: "centre-apply-takes-back-hotfix",
     about: "apply overwrites a value that somebody else has changed",
-    file: "src/centre/operations/apply/ownership.ts",
-    snippet: '  if (entry.digest !== digestOf(stored)) return "changed";\n',
+    file: "src/centre/review/applied/ownership.ts",
+    snippet: '  if (!isRecordedAs(entry.version, stored)) return "changed";\n',
     instead: "",
     invariant: "hotfixesSurvive",
     stepsMax: 4,

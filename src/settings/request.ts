@@ -70,6 +70,10 @@ export interface Decision extends Statement {
   readonly changes: readonly ReplacedKey[];
   /** Undefined for a direct change, and for a request that could not be read. */
   readonly request?: DecidedRequest | undefined;
+  /** Set for an undo. A partial one leaves out some keys of the revision. */
+  readonly undoes?:
+    | { readonly revision: number; readonly isPartial?: true | undefined }
+    | undefined;
 }
 
 export function bytesField(name: string, bytes: Uint8Array): Record<string, string> {
@@ -120,6 +124,7 @@ export function encodeDecision({
   overridesCanary,
   canary,
   request,
+  undoes,
   changes,
 }: Decision): Uint8Array {
   const fields = {
@@ -132,6 +137,7 @@ export function encodeDecision({
     overridesCanary,
     canary,
     request,
+    undoes,
     changes: changes.map(keyFields),
   };
   return Buffer.from(JSON.stringify(fields));
@@ -265,18 +271,22 @@ const decisionShape = v.pipe(
     ...statementEntries,
     changes: listOf(decidedChange),
     request: v.optional(decidedRequest),
+    undoes: v.optional(v.object({ revision, isPartial: v.optional(v.literal(true)) })),
     overridesCanary: v.optional(v.unknown()),
     canary: v.fallback(v.optional(v.picklist(canaryEndings)), undefined),
   }),
   v.check((record) => fitsVersion(record), needsVersion2),
-  v.transform(({ outcome, changes, request, overridesCanary, canary, ...statement }): Decision => ({
-    ...statementOf(statement),
-    ...(overridesCanary === true && { overridesCanary }),
-    ...(canary && { canary }),
-    outcome,
-    changes,
-    request,
-  })),
+  v.transform(
+    ({ outcome, changes, request, undoes, overridesCanary, canary, ...statement }): Decision => ({
+      ...statementOf(statement),
+      ...(overridesCanary === true && { overridesCanary }),
+      ...(canary && { canary }),
+      ...(undoes && { undoes }),
+      outcome,
+      changes,
+      request,
+    }),
+  ),
 );
 
 const shortText = `a text of at most ${textLengthMax} characters`;
@@ -288,6 +298,8 @@ const expected: Readonly<Record<string, string>> = {
   outcome: '"applied" or "rejected"',
   changes: `a list of at most ${keysMax} changes`,
   request: "valid",
+  undoes: "valid",
+  isPartial: "true",
   revision: "a revision",
   replaces: "a revision",
   key: "a text",

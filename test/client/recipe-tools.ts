@@ -23,7 +23,7 @@ export const whyNoPytest = (): string | false =>
   "needs Python with pip and pytest";
 
 /** Installs a Python package unless it is there, and returns the directory for PYTHONPATH. */
-function pythonPackage(
+export function pythonPackage(
   name: string,
   version: string,
   dependencies: readonly string[] = [],

@@ -34,8 +34,8 @@ export async function startShop(endpoints: string, released: string) {
       return run(build, `apply prod.yaml ${inProd} --prune ${flags}`, status);
     },
     setSecret(build: string, password: string, flags = ""): Promise<string> {
-      space.write("secret.json", JSON.stringify({ password }));
-      return run(build, `apply - ${inProd} --secret password ${flags} < secret.json`);
+      space.write("secret.txt", password);
+      return run(build, `set ${inProd} password ${flags} < secret.txt`);
     },
     render: (build: string, name: string, flags = "") =>
       space.start(

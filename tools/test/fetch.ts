@@ -11,6 +11,7 @@ import { nodeFolder, nodeVersions } from "../../test/package/nodes.ts";
 import { goModuleFolder } from "../../test/go/go-module.ts";
 import { fetchedOldVersions, oldEtcd, oldRestoreTool } from "../../test/go/old-etcd.ts";
 import { springBoot, whyNoSpringBoot } from "../../test/centre/parsers/spring-boot.ts";
+import { actionlint, checkJsonSchema } from "../../test/centre/commands/workflow-linters.ts";
 import { root } from "./stages.ts";
 
 console.error(
@@ -22,9 +23,11 @@ for (const version of nodeVersions) nodeFolder(version);
 for (const module of ["go.etcd.io/etcd/api/v3", "go.etcd.io/raft/v3"]) goModuleFolder(module);
 for (const version of fetchedOldVersions) oldEtcd(version);
 oldRestoreTool("3.5.16");
+actionlint();
 if (whyNoSpringBoot() === false) springBoot();
 if (whyNoPytest() === false) {
   pythonClient();
   pythonParsers();
   pydantic();
+  checkJsonSchema();
 }

@@ -49,7 +49,7 @@ export {
 } from "./list.ts";
 export { markRuleOf } from "./marks.ts";
 export { checkApplicationsKnown, declaredApplicationOf } from "./named.ts";
-export { isWholeFile, keyNameIn, settingNameOf, stemNameOf, stemOf } from "./naming.ts";
+export { isWholeFile, keyNameIn, lettersOf, settingNameOf, stemNameOf, stemOf } from "./naming.ts";
 export { type PrefixContent, type PrefixKey, PrefixReader } from "./prefixes.ts";
 export { asDenied, type ReadAtOptions, type ReadOptions } from "./read-options.ts";
 export {

@@ -148,7 +148,7 @@ const readable = bool(
 const undo: CommandSpec = {
   use: "undo [options] <revision> [prefix]",
   short: "Undo one transaction, or only its changes under a prefix",
-  flags: [...environmentFlags, readable, ...undoFlags],
+  flags: [...environmentFlags, readable, string("reason", "record why it is undone"), ...undoFlags],
   arguments: between(1, 2),
   run: async (call) => (await import("./keys/revert.ts")).undoCommand(call),
 };

@@ -138,6 +138,7 @@ function checkRunnable(call: Call, plan: BulkPlan): void {
   refuseWrongExclusion(call, plan);
   const error = `nothing was changed, because ${refusal.reason}`;
   if (obstacle === undefined) {
+    if (refusal.kind === "impossible") refusePlan(call, plan, error);
     if (call.flags.bool("dry-run")) return call.err(`${refusal.reason}\n`);
     refusePlan(call, plan, `permission denied: ${error}`);
   }

@@ -37,5 +37,5 @@ export {
   type Superseded,
   withdrawSuperseded,
 } from "./open.ts";
-export { isUndone } from "./undone.ts";
+export { isUndone, undoIdOf, undoneBy } from "./undone.ts";
 export { decisionLines, requestLine, type ReasonLine } from "./wording.ts";

@@ -25,8 +25,6 @@ export interface Applied {
   readonly prefix: Uint8Array;
   /** What it adds to its record. */
   readonly record: ChangeRequest["record"];
-  /** The approval of an equal request without `record` would leave some of its settings unrecorded. */
-  readonly needsRecord: boolean;
   /** Says whether the files replace this request, which an earlier run has made for the same environment. */
   readonly supersedes: (request: ChangeRequest) => boolean;
 }
@@ -75,8 +73,7 @@ async function search(
     requested.length === changes.length &&
     requested.every(isWanted) &&
     named.every((key) => has?.includes(key)) &&
-    (applied === undefined ||
-      (record === undefined ? !applied.needsRecord : isSameValue(record, applied.record)));
+    (applied === undefined || isSameValue(record, applied.record));
   const superseded: Superseded[] = [];
   let equal: Version | undefined;
   let revision = 0;

@@ -1,75 +1,60 @@
-// Finds out whether an applied decision was undone. An undo leaves no record, so the keys' history must tell.
-import { type Etcd, isCompacted, isPermissionDenied, type Pair } from "../../client/index.ts";
+// An undo stores a decision that says which revision it takes back. That revision also ends the decision's ID,
+// so the undos of a change are found without reading every later decision.
+import { concatBytes, latin1FromBytes } from "../../base/index.ts";
+import { type Etcd, isPermissionDenied, type Pair } from "../../client/index.ts";
+import { decisionKeyOf, targetOf } from "../../settings/index.ts";
 import { withPairs } from "../ranges/index.ts";
-import { type CheckedDecision, isSameValue } from "./decisions.ts";
+import { type CheckedDecision, checkDecisions } from "./decisions.ts";
 import type { ReadOptions } from "./read.ts";
 
-type Keys = readonly { readonly key: Uint8Array }[];
-type State = readonly (Pair | undefined)[];
+const endingOf = (revision: number): string => `-undo-${revision}`;
 
-const hasSameValues = (one: State, other: State): boolean =>
-  one.every((pair, at) => isSameValue(pair?.bytes, other[at]?.bytes));
+export const undoIdOf = (id: Uint8Array, revision: number): Uint8Array =>
+  concatBytes([id, Buffer.from(endingOf(revision))]);
 
-async function stateAt(
-  etcd: Etcd,
-  keys: Keys,
-  options: Parameters<typeof withPairs>[2],
-): Promise<State> {
-  const pairs: (Pair | undefined)[] = [];
-  for await (const [, pair] of withPairs(etcd, keys, options)) pairs.push(pair);
-  return pairs;
+/** Returns the revision that the decision's change takes back, if it is an undo. */
+export function undoneBy(checked: CheckedDecision | undefined): number | undefined {
+  if (checked === undefined || "problem" in checked.decision) return undefined;
+  return checked.decision.undoes?.revision;
 }
 
-/**
- * Returns the first revision after `from` that changed one of the keys, which differ at `to`. It bisects,
- * because a watch on the past would make the server read every later revision of every key.
- */
-async function nextChange(
+/** An undo is filed with the decision that it takes back. */
+async function undosOf(
   etcd: Etcd,
-  keys: Keys,
-  { from, to, state }: { from: number; to: number; state: State },
+  { id, revision }: CheckedDecision,
   { signal }: ReadOptions,
-): Promise<number> {
-  let unchanged = from;
-  let changed = to;
-  while (changed - unchanged > 1) {
-    const revision = Math.floor((unchanged + changed) / 2);
-    const found = await stateAt(etcd, keys, { revision, keysOnly: true, signal });
-    if (found.every((pair, at) => pair?.modRevision === state[at]?.modRevision))
-      unchanged = revision;
-    else changed = revision;
-  }
-  return changed;
+): Promise<CheckedDecision[]> {
+  const filter = { keysOnly: true, modifiedFrom: revision + 1, signal };
+  const keys: { key: Uint8Array }[] = [];
+  for await (const { key, keyBytes } of etcd.list({ prefix: decisionKeyOf(targetOf(id)) }, filter))
+    if (key.endsWith(endingOf(revision))) keys.push({ key: keyBytes });
+  const pairs: Pair[] = [];
+  for await (const [, pair] of withPairs(etcd, keys, { signal })) if (pair) pairs.push(pair);
+  const checked = await checkDecisions(etcd, pairs, { signal });
+  return checked.filter((each) => each.evidence !== "contradicted" && undoneBy(each) === revision);
 }
 
 /**
- * Returns true if the decision's values are no longer stored, and all of its keys got their earlier values
- * back, either by their next change or by now. It is undefined if that history cannot be read.
+ * Returns true if undos have taken back the whole decision, and were not undone themselves. It is undefined if
+ * the user may not read all of them.
  */
 export async function isUndone(
   etcd: Etcd,
-  { decision, revision, evidence }: CheckedDecision,
-  { signal }: ReadOptions,
+  checked: CheckedDecision,
+  options: ReadOptions,
 ): Promise<boolean | undefined> {
+  const { decision } = checked;
   if ("problem" in decision || decision.outcome !== "applied") return false;
-  if (evidence !== "confirmed" || decision.changes.length === 0) return undefined;
-  const keys = decision.changes;
-  const read = (at: number): Promise<State> => stateAt(etcd, keys, { revision: at, signal });
-  try {
-    const { revision: now } = await etcd.list(keys[0]!.key, { keysOnly: true, signal }).first();
-    const [after, current] = await Promise.all([read(revision), read(now)]);
-    if (hasSameValues(after, current)) return false;
-    const before = await read(revision - 1);
-    if (hasSameValues(before, current)) return true;
-    const next = await nextChange(
-      etcd,
-      keys,
-      { from: revision, to: now, state: after },
-      { signal },
-    );
-    return hasSameValues(before, await read(next));
-  } catch (error) {
-    if (!isCompacted(error) && !isPermissionDenied(error)) throw error;
-    return undefined;
+  if (decision.changes.length === 0) return false;
+  const undos = await undosOf(etcd, checked, options).catch((error: unknown) => {
+    if (!isPermissionDenied(error)) throw error;
+  });
+  if (undos === undefined) return undefined;
+  const remaining = new Set(decision.changes.map(({ key }) => latin1FromBytes(key)));
+  for (const undo of undos) {
+    if ("problem" in undo.decision || (await isUndone(etcd, undo, options)) === true) continue;
+    if (undo.decision.undoes?.isPartial !== true) return true;
+    for (const { key } of undo.decision.changes) remaining.delete(latin1FromBytes(key));
   }
+  return remaining.size === 0;
 }

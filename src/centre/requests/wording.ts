@@ -58,7 +58,12 @@ function deciderLine(
 export function decisionLines(checked: CheckedDecision): ReasonLine[] {
   const { decision, requester } = checked;
   if ("problem" in decision) return [];
-  const { request, outcome } = decision;
+  const { request, outcome, undoes } = decision;
+  if (undoes !== undefined) {
+    const line = deciderLine("Changed", decision, checked);
+    const remark = `undid ${undoes.isPartial ? "a part of " : ""}revision ${undoes.revision}`;
+    return [{ ...line, remarks: [remark, ...line.remarks] }];
+  }
   if (request === undefined)
     return [deciderLine(outcome === "applied" ? "Changed" : "Rejected", decision, checked)];
   // The author that the decision has copied outlasts the history, but is only the decider's word.

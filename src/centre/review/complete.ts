@@ -7,6 +7,7 @@ import { type Change, isSameState } from "../changes/index.ts";
 import { foldMarkChanges, withMarkChanges } from "../type-marks/index.ts";
 import { escapeBytes } from "../values/index.ts";
 import { RefusedWrite, whyTooLarge } from "../writes/index.ts";
+import { withoutIdleMarks } from "./applied/idle-marks.ts";
 import { draftOfFiles } from "./files.ts";
 import type { Finding, ReviewDraft } from "./finding.ts";
 import { type Intent, isFromFile, type Proposal } from "./intent.ts";
@@ -101,7 +102,8 @@ function ofFiles(
   const given = draftOfFiles(snapshot, files, intent);
   if (intent.isOneTransaction) checkCount(given);
   const placed = withSecretsPlaced(withTypes(given, snapshot), placementOf(snapshot, intent));
-  return { ...placed, changes: [...withMarkChanges(snapshot.marks, placed.changes), ...changes] };
+  const marked = withoutIdleMarks(withMarkChanges(snapshot.marks, placed.changes));
+  return { ...placed, changes: [...marked, ...changes] };
 }
 
 function ofPromotion(snapshot: Snapshot, intent: Intent, promotion: Promotion): PlacedDraft {

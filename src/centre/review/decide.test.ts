@@ -29,6 +29,12 @@ function verdictOf(world: World, asked: Asked): string[] {
     .sort();
 }
 
+/** Returns the world after a run whose file has all that is stored. */
+function owned(world: World): World {
+  const values = { ...world.settings, ...world.secrets };
+  return { ...world, record: decided(world, { kind: "files", values }).recording?.write?.value };
+}
+
 const writeOnly = { properties: { a: { writeOnly: true } } };
 const stored = { secrets: { a: "old" } };
 const edit = (more: Partial<Asked> = {}): Asked => ({
@@ -65,8 +71,18 @@ const cases: Record<string, [World, Asked, string[]]> = {
   ],
   "a file's blank leaves a secret alone": [stored, file({ values: { a: "" } }), []],
   "a file's other value is a conflict": [stored, file(), ["secret-conflict"]],
-  "a file overwrites a secret by name": [stored, file({ overwrite: ["a"] }), ["secrets/a=new"]],
-  "a pattern names a secret": [stored, file({ overwrite: ["a*"] }), ["secrets/a=new"]],
+  "a file does not overwrite somebody else's secret": [
+    stored,
+    file({ overwrite: ["a"] }),
+    ["secret-conflict"],
+  ],
+  "a file needs the name of its own secret": [owned(stored), file(), ["secret-conflict"]],
+  "a file overwrites its own secret by name": [
+    owned(stored),
+    file({ overwrite: ["a"] }),
+    ["secrets/a=new"],
+  ],
+  "a pattern names a secret": [owned(stored), file({ overwrite: ["a*"] }), ["secrets/a=new"]],
   "a file's blank does not hide an inherited secret": [
     { shared: { a: "old" }, schema: writeOnly },
     file({ values: { a: "" } }),
@@ -90,7 +106,7 @@ const cases: Record<string, [World, Asked, string[]]> = {
     ["password=x"],
   ],
   "the guess does not decide what is pruned": [
-    { settings: { b: "1", token: "x" } },
+    owned({ settings: { b: "1", token: "x" } }),
     file({ values: { b: "1" }, prunes: true }),
     ["token"],
   ],
@@ -105,7 +121,7 @@ const cases: Record<string, [World, Asked, string[]]> = {
     ["mixed-list"],
   ],
   "a file's form of a list replaces the other": [
-    { settings: { "a[0]": "1" } },
+    owned({ settings: { "a[0]": "1" } }),
     file({ values: { a: "[2]" } }),
     ["a=[2]", "a[0]"],
   ],
@@ -250,7 +266,8 @@ test("a value that is given as a secret is written nowhere else, and is in no fi
   }));
 
 test("a file changes a stored secret, or an excluded name, only if it names it", () =>
-  forAll((world, given) => {
+  forAll((before, given) => {
+    const world = owned(before);
     const exclude = given.notSecret!.filter((name) => !given.overwrite!.includes(name));
     const asked: Asked = { ...given, kind: "files", exclude };
     const decision = decided(world, asked);

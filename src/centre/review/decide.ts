@@ -20,6 +20,7 @@ import {
 import type { Change } from "../changes/index.ts";
 import { foldMarkChanges } from "../type-marks/index.ts";
 import type { RecordWrite } from "../writes/index.ts";
+import { decideRun, type Recording } from "./applied/decide-run.ts";
 import {
   effectFindings,
   namedKeysOf,
@@ -48,6 +49,8 @@ export interface Decision {
   readonly changes: readonly Change[];
   /** The lists of secrets, which are written in the same transaction. */
   readonly records: readonly RecordWrite[];
+  /** For files: what the record of `apply` has, and what changes in it. */
+  readonly recording?: Recording | undefined;
   /** Those that block come first. */
   readonly findings: readonly Finding[];
   readonly effects: readonly EnvironmentEffect[];
@@ -63,7 +66,8 @@ export interface Decision {
 }
 
 /** With the schema's type, a value may turn out to be stored already. A refused secret is not stored. */
-function aboutChanges({ changes, findings }: ReviewDraft, refusals: readonly Finding[]): Finding[] {
+function aboutChanges({ changes, findings }: ReviewDraft): Finding[] {
+  const refusals = findings.filter(({ kind }) => kind === "secret-conflict");
   const changed = new Set(changes.map(({ key }) => latin1FromBytes(key)));
   const refused = new Set(refusals.map(({ key }) => latin1FromBytes(key!)));
   return findings.filter(({ kind, key }) => {
@@ -132,13 +136,16 @@ export function decide(snapshot: Snapshot, intent: Intent, run: RunTasks): Decis
   const check = checkChanges(snapshot, changes, run);
   const effects = effectsOf(snapshot, changes);
   const isNamed = namedRuleOf(intent);
-  const replaced = replacedSecretFindings(snapshot, intent, draft, effects);
+  const found = [...draft.findings, ...replacedSecretFindings(snapshot, intent, draft, effects)];
+  const applied =
+    proposal.kind === "files"
+      ? decideRun(snapshot, intent, proposal.files, { changes, findings: found })
+      : undefined;
   const findings = [
     ...(intent.requiresSchema
       ? missingSchemaFindings(snapshot, { changes, check }, intent.targets)
       : []),
-    ...aboutChanges(draft, replaced),
-    ...replaced,
+    ...aboutChanges({ changes, findings: applied?.findings ?? found }),
     ...slipFindings(snapshot, intent, effects),
     ...(isRequest ? requestedSecrets(changes, known) : []),
     ...damagedListFindings(snapshot),
@@ -155,6 +162,7 @@ export function decide(snapshot: Snapshot, intent: Intent, run: RunTasks): Decis
   return {
     changes,
     records: isRequest ? [] : listWritesOf(snapshot, changes, draft.unlisted),
+    recording: applied?.recording,
     findings,
     effects,
     check,

@@ -44,8 +44,10 @@ export type FindingKind =
   | "protected"
   /** `apply` would take back what somebody else, or another file, has written. */
   | "conflict"
-  /** The files look as if they were cut, or were the wrong ones, and pruning would delete what they lack. */
+  /** A file is empty, or has lost so many names that it may have been cut or replaced. */
   | "emptying"
+  /** A section gets another name, but a secret in it does not. */
+  | "left-secret"
   /** `apply` adds settings to its record that it does not change. */
   | "adopted"
   /** `apply` cannot use its record. */
@@ -79,6 +81,20 @@ export interface Finding {
   readonly isGuess?: boolean;
   /** The key is a whole file. Excluding it would skip all of its later changes too. */
   readonly isAboutWholeFile?: boolean;
+  /** It passes if the user overwrites these names. None of them is a secret. */
+  readonly names?: readonly string[];
+  readonly conflict?: Conflict;
+}
+
+/** A name that files would change, although they do not own it. */
+export interface Conflict {
+  /** What has happened to the name since the last run of these files. */
+  readonly cause: "changed" | "added" | "deleted" | "other-file";
+  /** One of its keys, without the prefix. */
+  readonly keyName: string;
+  readonly prefix: string;
+  /** Returns the finding's text, given who has caused it, such as `by ann in revision 7`. */
+  readonly textWith: (origin: string) => string;
 }
 
 /** A change while the review completes it. Each setting is one change, whose states have their types. */
@@ -115,6 +131,7 @@ const warnings: ReadonlySet<FindingKind> = new Set([
   "request",
   "newer-target",
   "unrecorded",
+  "left-secret",
 ]);
 
 /** The other findings that do not block only say how the change was completed. */

@@ -18,10 +18,22 @@ export interface FileKey extends WantedKey {
   readonly file: string;
 }
 
+export interface SourceFile {
+  /** `./path` from the working directory. A file outside it has its base name, and standard input has `-`. */
+  readonly name: string;
+  /** Its own keys, including those that a later file overrides. */
+  readonly keys: readonly WantedKey[];
+  /** `none` says with `{}` that it has no settings, and `empty` does not. */
+  readonly content: "settings" | "none" | "empty" | "whole";
+}
+
 export interface Files extends FilesPlace {
   /** All settings of the files, below the prefix. */
   readonly keys: readonly FileKey[];
+  readonly sources: readonly SourceFile[];
   readonly prunes: boolean;
+  /** Only the differences are wanted, so nothing is written or recorded. */
+  readonly isCheck: boolean;
   /** The user sees the definition of every application that reads the prefix. */
   readonly knowsAllReaders: boolean;
 }

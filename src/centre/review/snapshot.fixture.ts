@@ -20,7 +20,7 @@ import type { Permissions } from "../permissions/index.ts";
 import { rangeOf, unionOf } from "../ranges/index.ts";
 import { Secrets } from "../secrets/index.ts";
 import { StoredMarks } from "../type-marks/index.ts";
-import type { Intent, Proposal } from "./intent.ts";
+import type { Files, Intent, Proposal } from "./intent.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 export type Values = Readonly<Record<string, string>>;
@@ -40,6 +40,10 @@ export interface World {
   /** A second application reads the shared prefix. */
   readonly hasNeighbour?: boolean;
   readonly role?: "developer" | "releaser";
+  /** The record of `apply`. */
+  readonly record?: Uint8Array | undefined;
+  /** By key. The others have revision 1. */
+  readonly revisions?: Readonly<Record<string, number>>;
 }
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
@@ -70,13 +74,13 @@ function applicationOf(
   };
 }
 
-const contentOf = (prefix: string, values: Values = {}): PrefixContent =>
+const contentOf = (prefix: string, values: Values = {}, { revisions }: World = {}): PrefixContent =>
   Object.entries(values)
     .map(([name, value]) => ({
       key: bytes(prefix + name),
       name: bytes(name),
       value: bytes(value),
-      modRevision: 1,
+      modRevision: revisions?.[prefix + name] ?? 1,
       lease: 0n,
     }))
     .sort((a, b) => Buffer.compare(a.key, b.key));
@@ -115,10 +119,10 @@ export function snapshotOf(world: World): Snapshot {
       .map((prefix) => [prefix, contentOf(prefix)]),
   );
   contents.set(shared, contentOf(shared, world.shared));
-  contents.set(ownPrefixIn(world), contentOf(ownPrefixIn(world), world.settings));
+  contents.set(ownPrefixIn(world), contentOf(ownPrefixIn(world), world.settings, world));
   contents.set(
     prod.secrets!,
-    role === "releaser" ? contentOf(prod.secrets!, world.secrets) : "denied",
+    role === "releaser" ? contentOf(prod.secrets!, world.secrets, world) : "denied",
   );
   const all = unionOf([rangeOf({ prefix: "" })]);
   const permissions: Permissions = {
@@ -140,12 +144,19 @@ export function snapshotOf(world: World): Snapshot {
     secrets: new Secrets(applications),
     marks: new StoredMarks([]),
     machines: { groups: [], unknown: [], doubts: [] },
+    applied: world.record && { bytes: world.record, modRevision: 1 },
   };
 }
 
 export interface Asked {
   readonly kind: "files" | "edit" | "import" | "requested" | "restore";
   readonly values: Values;
+  /** The name of the file that has the values. */
+  readonly file?: string;
+  /** The values of `./base.yaml`, which that file overrides. */
+  readonly base?: Values | undefined;
+  /** The file has no values, and does not say so with `{}`. */
+  readonly isEmpty?: boolean;
   readonly secret?: readonly string[];
   readonly notSecret?: readonly string[];
   readonly overwrite?: readonly string[];
@@ -154,27 +165,35 @@ export interface Asked {
   readonly isRequest?: boolean;
 }
 
-function proposalOf(
-  world: World,
-  { known }: Snapshot,
-  { kind, values, prunes = false }: Asked,
-): Proposal {
+function filesOf(world: World, { known }: Snapshot, asked: Asked): Files {
+  const { values, base, file = "./prod.yaml", prunes = false } = asked;
   const prefix = ownPrefixIn(world);
+  const sourceOf = (name: string, own: Values) => {
+    const keys = Object.entries(own).map(([keyName, text]) => ({
+      key: bytes(prefix + keyName),
+      value: bytes(text),
+      file: name,
+    }));
+    if (keys.length > 0) return { name, keys, content: "settings" as const };
+    return { name, keys, content: asked.isEmpty ? ("empty" as const) : ("none" as const) };
+  };
+  const sources = [...(base ? [sourceOf("./base.yaml", base)] : []), sourceOf(file, values)];
+  const all = sources.flatMap(({ keys }) => keys);
+  const keys = [...new Map(all.map((each) => [each.key.toString(), each])).values()];
+  const application = known.applications[0]!;
+  const environment = application.definition.environments[1];
+  const place = { application, environment, prefix };
+  return { ...place, keys, sources, prunes, isCheck: false, knowsAllReaders: true };
+}
+
+function proposalOf(world: World, snapshot: Snapshot, asked: Asked): Proposal {
+  const { kind, values } = asked;
+  if (kind === "files") return { kind, files: filesOf(world, snapshot, asked), changes: [] };
   const given = Object.entries(values).map(([name, text]) => ({
     name,
-    key: bytes(prefix + name),
+    key: bytes(ownPrefixIn(world) + name),
     value: bytes(text),
   }));
-  if (kind === "files") {
-    const application = known.applications[0]!;
-    const environment = application.definition.environments[1];
-    const keys = given.map(({ key, value }) => ({ key, value, file: "prod.yaml" }));
-    return {
-      kind,
-      files: { application, environment, prefix, keys, prunes, knowsAllReaders: true },
-      changes: [],
-    };
-  }
   const changes = given.map(({ name, key, value }): Change => {
     const stored = world.settings?.[name];
     const current =

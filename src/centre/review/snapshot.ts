@@ -9,6 +9,7 @@ import {
 import type { Permissions } from "../permissions/index.ts";
 import { findSecrets, type Secrets } from "../secrets/index.ts";
 import { readMarks, type StoredMarks } from "../type-marks/index.ts";
+import { readRecord, type RecordPair } from "./applied/record.ts";
 import type { ReviewContext } from "./context.ts";
 import type { Intent } from "./intent.ts";
 import { type Machines, readMachines } from "./running-machines.ts";
@@ -19,6 +20,8 @@ export interface Snapshot extends SettingsSnapshot {
   readonly secrets: Secrets;
   readonly marks: StoredMarks;
   readonly machines: Machines;
+  /** The record of `apply`, if the intent has files, and there is one. */
+  readonly applied: RecordPair | "denied" | undefined;
 }
 
 function extentOf({ proposal, targets, requiresSchema }: Intent): Extent {
@@ -74,11 +77,13 @@ export async function readSnapshot(
   const settings = await readSettingsSnapshot(etcd, known, extent, { reader, permissions, signal });
   const { places } = settings;
   const applications = [...new Set(places.map(({ application }) => application))];
-  const [found, marks, machines] = await Promise.all([
+  const { proposal } = intent;
+  const [found, marks, machines, applied] = await Promise.all([
     findSecrets(etcd, applications, { permissions, signal }),
     readMarksOf(context, intent, settings, { keys: extent.keys, at: reader.at }),
     readMachines(context, places, reader),
+    proposal.kind === "files" ? readRecord(context, proposal.files, reader.at) : undefined,
   ]);
   const secrets = context.secrets.with({ found, published: extent.published });
-  return { ...settings, permissions, secrets, marks, machines };
+  return { ...settings, permissions, secrets, marks, machines, applied };
 }

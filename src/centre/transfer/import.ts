@@ -105,10 +105,10 @@ function parseFile(bytes: Uint8Array, options: ImportOptions): Imported {
     options.format === undefined ? /\.properties$/i.test(name) : options.format === "properties";
   const file = new ImportFile(bytes, name, prefix, options.encoding);
   const isJson = options.format === undefined && /^[\s[]*\{\s*"/.test(file.text);
-  const format = read(
-    file,
-    isProperties && !isJson ? { ...options, format: "properties" } : options,
-  );
+  const named: ImportOptions =
+    isProperties && !isJson ? { ...options, format: "properties" } : options;
+  // This is how a file of any format says that it has no settings.
+  const format = read(file, file.text.trim() === "{}" ? { ...options, format: "nested" } : named);
   if (
     profiles.length > 0 &&
     file.keys.length > 0 &&

@@ -31,6 +31,8 @@ export interface ApplyOptions {
   readonly acceptsWanted?: boolean | undefined;
   /** They are written with the first transaction. */
   readonly records?: readonly RecordWrite[] | undefined;
+  /** Returns a record of one transaction's changes, which is written with them. */
+  readonly recordOf?: ((changes: readonly Change[]) => RecordWrite) | undefined;
   /** Stops the work between two transactions. */
   readonly signal?: AbortSignal | undefined;
   /** Called after each transaction with the changes that it made. */
@@ -85,7 +87,8 @@ export async function applyPlan(
     while (queue.length > 0) {
       options.signal?.throwIfAborted();
       const batch = queue[0]!;
-      const records = revisions.length === 0 ? options.records : undefined;
+      const records = revisions.length === 0 ? [...(options.records ?? [])] : [];
+      if (options.recordOf !== undefined) records.push(options.recordOf(batch));
       const outcome = await write(etcd, batch, {
         overwrites: onConflict === "overwrite",
         records,

@@ -5,7 +5,7 @@ export { atLeast, between, exactly, noArguments, onlyArgument } from "./argument
 export type { Call, CommandSpec, SignalTrap, ProcessIo } from "./command.ts";
 export { completionCommand } from "./completion-command.ts";
 export { setFlagsFromEnvironment } from "./environment.ts";
-export { readCsvRecord } from "./csv-record.ts";
+export { readCsvRecord, writeCsvRecord } from "./csv-record.ts";
 export { ExitError, UsageError } from "./exit-error.ts";
 export type { FlagSpec } from "./flag.ts";
 export { FlagSet, flagSetOf, parseArguments } from "./flag-set.ts";

@@ -71,7 +71,7 @@ test("an approval records neither a later hotfix nor an outdated value", async (
   await root.put("shop/prod/mode", "a");
   const first = await request(...applying("pool: 5\nlevel: info\nmode: a"));
   await root.put("shop/prod/level", "debug");
-  await passes("rel", ...applying("mode: b"));
+  await passes("rel", ...applying("mode: b", "--overwrite=mode"));
   await root.put("shop/prod/level", "trace");
   await passes("rel", "request", "approve", ...first);
   const { err } = await run("rel", ...applying("pool: 6\nlevel: info\nmode: c"));
@@ -107,7 +107,7 @@ test("a rollback, a deletion and an addition stay, and --overwrite takes each ba
   await etcd.delete("shop/prod/zip~string/");
   const err = await refusalOf(etcd, applying(bad, "--prune", "--override-check"));
   for (const text of ["pool was changed", "zip was changed", "new was deleted", "gone was added"])
-    assert.match(err, new RegExp(String.raw`${text} by somebody.* in revision \d+`));
+    assert.match(err, new RegExp(String.raw`${text} by .* in revision \d+`));
   await outputOf(etcd, ...applying(bad, "--overwrite=pool,zip,new"));
   assert.ok(await etcd.get("shop/prod/gone"));
   await outputOf(etcd, ...applying(bad, "--prune", "--exclude=gone"));
@@ -115,7 +115,7 @@ test("a rollback, a deletion and an addition stay, and --overwrite takes each ba
   await outputOf(etcd, ...applying(bad, "--prune", "--check"));
 });
 
-test("a list is one name, and a key with a lease is no conflict", async (t) => {
+test("a list is one name, and a key with a lease is somebody else's", async (t) => {
   const etcd = await shopOn(t);
   const list = (content: string) => applyingFile("a.properties", content);
   await outputOf(etcd, ...list("n[0]=a\nn[1]=b\nn[2]=c\n"));
@@ -127,12 +127,12 @@ test("a list is one name, and a key with a lease is no conflict", async (t) => {
   );
   await using lease = await etcd.lease({ ttlSeconds: 60 });
   await etcd.put("shop/prod/leader", "me", { lease: lease.id });
-  await outputOf(etcd, ...list("leader=you\n"));
+  assert.match(await refusalOf(etcd, list("leader=you\n")), /leader was added/);
 });
 
 test("separate pipelines share a prefix, also at the same time, but no name", async (t) => {
   const etcd = await shopOn(t, { "shop/prod/a": "0", "shop/prod/b": "0", "shop/prod/c": "0" });
-  for (const value of [1, 2, 3])
+  for (const value of [0, 1, 2, 3])
     await Promise.all(
       ["a", "b", "c"].map((name) =>
         outputOf(etcd, ...applyingFile(`${name}.yaml`, `${name}: ${value}`)),
@@ -159,11 +159,11 @@ test("a password that lies unmarked among the settings survives a placeholder an
   });
   for (const placeholder of ["changeme", "''"]) {
     const words = applying(`pool: 5\ndb: {password: ${placeholder}}`, "--not-secret=*");
-    assert.match(await refusalOf(etcd, words), /password may be a secret, and was written/);
+    assert.match(await refusalOf(etcd, words), /password was added .* may be a secret/);
   }
   const first = (...flags: string[]) =>
-    applying("pool: 5\nsmtp: {password: changeme}", "--prune", ...flags);
-  assert.match(await refusalOf(etcd, first()), /token may be a secret.*--prune would delete it/);
+    applying("pool: 5\nsmtp: {password: changeme}", "--prune", "--overwrite=pool,old", ...flags);
+  assert.match(await refusalOf(etcd, first()), /token was added .*--prune would delete it/);
   await outputOf(etcd, ...first("--exclude=db/password,api/token"));
   await etcd.put("p/smtp/password", "hush");
   const err = await refusalOf(etcd, applying("pool: 5\nsmtp: {password: changeme}", "--prune"));
@@ -187,7 +187,8 @@ test("a recorded setting is drift and is pruned, whatever it or its application 
   await outputOf(etcd, "app", "create", "api-keys", "--env=prod", "--yes");
   const words = (yaml: string, ...flags: string[]) =>
     applying(yaml, "--app=api-keys", "--not-secret=*", ...flags);
-  const first = await outputOf(etcd, ...words("port: 80\ncache: {key: v1}\nold: 1", "--prune"));
+  const yaml = "port: 80\ncache: {key: v1}\nold: 1";
+  const first = await outputOf(etcd, ...words(yaml, "--prune", "--overwrite=kept"));
   assert.match(first, /port {2}80\n/);
   assert.equal(await etcd.get("api-keys/prod/kept"), undefined);
   await etcd.put("api-keys/prod/kept", "1");
@@ -199,13 +200,11 @@ test("a recorded setting is drift and is pruned, whatever it or its application 
   assert.deepEqual(await keysBelow(etcd, "api-keys/prod/"), { kept: "1", port: "80" });
 });
 
-test("a run that sets only a secret or a schema makes no record, and a damaged one trusts nothing", async (t) => {
-  const etcd = await shopOn(t, { "shop/prod/pool": "1" });
-  await outputOf(etcd, ...applying("password: hush", "--secret=password"));
+test("a run that publishes only a schema makes no record, and a damaged one trusts nothing", async (t) => {
+  const etcd = await shopOn(t);
   await outputOf(etcd, "apply", "--app=shop", "--env=prod", schemaFlag(10));
   assert.equal(await etcd.get(recordKey), undefined);
-  await outputOf(etcd, ...applying("pool: 2\npassword: hush"));
-  assert.doesNotMatch((await etcd.get(recordKey))!.text, /password/);
+  await outputOf(etcd, ...applying("pool: 2"));
   await etcd.put(recordKey, "{");
   assert.match(await refusalOf(etcd, applying("pool: 3")), /is damaged[^]*pool was added/);
   await outputOf(etcd, ...applying("pool: 2"));
@@ -220,12 +219,11 @@ test("a wrong file does not empty an environment", async (t) => {
   for (const cut of ["db:", "404: Not Found", "d: 1"])
     assert.match(
       await refusalOf(etcd, applying(cut, "--prune", "--overwrite=*")),
-      /would delete [67] of 7 settings/,
+      /has lost [34] of its 4 settings/,
     );
   await outputOf(etcd, ...applying("db: {host: h, port: 1, user: u}", base, "--prune"));
   for (const empty of ["", "# nothing {}\n", "---\n"])
     assert.match(await refusalOf(etcd, applying(empty, base, "--prune")), /prod\.yaml is empty/);
-  assert.doesNotMatch((await quorate(etcd, ...applying("", base))).err, /Error|add --prune/);
   await outputOf(etcd, ...applying("{}", base, "--prune"));
   await outputOf(etcd, ...applying("x: 1", "--prune", "--overwrite=*", "--override-check"));
   assert.deepEqual(await keysBelow(etcd, "shop/prod/"), { x: "1" });
@@ -259,7 +257,7 @@ test("a shared prefix has its own record, roles and requests", async (t) => {
   await passes("ann", ...shared("level: info\nold: 1"));
   assert.equal((await run("rel", ...shared("level: warn"))).status, 2);
   await passes("ann", "request", "approve", ...(await request(...shared("level: warn"))));
-  const { err } = await passes("ann", ...shared("mode: a"));
+  const { err } = await passes("ann", ...shared("mode: a", "--overwrite=level"));
   assert.doesNotMatch(err, /cannot see every definition/);
   assert.deepEqual(await keysBelow(root, "shop/shared/"), { mode: "a" });
   await root.put("shop/shared/mode", "b");
@@ -270,20 +268,27 @@ test("a shared prefix has its own record, roles and requests", async (t) => {
   );
 });
 
-test("a role without the grant for the record applies with a warning", async (t) => {
+test("a role without the grant for the record cannot apply, and is told which it needs", async (t) => {
   const { root, admin, run } = await startCluster(t, "quorate", ["ci"]);
   await admin("app", "create", "shop", "--env=prod", "--yes");
   await root.auth.addRole("ci");
   await root.auth.allow("ci", "readwrite", { prefix: "shop/" });
   await root.auth.allow("ci", "read", { prefix: "_quorate/applications/shop/" });
   await root.auth.grantRole("ci", "ci");
-  for (const name of ["a", "b", "c"]) {
-    if (name === "c") await root.auth.allow("ci", "read", { prefix: "_quorate/decisions/" });
-    const { status, err } = await run("ci", ...applying(`${name}: 1`, "--prune"));
-    assert.equal(status, 0, err);
-    assert.match(err, /warning: .*lack readwrite on the prefix _quorate\/decisions\/shop\/prod\//);
-    assert.equal(/cannot see every definition/.test(err), name !== "a");
+  const prefix = "_quorate/decisions/shop/prod/";
+  assert.match((await run("ci", ...applying("a: 1", "--check"))).err, /differ in 1 key/);
+  for (const access of ["read", "readwrite"] as const) {
+    const dry = await run("ci", ...applying("a: 1", "--dry-run"));
+    const { status, err } = await run("ci", ...applying("a: 1"));
+    assert.deepEqual([status, dry.status], [2, access === "read" ? 2 : 0], err);
+    assert.ok(err.includes(`you lack ${access} on the prefix ${prefix}`), err);
+    await root.auth.allow("ci", access, { prefix });
   }
+  assert.deepEqual(await keysBelow(root, "shop/prod/"), {});
+  await run("ci", ...applying("a: 1\nb: 1"));
+  const { status, err } = await run("ci", ...applying("a: 1", "--prune"));
+  assert.equal(status, 0, err);
+  assert.match(err, /cannot see every definition/);
 });
 
 test("another environment's value needs its name, which a request carries to its approval", async (t) => {

@@ -67,11 +67,9 @@ test("a deletion stays a conflict after a run that could not have pruned the nam
     c: applyingFile("c.yaml", "c: 1"),
     "extra.conf": wholeFile("limit 5;"),
   };
-  // The first run adopts the whole file for whichever file gives it next.
-  await etcd.put("shop/prod/extra.conf", "limit 5;");
   await outputOf(etcd, ...a);
   for (const [name, other] of Object.entries(others)) {
-    if (name !== "extra.conf") await outputOf(etcd, ...other);
+    await outputOf(etcd, ...other);
     await etcd.delete(`shop/prod/${name}`);
     await outputOf(etcd, ...a, ...(name === "b" ? [] : ["--prune"]));
     assert.match(await refusalOf(etcd, other), new RegExp(`${name} was deleted`));
@@ -206,7 +204,7 @@ test("a late approval of a first run leaves a rollback a conflict", async (t) =>
   for (const name of ["a", "b", "c"]) await root.put(`shop/prod/${name}`, "1");
   const first = await request(...applyingFile("a.yaml", "a: 1"));
   const other = applyingFile("b.yaml", "b: 2", "--prune", "--exclude=a");
-  await passes("rel", ...other);
+  await passes("rel", ...other, "--overwrite=b,c");
   await passes("rel", "undo", String(await revisionOf(root)), "--readable");
   await passes("rel", "request", "approve", ...first);
   const { err } = await run("rel", ...other);

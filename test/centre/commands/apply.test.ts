@@ -36,7 +36,9 @@ test("apply writes files and their schema in one transaction, and a second run w
   const dry = await quorate(etcd, ...words, "--dry-run");
   assert.deepEqual([dry.status, await revisionOf(etcd)], [0, before], dry.err);
   const real = await quorate(etcd, ...words);
-  assert.deepEqual([real.status, await revisionOf(etcd)], [0, before + 1], real.err);
+  // The second transaction records the revision of the secret.
+  assert.deepEqual([real.status, await revisionOf(etcd)], [0, before + 2], real.err);
+  assert.match(real.err, new RegExp(`quorate undo ${before + 1} `));
   assert.doesNotMatch(dry.out + dry.err + real.out + real.err, /hush/);
   assert.deepEqual(await keysBelow(etcd, "secrets/shop/prod/"), { licence: "hush" });
   assert.deepEqual(await keysBelow(etcd, "shop/prod/p"), {
@@ -48,7 +50,7 @@ test("apply writes files and their schema in one transaction, and a second run w
   assert.equal(await etcd.count({ prefix: "_quorate/decisions/shop/prod/2" }), 1);
   assert.match((await quorate(etcd, ...words)).err, /nothing to do/);
   assert.equal((await quorate(etcd, ...words, "--check")).status, 0);
-  assert.equal(await revisionOf(etcd), before + 1);
+  assert.equal(await revisionOf(etcd), before + 2);
   await outputOf(etcd, .../quorate (undo .*) --endpoints/.exec(real.err)![1]!.split(" "));
   assert.deepEqual(await keysBelow(etcd, "shop/prod/"), {});
 });
@@ -73,9 +75,12 @@ test("drift and pruning cover the surplus, but never a secret, a shared key or a
   assert.ok(await etcd.get("shop/prod/old"));
   assert.match(
     (await quorate(etcd, ...applying("pool: 5", "--prune"))).err,
-    /password may be a secret/,
+    /password was added .* may be a secret/,
   );
-  await outputOf(etcd, ...applying("pool: 5", "--prune", "--exclude=db/password"));
+  await outputOf(
+    etcd,
+    ...applying("pool: 5", "--prune", "--exclude=db/password", "--overwrite=old"),
+  );
   assert.deepEqual(Object.keys(await keysBelow(etcd, "shop/")), [
     "prod/both/x",
     "prod/db/password",
@@ -91,7 +96,8 @@ test("drift and pruning cover the surplus, but never a secret, a shared key or a
 
 test("a shortened list loses its surplus items without --prune", async (t) => {
   const etcd = await shopOn(t, { "shop/prod/n[0]": "a", "shop/prod/n[1]": "b" });
-  await outputOf(etcd, "apply", fileOf("a.properties", "n[0]=b\n"), "--app=shop", "--env=prod");
+  for (const text of ["n[0]=a\nn[1]=b\n", "n[0]=b\n"])
+    await outputOf(etcd, "apply", fileOf("a.properties", text), "--app=shop", "--env=prod");
   assert.deepEqual(await keysBelow(etcd, "shop/prod/"), { "n[0]": "b" });
 });
 
@@ -105,7 +111,7 @@ test("a placeholder does not let a secret become a setting unnoticed", async (t)
   const stopped = await quorate(etcd, ...applying(yaml));
   assert.equal(stopped.status, 1);
   assert.match(stopped.err, /password may be a secret[^]*url may be a secret/);
-  await outputOf(etcd, ...applying(yaml, "--secret=*"));
+  await outputOf(etcd, ...applying(yaml, "--secret=*", "--overwrite=password,url"));
   assert.deepEqual(await keysBelow(etcd, "shop/prod/"), { token: "changeme" });
   await outputOf(etcd, ...applying("token: changeme"));
   assert.equal((await quorate(etcd, ...applying("token: a"))).status, 1);
@@ -116,7 +122,10 @@ test("--secret is not ignored for a setting that exists", async (t) => {
   const etcd = await shopOn(t, { "shop/prod/pay.live": "old", "shop/prod/bank": "old" });
   const mistyped = await quorate(etcd, ...applying("bank: hush", "--secret=bnak"));
   assert.match(mistyped.err, /--secret bnak matches no setting/);
-  await outputOf(etcd, ...applying("pay: { live: hush }", "--secret=pay/live"));
+  await outputOf(
+    etcd,
+    ...applying("pay: { live: hush }", "--secret=pay/live", "--overwrite=pay/live"),
+  );
   assert.deepEqual(await keysBelow(etcd, "shop/prod/"), { bank: "old" });
   const file = fileOf("a.env", "bank=old");
   await etcd.put("shop/prod/pool", "5");
@@ -193,7 +202,7 @@ test("a new name that only looks secret stops the change once", async (t) => {
 test("a list with a secret item is stored with the secrets as a whole", async (t) => {
   const etcd = await shopOn(t, { "shop/prod/u[0].name": "a", "shop/prod/x": "1" });
   const file = fileOf("a.properties", "u[0].name=a\nu[0].password=hush\n");
-  await outputOf(etcd, "apply", file, "--app=shop", "--env=prod", "--secret=*");
+  await outputOf(etcd, "apply", file, "--app=shop", "--env=prod", "--secret=*", "--overwrite=u");
   assert.deepEqual(await keysBelow(etcd, "shop/prod/"), { x: "1" });
   assert.deepEqual(await keysBelow(etcd, "secrets/shop/prod/"), {
     "u[0].name": "a",
@@ -206,6 +215,8 @@ test("a list of secrets becomes shorter through apply and import", async (t) => 
     t,
     Object.fromEntries([0, 1, 2].map((at) => [`secrets/shop/prod/k[${at}]`, "old"])),
   );
+  const stored = fileOf("a.properties", "x=1\nk[0]=old\nk[1]=old\nk[2]=old\n");
+  await outputOf(etcd, "apply", stored, "--app=shop", "--env=prod");
   await outputOf(
     etcd,
     "apply",
@@ -247,10 +258,16 @@ test("a setting that only looks secret is pruned once the user names it, and a d
   const yaml = "auth: {mode: basic}";
   const refused = await quorate(etcd, ...applying(yaml, "--prune", "--not-secret=*"));
   assert.equal(refused.status, 1);
-  assert.match(refused.err, /prod\/auth may be a secret.*name it in --not-secret/);
+  assert.match(refused.err, /prod\/auth was added .* may be a secret/);
   await outputOf(
     etcd,
-    ...applying(yaml, "--prune", "--not-secret=*,auth,licence", "--exclude=db/password"),
+    ...applying(
+      yaml,
+      "--prune",
+      "--not-secret=*",
+      "--overwrite=auth,licence",
+      "--exclude=db/password",
+    ),
   );
   assert.deepEqual(Object.keys(await keysBelow(etcd, "shop/prod/")), [
     "auth/mode",
@@ -278,7 +295,7 @@ test("a setting that has become a secret is hidden under its earlier key too", a
   const etcd = await shopOn(t, { "shop/prod/stripe": "hush", "shop/staging/stripe": "test" });
   const moved = await quorate(etcd, ...applying("stripe: hush\npool: 5", "--secret=stripe"));
   assert.match(moved.err, /Developers can still read its earlier values/);
-  const revision = await revisionOf(etcd);
+  const revision = (await etcd.get("secrets/shop/prod/stripe"))!.modRevision;
   for (const words of [
     ["history", "shop/prod/stripe"],
     ["history", "shop/prod/stripe", "--json"],
@@ -299,7 +316,7 @@ test("a file that the definition lists is stored whole, next to the settings of 
     "prod/app.yaml": "a: 0\n",
   });
   const words = applying("pool: 5", `app.yaml=${fileOf("app.yaml", "a: 1 # kept\n")}`, "--prune");
-  await outputOf(etcd, ...words);
+  await outputOf(etcd, ...words, "--overwrite=app.yaml");
   assert.deepEqual(await keysBelow(etcd, "prod/"), { "app.yaml": "a: 1 # kept\n", pool: "5" });
   assert.equal((await quorate(etcd, ...words, "--check")).status, 0);
 });
@@ -316,7 +333,7 @@ test("a listed file is stored whole under its path from the working directory", 
     }),
     [`prod/${name}`]: "a: 0\n",
   });
-  await outputOf(etcd, ...applying("pool: 5", file, "--prune"));
+  await outputOf(etcd, ...applying("pool: 5", file, "--prune", `--overwrite=${name}`));
   assert.deepEqual(await keysBelow(etcd, "prod/"), { [name]: "a: 1\n", pool: "5" });
 });
 
@@ -361,7 +378,7 @@ test("a part of a path never chooses the key of a whole file", async (t) => {
   assert.match(await errorOf("site.yaml="), /lacks its path/);
   assert.match(await errorOf(named, named), /two files would be/);
   assert.match(await errorOf(dirname(file)), /is a directory/);
-  await outputOf(etcd, ...command, named);
+  await outputOf(etcd, ...command, named, "--overwrite=raw.site.yaml");
   assert.deepEqual(await keysBelow(etcd, "shop/prod/"), { "raw/site.yaml": "a: 3" });
 
   await outputOf(etcd, "app", "edit", "shop", "--format=json", "--yes");

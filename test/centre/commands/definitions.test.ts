@@ -348,12 +348,12 @@ test("a viewer checks a change, but sees no secret and writes nothing", async (t
   const { clientOf, run, admin } = await startShop(t);
   await admin("app", "grant", "shop", "eve", "--env=prod", "--as=viewer", "--yes");
   const file = fileOf("prod.yaml", "pool: 20\n");
-  const checked = await run("eve", "apply", file, ...prod, "--dry-run");
+  const checked = await run("eve", "apply", file, ...prod, "--overwrite=pool", "--dry-run");
   assert.equal(checked.status, 0, checked.err);
   assert.match(checked.out, /shop\/prod\/pool {2}20/);
   assert.equal((await run("eve", "request", "list", ...prod)).status, 0);
   assert.match(
-    (await run("eve", "apply", file, ...prod, "--request", "--reason=x")).err,
+    (await run("eve", "apply", file, ...prod, "--overwrite=pool", "--request", "--reason=x")).err,
     /permission denied/,
   );
   const eve = clientOf("eve");

@@ -315,7 +315,7 @@ async function judgesAddedPrefixes(t: TestContext): Promise<void> {
   await using _one = await root.settings({ ...prod, prefixes: ["hosts/one/"], report: "one" });
   await shows(/1 of 1 .*\(not checked on 1\)/);
   assert.equal((await status("ann", "--wait")).status, 0);
-  const applied = await run("root", ...applying("b: 3", "--wait"));
+  const applied = await run("root", ...applying("b: 3", "--overwrite=b", "--wait"));
   assert.match(
     applied.err,
     /1 of 1 .*\(overridden on 1\).*one: partial. A later prefix overrides.* hosts\/one\/b/s,

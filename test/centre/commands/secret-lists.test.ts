@@ -275,7 +275,7 @@ test("the name of an application makes none of its settings look secret", async 
   await outputOf(etcd, "set", ...place, "pool=5", "colour=red");
   assert.equal((await quorate(etcd, ...applying("pool: 5", ...place, "--check"))).status, 1);
   for (let run = 0; run < 2; run++)
-    await outputOf(etcd, ...applying("pool: 5", ...place, "--prune"));
+    await outputOf(etcd, ...applying("pool: 5", ...place, "--prune", "--overwrite=colour"));
   assert.deepEqual(await keysBelow(etcd, "api-keys/prod/"), { pool: "5" });
 });
 

@@ -9,7 +9,7 @@ import { outputOf, quorate, refusalOf } from "../../support/quorate.ts";
 import { startCluster } from "./shop.ts";
 
 const secrets = "secrets/shop/prod/";
-const conflict = /stored secret, which the file would[^]*--exclude NAME.*--overwrite NAME/;
+const conflict = /stored secret, which the file would[^]*--exclude NAME/;
 
 async function shopOn(t: TestContext, keys: Record<string, string>): Promise<Etcd> {
   const etcd = await serverWith(t, {});
@@ -98,22 +98,26 @@ test("apply protects a marked secret where there is no prefix for secrets", asyn
   await outputOf(etcd, ...applying('licence: ""', "--prune"));
   assert.match(await refusalOf(etcd, ...applying("licence: changeme")), conflict);
   assert.deepEqual(await keysBelow(etcd, "prod/"), { licence: "hush" });
-  await outputOf(etcd, ...applying("licence: new", "--overwrite=licence"));
+  for (const licence of ["hush", "new"])
+    await outputOf(etcd, ...applying(`licence: ${licence}`, "--overwrite=licence"));
   assert.deepEqual(await keysBelow(etcd, "prod/"), { licence: "new" });
 });
 
 test("standard input with the exact name, and an import into the secrets, replace a secret", async (t) => {
   const etcd = await shopOn(t, { [`${secrets}db/password`]: "hush" });
+  let password = "hush";
   const piping = (...words: string[]): Promise<number> =>
     runQuorate(
       [`--endpoints=${etcd.endpoints.join()}`, "apply", "--app=shop", "--env=prod", ...words],
       {
-        input: () => Readable.from([Buffer.from('{ "db": { "password": "piped" } }')]),
+        input: () => Readable.from([Buffer.from(JSON.stringify({ db: { password } }))]),
         out: () => {},
         err: () => {},
         environment: {},
       },
     );
+  assert.equal(await piping("-"), 0);
+  password = "piped";
   assert.equal(await piping("-"), 1);
   assert.equal(await piping("-", "--secret=db/*"), 1);
   assert.equal(await piping("-", fileOf("b.yaml", "db: {password: x}"), "--secret=db/password"), 1);

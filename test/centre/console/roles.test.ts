@@ -155,7 +155,7 @@ async function checkRequests(office: Office, actor: Actor, role: Role): Promise<
   ];
   await actor.command(...asking("merchant: requested"), "--secret=merchant");
   assert.equal(await root.count(requests), 0, `${role} requests a secret`);
-  const said = await actor.command(...asking("name: requested"));
+  const said = await actor.command(...asking("name: requested"), "--overwrite=name");
   const mayAsk = role === "developer" || role === "releaser";
   assert.equal(await root.count(requests), Number(mayAsk), `${role} asks: ${said}`);
 

@@ -72,8 +72,8 @@ interface Attempt {
 
 interface Way {
   readonly write: (attempt: Attempt) => Promise<unknown>;
-  /** It can redirect a secret, has a source, writes only to an environment's own prefix, or never asks. */
-  readonly traits: readonly ("moves" | "copies" | "own" | "approves")[];
+  /** It can redirect a secret, has a source, writes only to an environment's own prefix, never asks, or replaces only its own secrets. */
+  readonly traits: readonly ("moves" | "copies" | "own" | "approves" | "owns")[];
 }
 
 const flagsOf = ({ keyName, answer }: Attempt): string[] =>
@@ -120,7 +120,7 @@ function commandWays(office: Office): Record<string, Way> {
   const promote = (attempt: Attempt, ...more: string[]) =>
     run(attempt, "promote", attempt.source, attempt.prefix, attempt.keyName, ...more);
   return {
-    apply: { traits: ["moves", "own"], write: apply },
+    apply: { traits: ["moves", "own", "owns"], write: apply },
     "apply --request": { traits: ["own"], write: (each) => apply(each, "--request") },
     set: {
       traits: ["moves", "own"],
@@ -226,9 +226,7 @@ const isAllowed = (kind: Kind, answer: Answer): boolean =>
   (kind === "guess" && answer === "all-plain") ||
   (kind !== "secret" && answer === "plain");
 
-test("a developer can read a value that may be a secret only if its writer said that it is none", async () => {
-  await using office = await startOffice("quorate", {});
-  const { root } = office;
+async function addApplications({ root }: Office): Promise<void> {
   await root.auth.addUser("ann", "pw");
   for (const name of ["shop", "bank"])
     await outputOf(root, login, "app", "create", name, "--env=dev,prod");
@@ -237,6 +235,12 @@ test("a developer can read a value that may be a secret only if its writer said 
     login,
     ..."app grant shop --env=dev,prod --as=developer ann --yes".split(" "),
   );
+}
+
+test("a developer can read a value that may be a secret only if its writer said that it is none", async () => {
+  await using office = await startOffice("quorate", {});
+  const { root } = office;
+  await addApplications(office);
   await using ann = connectAs("ann", office.endpoint);
   const readable = ["shop/", "_quorate/requests/shop/", "_quorate/decisions/shop/"].flatMap(
     (start) => [`${start}prod/`, `${start}shared/`],
@@ -272,8 +276,13 @@ test("a developer can read a value that may be a secret only if its writer said 
       kind !== "secret" &&
       !(answer === "secret" && label === "request approve");
     assert.equal(isSeen, isUnasked || isAllowed(kind, answer), subject);
+    const isOfOthers =
+      traits.includes("owns") && kind === "secret" && (earlier ?? secrets) !== undefined;
     const isMoved =
-      traits.includes("moves") && !isShared && (kind === "secret" || answer === "secret");
+      traits.includes("moves") &&
+      !isShared &&
+      !isOfOthers &&
+      (kind === "secret" || answer === "secret");
     assert.equal(
       (await root.get(`secrets/shop/prod/${keyName}`))?.text === value,
       isMoved,

@@ -24,7 +24,6 @@ import {
   definitionKey,
   fileNameOf,
   ownPrefix,
-  recordKey,
   schemaKey,
   secretsPrefix,
   sharedPrefix,
@@ -146,11 +145,11 @@ function* onlyWhatWasAsked(trial: Trial): Iterable<Breach> {
   }
 }
 
-/** Once it has a record, `apply` changes a value that no file has given only if the step names it. */
+/** `apply` changes a value that no file has given only if the step names it. */
 function* hotfixesSurvive(trial: Trial): Iterable<Breach> {
-  const { action, subject, state, before, after } = trial;
+  const { action, subject, state, after } = trial;
   const operation = action.do.kind === "approve" ? subject.request!.made : action.do;
-  if (operation.kind !== "apply" || !before.stored.has(recordKey(operation.env))) return;
+  if (operation.kind !== "apply") return;
   const { env, file, overwrite = [] } = operation;
   for (const key of changedSettingsOf(trial).filter((each) => !isSecretKey(each))) {
     const { name } = partsOf(key);
@@ -158,11 +157,7 @@ function* hotfixesSurvive(trial: Trial): Iterable<Breach> {
     if (value === undefined || overwrite.map(nameOf).includes(nameOf(name))) continue;
     const hasMoved =
       file[name] === value && keysOf(after.stored).get(secretsPrefix(env) + name) === value;
-    // The first run adopts whatever it finds.
-    const isAdopted =
-      (state.commits.findLast(({ keys }) => keys.includes(key))?.revision ?? 0) <=
-      state.firstRuns.get(env)!;
-    if (!hasMoved && !isAdopted && !state.applied.has(`${env} ${settingOf(name)}=${value}`))
+    if (!hasMoved && !state.applied.has(`${env} ${settingOf(name)}=${value}`))
       yield ["apply took back somebody's value", { key, value }];
   }
 }

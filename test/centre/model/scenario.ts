@@ -21,9 +21,7 @@ import {
   definitionKey,
   type Event,
   fileNameOf,
-  recordKey,
   secretsPrefix,
-  start,
   type Step,
 } from "./steps.ts";
 import { isModelKey, keysOf, modelKeyOf } from "./stored-keys.ts";
@@ -76,7 +74,6 @@ class Scenario {
       failed: new Set(),
       applied: new Set(),
       undisturbed: new Map(),
-      firstRuns: new Map(),
       compactedAt: 0,
     };
     for (const secret of secretsIn([...keys.values()].join())) this.#secrets.add(secret);
@@ -246,9 +243,6 @@ class Scenario {
       const { revision, stored } = snapshot;
       if (keys.length > 0) this.#noteCommit({ revision, keys, before: state.keys }, keysOf(stored));
       state.keys = keysOf(stored);
-      for (const env of start.environments)
-        if (stored.has(recordKey(env)) && !state.firstRuns.has(env))
-          state.firstRuns.set(env, revision);
       state.requests = state.requests.filter(({ id }) => stored.has(`_quorate/requests/${id}`));
       this.#snapshot = snapshot;
     }

@@ -46,8 +46,6 @@ export interface State {
   readonly applied: Set<string>;
   /** The file that has made an environment equal to itself, if nothing has happened there since. */
   readonly undisturbed: Map<string, string>;
-  /** The revision in which each environment got its record of `apply`. */
-  readonly firstRuns: Map<string, number>;
   compactedAt: number;
 }
 

@@ -132,7 +132,6 @@ export const sharedPrefix = "shop/shared/";
 export const definitionKey = "_quorate/applications/shop/definition";
 export const ownPrefix = (env: string): string => `shop/${env}/`;
 export const secretsPrefix = (env: string): string => `secrets/shop/${env}/`;
-export const recordKey = (env: string): string => `_quorate/decisions/${ownPrefix(env)}~applied`;
 export const fileNameOf = ({ env, isOther }: Apply): string => `${isOther ? "other" : env}.json`;
 export const schemaKey = (env: string): string =>
   `_quorate/applications/shop/environments/${env}/schema`;

@@ -69,6 +69,7 @@ export function eventJson(event: FeedEvent, { consoleUrl, summary }: Style): Eve
     approver: reasons.find(({ verb }) => verb === "Approved")?.name,
     reasons,
     request,
+    undoes: event.undoes,
     link,
     machine: event.machine,
     keyCount: event.keys.length,

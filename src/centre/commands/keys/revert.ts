@@ -151,6 +151,7 @@ export const undoCommand = (call: Call): Promise<number | void> =>
     const plan = await undo(centre, {
       ...bulkChoicesOf(call),
       revision,
+      reason: flags.string("reason"),
       target: { prefix: call.arguments[1] ?? "" },
       listed: within && { target: { prefix: "" }, within },
       narrows: flags.bool("readable") || within !== undefined,

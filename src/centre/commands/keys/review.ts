@@ -1,5 +1,5 @@
 // Presents the review of a change: prints its findings, and refuses the change if one of them blocks.
-import { counted } from "../../../base/index.ts";
+import { counted, escapeForTerminal, shellLine } from "../../../base/index.ts";
 import {
   blockersOf,
   type Choices,
@@ -10,7 +10,7 @@ import {
   type Overwrites,
   type Plan,
 } from "../../operations/index.ts";
-import { type Call, ExitError } from "../../../io/command-line/index.ts";
+import { type Call, ExitError, writeCsvRecord } from "../../../io/command-line/index.ts";
 import { isJson, jsonLine } from "../../../terminal/printing/index.ts";
 import { Refusal } from "../../command-support/index.ts";
 import { bytesJson } from "../json.ts";
@@ -52,11 +52,12 @@ export function choicesOf(call: Call): Choices {
 }
 
 export const findingsJson = (findings: readonly Finding[]): object[] =>
-  findings.map(({ kind, key, blocks, text }) => ({
+  findings.map(({ kind, key, blocks, text, names }) => ({
     kind,
     ...(key && bytesJson("key", key)),
     blocks,
     text,
+    names,
   }));
 
 const hints: Partial<Record<FindingKind, string>> = {
@@ -93,6 +94,11 @@ function remedyOf(finding: Finding, { mayMove }: Reviewed, verb: string): string
     return "run the canary again until it passes, or add --override-check";
   if (finding.kind === "equalized")
     return "if that value is meant, add --override-check, or --overwrite NAME to apply or import";
+  if (finding.kind === "emptying") return undefined;
+  if (finding.kind === "secret-conflict" && finding.conflict !== undefined)
+    return "a file replaces only a secret that it owns, even with --overwrite. Make the two equal first: put the stored secret into the file, or store the file's with `quorate set`. If the file has a placeholder, leave it empty, or add --exclude NAME";
+  if (finding.conflict?.cause === "other-file")
+    return "a file is known by its path from the working directory, so run every job in the same one. To rename a file, change no value in that commit. To remove one, first apply it with {} as its content";
   if (isOverridable(finding)) return "to go ahead although a check fails, add --override-check";
   if (finding.kind === "newer-target")
     return "to overwrite a newer key, name it in addition to --all. To keep it, promote it back first, or name only the other keys";
@@ -113,6 +119,14 @@ function remedyOf(finding: Finding, { mayMove }: Reviewed, verb: string): string
   return `${mayMove ? "" : "if it is no secret, "}add ${secret}--not-secret NAME, with the key's name without its prefix. ${all}`;
 }
 
+/** The list has the names that were given too, so that it can replace them. */
+function overwriteRemedyOf(call: Call, blockers: readonly Finding[]): string | undefined {
+  const names = blockers.flatMap((each) => each.names ?? []);
+  if (names.length === 0) return undefined;
+  const list = writeCsvRecord([...new Set([...namesIn(call, "overwrite"), ...names])]);
+  return `if the files are right, run once with ${escapeForTerminal(shellLine(["--overwrite", list]))}`;
+}
+
 /**
  * Prints the findings, and returns true if the user overrides a failed check.
  *
@@ -126,5 +140,7 @@ export function checkFindings(call: Call, review: Reviewed, verb: string): boole
   const error = `nothing was ${verb}, because of the ${blockers.length === 1 ? "problem" : counted(blockers.length, "problem")} above`;
   if (isJson(call)) call.out(jsonLine({ findings: findingsJson(findings), error }));
   const remedies = new Set(blockers.flatMap((each) => remedyOf(each, review, verb) ?? []));
+  const overwriting = overwriteRemedyOf(call, blockers);
+  if (overwriting !== undefined) remedies.add(overwriting);
   throw new Refusal(error, [...remedies].join("\nhint: ") || undefined);
 }

@@ -88,7 +88,8 @@ async function readFiles(call: Call, target: ApplyTarget): Promise<GivenFile[]> 
         ? await readImport(call, path, target.allowedTypes, options)
         : await readWholeFile(call, path, target.prefix + keyName);
     printWarnings(call, imported.notes);
-    files.push({ path: isNamed(path) ? path : undefined, imported });
+    const isWhole = keyName !== undefined;
+    files.push({ path: isNamed(path) ? relativePathOf(path) : undefined, imported, isWhole });
   }
   return files;
 }
@@ -105,7 +106,7 @@ function reportDrift(call: Call, plan: ApplyPlan): number {
   printChanges(call, plan, { differs: mayDiffer });
   printFindings(call, plan.findings);
   if (count > 0) call.err(`the files differ in ${keyCount(count)}\n`);
-  else call.err(mayDiffer ? "the files may differ in a secret\n" : "no differences\n");
+  else call.err(mayDiffer ? "the files may differ\n" : "no differences\n");
   return mayDiffer ? 1 : 0;
 }
 

@@ -1,21 +1,22 @@
 // Makes an environment's own settings, or a shared prefix, equal to files, in one transaction.
 import { roleNameOf } from "../../access/index.ts";
-import { unwritable } from "../../permissions/index.ts";
 import type { Superseded } from "../../requests/index.ts";
-import type { Files, Proposal } from "../../review/index.ts";
+import {
+  type ChangeReview,
+  type Files,
+  mayWriteRecord,
+  missingGrantText,
+  type Proposal,
+} from "../../review/index.ts";
 import type { Note } from "../../transfer/index.ts";
 import { checkLimits, commit } from "../../writes/index.ts";
 import type { Centre } from "../centre.ts";
 import type { Knowledge } from "../knowledge.ts";
-import type { Outcome, Plan } from "../plan.ts";
+import type { Outcome, Plan, Refusal } from "../plan.ts";
 import { type Choices, reviewChange } from "../reviewed-change.ts";
-import { planTransaction } from "../transaction.ts";
-import { type GivenFile, settingsOfFiles } from "./given-files.ts";
-import { withoutIdleMarks } from "./idle-marks.ts";
-import { Names } from "./names.ts";
-import { readRecord, type StoredRecord } from "./record.ts";
-import { mayWriteRecord } from "./recording.ts";
-import { reviewRun } from "./review-run.ts";
+import { planTransaction, unwritableOf } from "../transaction.ts";
+import { withOrigins } from "./conflicts.ts";
+import { type GivenFile, settingsOfFiles, sourceOf } from "./given-files.ts";
 import { appliedOf, supersede } from "./superseded.ts";
 import type { ApplyTarget } from "./target.ts";
 
@@ -36,7 +37,7 @@ export type ApplyOutcome = Outcome & { readonly superseded: readonly Superseded[
 export interface ApplyPlan extends Plan<ApplyOutcome> {
   /** What combining the files has found. */
   readonly notes: readonly Note[];
-  /** How far the stored settings are from the files. A secret that cannot be compared may differ too. */
+  /** How far the stored settings are from the files. A secret that cannot be compared, or an empty file, may differ too. */
   readonly drift: { readonly count: number; readonly mayDiffer: boolean };
   /** The open requests that a run would supersede. */
   readonly superseded: () => Promise<readonly Superseded[]>;
@@ -44,7 +45,8 @@ export interface ApplyPlan extends Plan<ApplyOutcome> {
 
 function driftOf({ changes, findings }: Plan): ApplyPlan["drift"] {
   const count = changes.length + findings.filter(({ kind }) => kind === "surplus").length;
-  return { count, mayDiffer: count > 0 || findings.some(({ kind }) => kind === "secret-conflict") };
+  const isInDoubt = findings.some(({ kind }) => kind === "secret-conflict" || kind === "emptying");
+  return { count, mayDiffer: count > 0 || isInDoubt };
 }
 
 /** A made role may read the definition of every application that reads its keys. */
@@ -59,65 +61,47 @@ function hasMadeRole({ permissions }: Knowledge, target: ApplyTarget): boolean {
   );
 }
 
-/** Whoever writes the settings without the record would find their own last run as a conflict. */
-async function readUsableRecord(
-  knowledge: Knowledge,
-  names: Names,
-  { isRequest = false }: Choices,
-): Promise<StoredRecord | undefined> {
-  const { place } = names;
-  const mayWrite =
-    unwritable([{ key: Buffer.from(place.prefix) }], knowledge.permissions).length === 0;
-  if (!isRequest && mayWrite && !mayWriteRecord(knowledge, place)) return undefined;
-  return readRecord(knowledge, names);
+/** Without the record, the next run would find this one's values as conflicts. */
+function refusalOfRecord(
+  { permissions }: Knowledge,
+  { changes, recording }: ChangeReview,
+  { target, isRequest = false }: Applying,
+): Refusal | undefined {
+  const isRecorded = recording?.write !== undefined || recording?.writeAfter !== undefined;
+  if (isRequest || !isRecorded || changes.length === 0 || mayWriteRecord(permissions, target))
+    return undefined;
+  const reason = missingGrantText("readwrite", target);
+  return unwritableOf(changes, permissions) ?? { kind: "unwritable", reason };
 }
 
 export async function apply(centre: Centre, asked: Applying): Promise<ApplyPlan> {
-  const { target, files, prunes, isCheck } = asked;
+  const { target, prunes, isCheck } = asked;
   const knowledge = await centre.knowledge();
-  const { keys, notes } = settingsOfFiles(files, target, asked.profiles);
-  const names = new Names(target);
-  const record = await readUsableRecord(knowledge, names, asked);
-  const reviewed: Files = {
+  const { keys, notes } = settingsOfFiles(asked.files, target, asked.profiles);
+  const files: Files = {
     ...target,
     keys,
+    sources: asked.files.map(sourceOf),
     prunes,
+    isCheck,
     knowsAllReaders: hasMadeRole(knowledge, target),
   };
   const proposal: Proposal =
-    files.length === 0
+    asked.files.length === 0
       ? { kind: "final", changes: target.schemaChanges }
-      : { kind: "files", files: reviewed, changes: target.schemaChanges };
-  const targets = [Buffer.from(target.prefix)];
+      : { kind: "files", files, changes: target.schemaChanges };
   const found = await reviewChange(centre, proposal, {
     ...asked,
-    targets,
+    targets: [Buffer.from(target.prefix)],
     isOneTransaction: !isCheck,
   });
-  const changes = withoutIdleMarks(found.changes);
-  const review = { ...found, changes };
-  const {
-    findings,
-    update,
-    needsRecord = false,
-    recording,
-  } = await reviewRun(knowledge, review, {
-    ...asked,
-    keys,
-    names,
-    record,
-  });
-  const applied = await appliedOf(centre, {
-    ...asked,
-    ...target,
-    names,
-    keys,
-    changes,
-    record,
-    update,
-    needsRecord,
-  });
-  const parts = { revision: 0, review, findings, applied, recording };
+  const review = { ...found, findings: await withOrigins(knowledge, target, found.findings) };
+  const { changes, recording } = review;
+  const applied = await appliedOf(centre, { ...asked, files, review });
+  const mayRecord = asked.isRequest === true || mayWriteRecord(knowledge.permissions, target);
+  const write = mayRecord ? recording?.write : undefined;
+  const refusal = refusalOfRecord(knowledge, review, asked);
+  const parts = { revision: 0, review, applied, recording: write, refusal };
   const plan = await planTransaction(centre, parts, asked);
   // Only the server knows how large a single value may be, and a dry run must fail where the run would.
   if (!isCheck && changes.length === 1) await checkLimits(centre.etcd, { changes });
@@ -130,8 +114,8 @@ export async function apply(centre: Centre, asked: Applying): Promise<ApplyPlan>
       const outcome = await plan.run(confirmation);
       // A new request has withdrawn them in its own transaction.
       if ("superseded" in outcome) return outcome;
-      if (outcome.kind === "unchanged" && recording !== undefined)
-        await commit(centre.etcd, { writes: [], records: [recording] });
+      const last = outcome.kind === "written" ? recording?.writeAfter?.(outcome.revision) : write;
+      if (last !== undefined) await commit(centre.etcd, { writes: [], records: [last] });
       const superseded = await supersede(centre, applied, { changes, isDryRun: false });
       return { ...outcome, superseded };
     },

@@ -1,6 +1,5 @@
 // Says who has caused a conflict, when and why, as far as the server knows.
 import type { Etcd } from "../../../client/index.ts";
-import { isWholeFile } from "../../applications/index.ts";
 import {
   describeAuthor,
   readAuthors,
@@ -10,12 +9,14 @@ import {
 } from "../../history/index.ts";
 import { readableParts } from "../../permissions/index.ts";
 import { decisionsPrefix, rangeOf } from "../../ranges/index.ts";
-import { decisionLines, decisionsOfChanges, type ListPosition } from "../../requests/index.ts";
-import type { Finding } from "../../review/index.ts";
-import { escapeText } from "../../values/index.ts";
+import {
+  decisionLines,
+  decisionsOfChanges,
+  type ListPosition,
+  undoneBy,
+} from "../../requests/index.ts";
+import { type Conflict, type FilesPlace, type Finding, Names } from "../../review/index.ts";
 import type { Knowledge } from "../knowledge.ts";
-import type { Names } from "./names.ts";
-import type { Conflict } from "./ownership.ts";
 
 /** Each takes a read of its history. */
 const explainedMax = 20;
@@ -23,11 +24,13 @@ const explainedMax = 20;
 /** A deletion shows only in the history, and so does that of a list's item. */
 async function lastChangeOf(
   etcd: Etcd,
-  names: Names,
-  { name, keyName, cause }: Conflict,
+  place: FilesPlace,
+  { prefix, keyName, cause }: Conflict,
 ): Promise<ListPosition | undefined> {
+  const names = new Names(place, prefix);
+  const name = names.ofKeyName(keyName);
   const [stem = ""] = keyName.split("[", 1);
-  const target = { prefix: names.place.prefix + stem };
+  const target = { prefix: prefix + stem };
   let oldest = 0;
   let last: ListPosition | undefined;
   const onCompacted = (revision: number): void => void (oldest = revision);
@@ -43,7 +46,7 @@ async function lastChangeOf(
 /** Returns words such as `by ann at 2027-01-05T03:12:00Z, in revision 7 ("Incident 42")`. */
 async function readOrigins(
   { etcd, permissions, signal }: Knowledge,
-  { place }: Names,
+  place: FilesPlace,
   changes: readonly ListPosition[],
 ): Promise<string[]> {
   if (changes.length === 0) return [];
@@ -60,44 +63,29 @@ async function readOrigins(
     const time = timeOf?.(revision);
     const timeMs = time?.isExact === true ? time.latestMs : Date.parse(lines.at(-1)?.time ?? "");
     const when = Number.isNaN(timeMs) ? "" : ` at ${timeText(timeMs)},`;
+    const undone = undoneBy(decisions[at]);
+    const undo = undone === undefined ? "" : `, an undo of revision ${undone}`;
     const why = lines[0]?.reason ? ` ("${lines[0].reason}")` : ", without a reason";
-    return `by ${who}${when} in revision ${revision}${why}`;
+    return `by ${who}${when} in revision ${revision}${undo}${why}`;
   });
 }
 
-function textOf({ cause, entry, isPruned, spelling }: Conflict, origin: string): string {
-  const respelling =
-    spelling === undefined ? "" : `, because they spell it ${escapeText(spelling)}`;
-  const effect = isPruned ? "--prune would delete it" : `the files would change it${respelling}`;
-  switch (cause) {
-    case "unadopted":
-      return `may be a secret, and was written ${origin}. No file of apply is on record for it, and ${effect}. If it is none, name it in --not-secret`;
-    case "other-file":
-      return `was applied from another file, ${escapeText(entry!.file)}, and was last written ${origin}. Now ${effect}`;
-    case "deleted":
-      return `was deleted ${origin}. The files would bring it back`;
-    case "added":
-    case "changed":
-      return `was ${cause} ${origin}. Now ${effect}`;
-  }
-}
-
-export async function conflictFindings(
+/** Returns the findings, in which each conflict names its origin. */
+export async function withOrigins(
   knowledge: Knowledge,
-  names: Names,
-  conflicts: readonly Conflict[],
+  place: FilesPlace,
+  findings: readonly Finding[],
 ): Promise<Finding[]> {
+  const conflicts = findings.flatMap(({ conflict }) => conflict ?? []).slice(0, explainedMax);
   const changes = await Promise.all(
-    conflicts.slice(0, explainedMax).map((each) => lastChangeOf(knowledge.etcd, names, each)),
+    conflicts.map((each) => lastChangeOf(knowledge.etcd, place, each)),
   );
   const found = changes.filter((each) => each !== undefined);
-  const origins = await readOrigins(knowledge, names, found);
-  return conflicts.map((conflict, at): Finding => {
-    const key = names.place.prefix + conflict.keyName;
-    const unknown = at < explainedMax ? "by somebody, before the oldest revision" : "by somebody";
-    const origin = changes[at] === undefined ? unknown : origins.shift()!;
-    const text = `${escapeText(key)} ${textOf(conflict, origin)}`;
-    const isAboutWholeFile = isWholeFile(names.place.application.definition, conflict.keyName);
-    return { kind: "conflict", key: Buffer.from(key), blocks: true, text, isAboutWholeFile };
-  });
+  const origins = await readOrigins(knowledge, place, found);
+  const texts = new Map<Conflict | undefined, string>();
+  for (const [at, conflict] of conflicts.entries()) {
+    const origin = changes[at] ? origins.shift()! : "by somebody, before the oldest revision";
+    texts.set(conflict, conflict.textWith(origin));
+  }
+  return findings.map((each) => ({ ...each, text: texts.get(each.conflict) ?? each.text }));
 }

@@ -1,21 +1,39 @@
 // Combines the files of one run into the settings that they give.
-import { basename } from "node:path";
+import { isAbsolute, posix } from "node:path";
 import { latin1FromBytes } from "../../../base/index.ts";
 import { settingKeysOf } from "../../../settings/index.ts";
-import type { FileKey } from "../../review/index.ts";
+import type { FileKey, SourceFile } from "../../review/index.ts";
 import { combineFiles, hasSettings, type Imported, type Note } from "../../transfer/index.ts";
 import { escapeBytes, textOf } from "../../values/index.ts";
 import { RefusedWrite } from "../../writes/index.ts";
 import type { ApplyTarget } from "./target.ts";
 
 export interface GivenFile {
-  /** From the working directory. Undefined for standard input and pipes, whose names say nothing. */
+  /** From the working directory, with slashes. Undefined for standard input and pipes, whose names say nothing. */
   readonly path: string | undefined;
   readonly imported: Imported;
+  /** It is stored whole, as the value of its only key. */
+  readonly isWhole?: boolean;
 }
 
-/** Only the base name counts, so that a run may start in any directory. */
-export const fileNameOf = ({ path }: GivenFile): string => basename(path ?? "-");
+/** A file outside the working directory has only its base name, because its folder is often a temporary one. */
+function fileNameOf({ path }: GivenFile): string {
+  if (path === undefined) return "-";
+  return path.startsWith("../") || isAbsolute(path) ? posix.basename(path) : `./${path}`;
+}
+
+function contentOf({ imported, isWhole }: GivenFile): SourceFile["content"] {
+  if (isWhole === true) return "whole";
+  if (imported.isEmpty === true) return "empty";
+  // A file whose settings all belong to other profiles does not say that it has none.
+  return imported.keys.length + imported.profiles.length === 0 ? "none" : "settings";
+}
+
+export const sourceOf = (file: GivenFile): SourceFile => ({
+  name: fileNameOf(file),
+  keys: file.imported.keys,
+  content: contentOf(file),
+});
 
 function checkNoFileKey({ imported }: GivenFile, { prefix, application }: ApplyTarget): void {
   if (!hasSettings(imported)) return;
@@ -46,9 +64,11 @@ export function settingsOfFiles(
     },
   );
   // Combining may give a key another spelling, but it keeps the value itself.
-  const fileNames = new Map(
-    files.flatMap((file) => file.imported.keys.map(({ value }) => [value, fileNameOf(file)])),
-  );
+  const fileNames = new Map<Uint8Array | undefined, string>();
+  for (const file of files) {
+    const name = fileNameOf(file);
+    for (const { value } of file.imported.keys) fileNames.set(value, name);
+  }
   // The last value of a key counts. An export may also have marks, folders and keys of running processes.
   const last = new Map(combined.keys.map((each) => [latin1FromBytes(each.key), each]));
   const stored = [...last.values()].flatMap(({ value, lease, ...rest }) =>

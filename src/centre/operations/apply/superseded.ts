@@ -9,38 +9,42 @@ import {
   type Superseded,
   withdrawSuperseded,
 } from "../../requests/index.ts";
-import { type Files, filingOf, noOverwrites, type Overwrites } from "../../review/index.ts";
+import {
+  type ChangeReview,
+  encodeEntries,
+  type Files,
+  filingOf,
+  isExcluded,
+  mayDecide,
+  noOverwrites,
+  type Origin,
+  type Overwrites,
+  parseEntries,
+  type Scope,
+  scopeOf,
+} from "../../review/index.ts";
 import type { Centre } from "../centre.ts";
-import { fileNameOf, type GivenFile } from "./given-files.ts";
-import type { Names } from "./names.ts";
-import { isExcluded, mayDecide, type Origin, type Scope } from "./ownership.ts";
-import { anyFile, parseEntries, type StoredRecord } from "./record.ts";
 
-interface Run extends Pick<Files, "application" | "environment" | "prefix" | "keys" | "prunes"> {
-  readonly names: Names;
+interface Run {
+  readonly files: Files;
   readonly overwrites?: Overwrites | undefined;
-  readonly files: readonly GivenFile[];
   readonly paths: readonly string[];
-  readonly changes: readonly Change[];
-  readonly record: StoredRecord | undefined;
-  readonly update: Applied["record"];
-  readonly needsRecord: boolean;
+  readonly review: ChangeReview;
 }
 
 /** Returns the names that a request changes or, if it changes no setting, records for its files. */
-function originsOf({ names, record }: Run, request: ChangeRequest): Origin[] {
+function originsOf({ review }: Run, { names }: Scope, request: ChangeRequest): Origin[] {
   const carried = request.record && parseEntries(request.record, names);
   const changed = names.group(request.changes.filter(({ key }) => !isEnvironmentSchemaKey(key)));
-  if (changed.size === 0)
-    return [...(carried?.values() ?? [])].filter(({ file }) => file !== anyFile);
+  if (changed.size === 0) return [...(carried?.values() ?? [])];
   return [...changed].map(([name, [first]]) => ({
     keyName: names.keyNameOf(markOf(first!)?.settingKey ?? first!.key),
-    file: (carried?.get(name) ?? record?.entries.get(name))?.file ?? anyFile,
+    file: (carried?.get(name) ?? review.recording?.record.entries.get(name))?.file,
   }));
 }
 
 function supersedes(run: Run, scope: Scope, request: ChangeRequest): boolean {
-  const origins = originsOf(run, request);
+  const origins = originsOf(run, scope, request);
   // Two repositories may have files with the same path, and exclude each other's names.
   if (origins.length > 0 && origins.every(({ keyName }) => isExcluded(scope, keyName)))
     return false;
@@ -51,23 +55,19 @@ function supersedes(run: Run, scope: Scope, request: ChangeRequest): boolean {
 }
 
 export async function appliedOf(centre: Centre, run: Run): Promise<Applied> {
-  const { application, environment, names, prunes, overwrites = noOverwrites } = run;
-  const scope: Scope = {
-    known: (await centre.knowledge()).known,
-    names,
-    fileNames: new Set(run.files.map(fileNameOf)),
-    given: names.group(run.keys),
-    changed: names.group(run.changes),
-    prunes,
-    overwrites,
-  };
+  const { files, overwrites = noOverwrites } = run;
+  const { application, environment, prefix } = files;
+  const { snapshot, changes, recording } = run.review;
+  let scope: Scope | undefined;
   return {
     by: nameOfUser((await centre.identify()).user),
-    source: { app: application.name, env: environment?.name ?? run.prefix, files: run.paths },
-    prefix: Buffer.from(run.prefix),
-    record: run.update,
-    needsRecord: run.needsRecord,
-    supersedes: (request) => supersedes(run, scope, request),
+    source: { app: application.name, env: environment?.name ?? prefix, files: run.paths },
+    prefix: Buffer.from(prefix),
+    record: recording?.write && encodeEntries(recording.update),
+    supersedes(request) {
+      scope ??= scopeOf({ known: snapshot.known, overwrites }, files, changes);
+      return supersedes(run, scope, request);
+    },
   };
 }
 

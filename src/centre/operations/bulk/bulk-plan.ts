@@ -89,6 +89,13 @@ export interface BulkPlan
   readonly run: (running?: Running) => Promise<BulkReport>;
 }
 
+/** The decision of an operation that can have a reason. */
+export interface BulkRecord {
+  readonly writeFor?: ApplyOptions["recordOf"];
+  /** Why the reason cannot be stored. */
+  readonly refusal?: Refusal | undefined;
+}
+
 interface Parts extends Pick<ApplyOptions, "onConflict" | "acceptsWanted"> {
   readonly planned: KeyPlan;
   /** Its changes are written, because it may have completed the planned ones. */
@@ -101,6 +108,7 @@ interface Parts extends Pick<ApplyOptions, "onConflict" | "acceptsWanted"> {
   /** An exclusion may also be a name below one of these. */
   readonly namePrefixes?: readonly string[];
   readonly roles?: Narrowing;
+  readonly record?: BulkRecord | undefined;
   readonly remarksOn?: (report: Report) => readonly string[];
 }
 
@@ -176,9 +184,10 @@ export async function planBulk(
   const refusal: Refusal | undefined =
     outdatedBy(changed) ??
     (obstacle && { kind: "impossible", reason: obstacle.reason }) ??
-    refusalOfRecord(choices) ??
+    refusalOfRecord(parts.record ? { isRequest: choices.isRequest } : choices) ??
     parts.forbidden ??
-    unwritableOf(changes, (await centre.identify()).permissions);
+    unwritableOf(changes, (await centre.identify()).permissions) ??
+    parts.record?.refusal;
   const plan = await planOf(centre, {
     revision: planned.revision,
     review,
@@ -201,6 +210,7 @@ export async function planBulk(
       onConflict,
       acceptsWanted,
       records: review.records,
+      recordOf: parts.record?.writeFor,
       signal,
       onSplit,
       onProgress: onProgress && ((done) => onProgress(listed(done))),

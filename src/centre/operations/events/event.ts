@@ -42,6 +42,8 @@ export type Facts = Happening & {
   /** The keys that were written, or that a request or a decision names. */
   readonly keys: readonly { readonly key: Uint8Array }[];
   readonly request?: Uint8Array | undefined;
+  /** Of a change that is an undo: the revision that it takes back. */
+  readonly undoes?: number | undefined;
   /** The machine that has failed, or was interrupted. */
   readonly machine?: string;
   readonly reasons?: readonly ReasonLine[] | undefined;

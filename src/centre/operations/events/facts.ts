@@ -21,6 +21,7 @@ import {
   checkDecisions,
   decisionLines,
   explains,
+  undoneBy,
 } from "../../requests/index.ts";
 import type { Centre } from "../centre.ts";
 import { kindOfEvent, pairAfter, pairBefore } from "../history/shown-event.ts";
@@ -121,7 +122,7 @@ async function canaryFacts(
 /** One event for all of these keys, if there are any. */
 function together(
   events: readonly WatchEvent[],
-  rest: Happening & Pick<Found, "scopes" | "written" | "reasons" | "request">,
+  rest: Happening & Pick<Found, "scopes" | "written" | "reasons" | "request" | "undoes">,
 ): Found[] {
   return events[0] ? [{ ...positionOf(events[0]), keys: keysOf(events), ...rest }] : [];
 }
@@ -187,6 +188,7 @@ export async function factsOf(
       written: settings,
       reasons: reason && decisionLines(reason),
       request: hasRequest ? reason.id : undefined,
+      undoes: undoneBy(reason),
     }),
     ...ofCanaries,
     ...(await machineFailureFacts(centre, events, revision.applications)),

@@ -35,7 +35,11 @@ export async function planApprovalOf(
       });
       await recordVerdicts(centre, canaries.runs, outcomeOf);
       const recorded = await recordOfApproval(knowledge, request, snapshot);
-      return commit(etcd, { ...approval, records: [...records, ...recorded] });
+      const all = recorded?.write ? [...records, recorded.write] : records;
+      const revision = await commit(etcd, { ...approval, records: all });
+      if (recorded?.writeAfter !== undefined)
+        await commit(etcd, { writes: [], records: [recorded.writeAfter(revision)] });
+      return revision;
     },
   });
 }

@@ -10,6 +10,7 @@ import { keyList } from "../../values/index.ts";
 import {
   type BulkChoices,
   type BulkPlan,
+  type BulkRecord,
   type Obstacle,
   planBulk,
   planOptionsOf,
@@ -45,6 +46,8 @@ interface Parts {
   readonly takenAt: number;
   readonly obstacle?: Obstacle | undefined;
   readonly forbidden?: Refusal | undefined;
+  /** Gets the plan without what the review leaves out. */
+  readonly recordOf?: (planned: KeyPlan) => Promise<BulkRecord>;
 }
 
 /** The review leaves out the settings that have become secrets. */
@@ -88,6 +91,7 @@ export async function planRestore(
       ...parts,
       planned: unchecked ? { ...planned, warnings: [unchecked, ...planned.warnings] } : planned,
       review,
+      record: await parts.recordOf?.(planned),
       obstacle: parts.obstacle ?? (asked.partial === true ? undefined : obstacleOfSecrets(review)),
       roles: await planNarrowing(centre.etcd, planned.changes),
     },

@@ -1,7 +1,7 @@
 // Undoes one revision.
 import { escapeForTerminal, OperationError } from "../../../base/index.ts";
 import { isPermissionDenied } from "../../../client/index.ts";
-import { withoutOwnedMarks } from "../../changes/index.ts";
+import { type KeyPlan, withoutOwnedMarks } from "../../changes/index.ts";
 import { keyList } from "../../values/index.ts";
 import { planUndo, type UndoPlan } from "../../history/index.ts";
 import {
@@ -18,6 +18,7 @@ import type { ChangeFilter } from "../history/change-filter.ts";
 import type { Refusal } from "../plan.ts";
 import { onlyListedKeys } from "./listed-keys.ts";
 import { planRestore, restoreOptionsOf, type RestorePlan, type Restoring } from "./restore-plan.ts";
+import { recordOfUndo } from "./undo-record.ts";
 
 interface Undoing extends Restoring {
   readonly revision: number;
@@ -82,5 +83,6 @@ export async function undo(centre: Centre, asked: Undoing): Promise<RestorePlan>
   const planned = await onlyListedKeys(centre, whole, revision, listed);
   const obstacle = asked.discardsLater ? undefined : obstacleOfLater(planned);
   const forbidden = listed && (await refusalOfWhole(centre, revision));
-  return planRestore(centre, { planned, takenAt: revision, obstacle, forbidden }, asked);
+  const recordOf = (final: KeyPlan) => recordOfUndo(centre, final, asked);
+  return planRestore(centre, { planned, takenAt: revision, obstacle, forbidden, recordOf }, asked);
 }

@@ -1,16 +1,16 @@
 // The names of one prefix, as `apply` records them. A list is one name, and so are a name's spellings.
+import { hash } from "node:crypto";
 import { groupBy, hasPrefix, latin1FromBytes } from "../../../base/index.ts";
 import { settingKeyOf, settingKeysOf, storedTypeOf } from "../../../settings/index.ts";
 import { type PrefixKey, RelatedNames, stemNameOf } from "../../applications/index.ts";
 import type { Change } from "../../changes/index.ts";
-import type { FilesPlace } from "../../review/index.ts";
+import type { FilesPlace } from "../intent.ts";
 import { textOf } from "../../values/index.ts";
-import { fingerprintOf } from "../fingerprint.ts";
 
 /** The stored keys of each name. */
-export type StoredNames = ReadonlyMap<string, readonly PrefixKey[]>;
+export type KeysByName = ReadonlyMap<string, readonly PrefixKey[]>;
 
-/** The digest of a name that is not stored. */
+/** The version of a name that is not stored. */
 export const absent = "";
 /** A digest is only ever compared with that of another value of its own name, so 48 bits are enough. */
 const digestLength = 8;
@@ -18,9 +18,28 @@ const digestLength = 8;
 /** It covers the keys' spellings, values and types, and depends on no definition. */
 export function digestOf(keys: readonly PrefixKey[] | undefined): string {
   if (keys === undefined) return absent;
-  const sorted = keys.toSorted((a, b) => Buffer.compare(a.name, b.name));
-  const parts = sorted.flatMap((each) => [each.name, each.value, storedTypeOf(each) ?? ""]);
-  return fingerprintOf(parts).slice(0, digestLength);
+  const parts: Uint8Array[] = [];
+  for (const each of keys.toSorted((a, b) => Buffer.compare(a.name, b.name))) {
+    const type = storedTypeOf(each) ?? "";
+    parts.push(Buffer.from(`${each.name.length}:`), each.name);
+    parts.push(Buffer.from(`${each.value.length}:`), each.value);
+    parts.push(Buffer.from(`${type.length}:${type}`));
+  }
+  return hash("sha256", Buffer.concat(parts), "base64url").slice(0, digestLength);
+}
+
+/** The version of a secret that its file is not known to have written or matched. */
+export const unknownRevision = "@0";
+
+export const isOfSecret = (version: string): boolean => version.startsWith("@");
+
+/**
+ * Whoever reads the record could crack a digest, so the version of a secret is its modification revision. A
+ * list also has its length, because a deleted item leaves no revision. `written` is for keys that have none yet.
+ */
+export function revisionOf(keys: readonly PrefixKey[], written = 0): string {
+  const revision = keys.reduce((last, each) => Math.max(last, each.modRevision || written), 0);
+  return keys.length === 1 ? `@${revision}` : `@${revision}/${keys.length}`;
 }
 
 export class Names {
@@ -28,9 +47,10 @@ export class Names {
   readonly #prefix: Uint8Array;
   readonly #byKeyName = new Map<string, string>();
 
-  constructor(place: FilesPlace) {
+  /** `prefix` may also be the one for the secrets of the place. */
+  constructor(place: FilesPlace, prefix = place.prefix) {
     this.place = place;
-    this.#prefix = Buffer.from(place.prefix);
+    this.#prefix = Buffer.from(prefix);
   }
 
   /** Returns the key without the prefix. */
@@ -59,7 +79,7 @@ export class Names {
   }
 
   /** Returns what is stored once the changes are written. */
-  stored(content: readonly PrefixKey[], changes: readonly Change[] = []): StoredNames {
+  stored(content: readonly PrefixKey[], changes: readonly Change[] = []): KeysByName {
     const own = this.#within(changes);
     const changed = new Set(own.map(({ key }) => latin1FromBytes(key)));
     const kept =
@@ -74,10 +94,10 @@ export class Names {
 
   /** Like `stored`, but it works out only the changed names. */
   storedAfter(
-    before: StoredNames,
+    before: KeysByName,
     content: readonly PrefixKey[],
     changes: readonly Change[],
-  ): StoredNames {
+  ): KeysByName {
     const own = this.#within(changes);
     if (own.length === 0) return before;
     const related = RelatedNames.of(
