@@ -1,5 +1,6 @@
 // Sequences in which a writer's clock is wrong. They demand more than the judge does near a jump.
 import assert from "node:assert/strict";
+import type { State } from "./ledger.ts";
 import { historiesIn, tryRestore } from "./restored-state.ts";
 import type { Script } from "./script.ts";
 import { backedUp, type Sequence } from "./sequence-steps.ts";
@@ -34,7 +35,37 @@ const beginsOnWrongClock =
     await script.rest(cluster).then(() => script.addUser(cluster));
     await script.rest(cluster).then(() => script.puts(cluster, 1));
     await assertRestoresQuietMoments(script, cluster);
-    assert.match((await restoredAt(script, beforeMs)) as string, /^no backup covers/);
+    const refusal = wallOffsetMs > 0 ? /^no backup covers/ : /Choose a revision near 5 /;
+    assert.match((await restoredAt(script, beforeMs)) as string, refusal);
+  };
+
+/** The backup cannot know whether the step has corrected the clock or made it wrong. */
+const stepsBackWhileFrozen =
+  (stepMs: number, isBehind: boolean): Sequence =>
+  async (script) => {
+    const cluster = await backedUp(script);
+    await script.run(40_000);
+    script.isStoreDown = isBehind;
+    const moments: { timeMs: number; state: State }[] = [];
+    for (let count = 0; count < 3; count++) {
+      moments.push({ timeMs: script.clock.wallMs(), state: cluster.history.at(-1)! });
+      await script.run(200).then(() => script.puts(cluster, 1, 800));
+    }
+    for (let count = 0; isBehind && count < 4; count++)
+      await script.put(cluster, { value: `${count}`.padEnd(12_000, ".") });
+    await script.run(isBehind ? 3000 : 400);
+    const writer = cluster.writers[0]!;
+    writer.pause(60_000);
+    await script.run(30_000).then(() => writer.clock.jumpWall(-stepMs));
+    await script.run(35_000);
+    script.isStoreDown = false;
+    await script.run(40_000).then(() => script.puts(cluster, 2, 1000));
+    await script.uploaded(cluster);
+    for (const { timeMs, state } of moments) {
+      const restored = await restoredAt(script, timeMs);
+      if (typeof restored !== "string") assert.deepEqual(restored, state);
+      else assert.match(restored, new RegExp(`Choose a revision near ${state.revision} or `));
+    }
   };
 
 export const clockSequences: Readonly<Record<string, Sequence>> = {
@@ -49,6 +80,21 @@ export const clockSequences: Readonly<Record<string, Sequence>> = {
     await script.rest(cluster).then(() => script.puts(cluster, 1));
     await assertRestoresQuietMoments(script, cluster);
     assert.match((await restoredAt(script, skippedMs)) as string, /clock of a backup process/);
+  },
+  "the clock is set back by 30 s while the writer is frozen": stepsBackWhileFrozen(30_000, false),
+  "the clock is set back by 3 s while the writer is frozen": stepsBackWhileFrozen(3000, false),
+  "the clock is set back while the writer is frozen and behind": stepsBackWhileFrozen(30_000, true),
+  "the writer's machine is suspended for a night": async (script) => {
+    const cluster = await backedUp(script);
+    await script.puts(cluster, 5, 1000).then(() => script.rest(cluster));
+    const asleepMs = script.clock.wallMs();
+    for (const { clock } of [script, ...cluster.writers]) clock.jumpWall(8 * hourMs);
+    await script.rest(cluster).then(() => script.puts(cluster, 3, 1000));
+    await assertRestoresQuietMoments(script, cluster);
+    for (const ms of [1000, hourMs, 8 * hourMs - 1000]) {
+      const refusal = (await restoredAt(script, asleepMs + ms)) as string;
+      assert.match(refusal, /its machine was suspended. Choose a revision near 6 with/);
+    }
   },
   "the clock leaps between two uploads": async (script) => {
     const cluster = await backedUp(script, { intervalMs });

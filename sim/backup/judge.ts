@@ -5,7 +5,13 @@ import { listAll } from "../../src/backup/store/object-store.ts";
 import { hold } from "../judge/violation.ts";
 import type { State } from "./ledger.ts";
 import { newCluster } from "./restore-checks.ts";
-import { blamesClock, historiesIn, type Restored, tryRestore } from "./restored-state.ts";
+import {
+  blamesClock,
+  historiesIn,
+  isAboutUsers,
+  type Restored,
+  tryRestore,
+} from "./restored-state.ts";
 import type { QuietMoment, Script } from "./script.ts";
 import type { Cluster } from "./site.ts";
 
@@ -91,26 +97,6 @@ async function judgeTimeline(
     () => `${timeline.id} gives ${text(states)}`,
   );
   return states.length;
-}
-
-/** Whether a refusal names revisions between which some cluster did change its users. */
-function isAboutUsers({ clusters }: Script, refusal: string): boolean {
-  const named =
-    /^users or roles changed (?:between revisions|after revision) (\d+)(?: and (\d+))?/.exec(
-      refusal,
-    );
-  if (named === null) return false;
-  const [first, last] = [Number(named[1]), Number(named[2] ?? Infinity)];
-  const usersOf = ({ users, isAuthEnabled }: State): string => text([users, isAuthEnabled]);
-  return clusters.some(({ history }) =>
-    history.some(
-      (state, at) =>
-        at > 0 &&
-        first <= state.revision &&
-        state.revision <= last &&
-        usersOf(state) !== usersOf(history[at - 1]!),
-    ),
-  );
 }
 
 /** The timelines that hold all that the moment needs, and that only its cluster wrote to. */

@@ -29,6 +29,27 @@ export interface Restored {
 
 export const blamesClock = /the clock of a backup process was wrong/;
 
+/** Whether a refusal names revisions between which some cluster did change its users. */
+export function isAboutUsers({ clusters }: Site, refusal: string): boolean {
+  const named =
+    /^users or roles changed (?:between revisions|after revision) (\d+)(?: and (\d+))?/.exec(
+      refusal,
+    );
+  if (named === null) return false;
+  const [first, last] = [Number(named[1]), Number(named[2] ?? Infinity)];
+  const usersOf = ({ users, isAuthEnabled }: State): string =>
+    JSON.stringify([users, isAuthEnabled]);
+  return clusters.some(({ history }) =>
+    history.some(
+      (state, at) =>
+        at > 0 &&
+        first <= state.revision &&
+        state.revision <= last &&
+        usersOf(state) !== usersOf(history[at - 1]!),
+    ),
+  );
+}
+
 function contextOf(site: Site, disk?: SimDisk): RestoreContext {
   const base = restoreContext(site, site.store, disk);
   const clock = { ...base.host.clock, wallMs: () => site.clock.wallMs() };
@@ -100,8 +121,9 @@ export async function restoreState(
   { cluster, isWanted }: { cluster?: NewCluster; isWanted: (state: State) => boolean },
 ): Promise<Restored | undefined> {
   for (const timeline of await historiesIn(site)) {
-    // An operator makes this choice if the users are in doubt.
-    const restored = await tryRestore(site, [timeline], at, cluster, "before");
+    let restored = await tryRestore(site, [timeline], at, cluster);
+    if (typeof restored === "string" && isAboutUsers(site, restored))
+      restored = await tryRestore(site, [timeline], at, cluster, "before");
     if (typeof restored !== "string" && isWanted(restored.state)) return restored;
   }
   return undefined;

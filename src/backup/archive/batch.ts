@@ -69,6 +69,11 @@ export interface Lag {
   readonly untilMs: number;
   /** The cluster's revision at the end of the period, if a probe had returned by then. */
   readonly last?: number;
+  /**
+   * The wall clock jumped during a period in which the revision did not change, and these are the
+   * period's times by the new reading. They may be wrong, so `last` is absent.
+   */
+  readonly isRedated?: boolean;
 }
 
 /** After the writer had stamped this revision, its wall clock showed `toMs` instead of `fromMs`. */

@@ -50,6 +50,8 @@ export class LagTracker {
   /** The intervals since `#awaited` was probed. They become lags if that revision is read late. */
   #recent: Lag[] = [];
   #lags: Lag[] = [];
+  /** They are kept apart, so that no other lag is merged with them. */
+  #redated: Lag[] = [];
 
   /** `stored` is the point at which the previous writer stopped. */
   constructor(clock: Clock, first: Probe, stored: Point) {
@@ -84,7 +86,10 @@ export class LagTracker {
       this.#lateRevision = probe.revision;
     const isBehind = read < this.#lateRevision;
     if (this.#awaited === undefined) this.#recent = [];
-    for (const lag of this.#sinceLastProbe()) this.#recent.push({ ...lag, last: probe.revision });
+    for (const [at, lag] of this.#sinceLastProbe().entries()) {
+      const isRedated = at > 0 && lag.from.revision === probe.revision;
+      this.#recent.push(isRedated ? { ...lag, isRedated } : { ...lag, last: probe.revision });
+    }
     if (isBehind || this.#isInDoubt()) for (const lag of this.#recent.splice(0)) this.#keep(lag);
     if (read < probe.revision) this.#awaited ??= { revision: probe.revision, sinceMs: nowMs };
     [this.#last, this.#wasBehind] = [probe, isBehind];
@@ -92,7 +97,8 @@ export class LagTracker {
 
   /** Returns the lags for the batch that is being closed. The last may have no end revision yet. */
   take(): Lag[] {
-    return [...this.#lags.splice(0), ...(this.#isInDoubt() ? this.#sinceLastProbe() : [])];
+    const open = this.#isInDoubt() ? this.#sinceLastProbe() : [];
+    return [...this.#lags.splice(0), ...this.#redated.splice(0), ...open];
   }
 
   #isPaused(): boolean {
@@ -119,6 +125,10 @@ export class LagTracker {
   }
 
   #keep(lag: Lag): void {
+    if (lag.isRedated === true) {
+      if (this.#redated.length < lagsMax) this.#redated.push(lag);
+      return;
+    }
     const before = this.#lags.at(-1);
     const isIdle = before !== undefined && before.from.revision === lag.last;
     if (isIdle && overlapOrAdjoin(before, lag))

@@ -13,10 +13,12 @@ export function lagAt(batches: readonly Batch[], timeMs: number, read = 0): Lag 
   const around = batches
     .flatMap((batch, at) => batch.head.lags ?? pauseIn(batch, batches[at + 1]))
     .filter(({ from, untilMs }) => from.timeMs <= timeMs && timeMs < untilMs)
-    .filter((lag) => isIdle(lag) || (lag.last ?? Infinity) > read);
+    .filter((lag) => isIdle(lag) || (lag.last ?? Infinity) > read)
+    .filter(({ isRedated, from }) => isRedated !== true || from.revision > read);
   // A lag that was still open appears again in the next batch, with its end.
   const ended = around.filter(({ last }) => last !== undefined);
-  return ended.find((lag) => !isIdle(lag)) ?? ended[0] ?? around[0];
+  const redated = around.findLast(({ isRedated }) => isRedated);
+  return ended.find((lag) => !isIdle(lag)) ?? ended[0] ?? redated ?? around[0];
 }
 
 /**

@@ -108,6 +108,7 @@ async function revisionIn(
   // A writer that resumes probes the cluster before it stamps anything, so its lag may cover the time.
   const isRunning = outage === undefined || timeMs >= outage.start.timeMs;
   const lag = isRunning ? await lagNear(archive, span, pair[0], timeMs) : undefined;
+  if (lag?.isRedated === true) throw backwards(query, [pair[0].revision, lag.from.revision]);
   if (lag === undefined ? outage === undefined : isIdle(lag)) {
     const revision = Math.max(pair[0].revision, lag?.last ?? 0);
     return { revision, span, isOvertaken: false, isSnapshotAhead: beginsAhead(stamps, timeMs) };
@@ -273,14 +274,10 @@ function crossingIn(stamps: readonly Stamp[], query: TimeQuery): Pair | undefine
   const sound = crossings.filter((pair) => pair[1] === before || !isLeap(pair));
   if (crossings.length === 0 || revisionsOf(sound).length === 1) return sound[0];
   // A leap that was undone must not make the timeline cover times before its beginning or after its
-  // end. Nor must a clock that was behind at the beginning.
+  // end.
   const [firstMs, lastMs] = [stamps[0]!.timeMs, before.timeMs];
   const isOutside = ([from, to]: Pair): boolean =>
-    (timeMs < firstMs && firstMs <= to.timeMs) ||
-    (to.hasJumped === true &&
-      !isUndone([from, to]) &&
-      timeMs < firstMs + to.timeMs - from.timeMs) ||
-    (from.timeMs <= lastMs && lastMs <= timeMs);
+    (timeMs < firstMs && firstMs <= to.timeMs) || (from.timeMs <= lastMs && lastMs <= timeMs);
   if (sound.length === 0 && crossings.every(isOutside)) return undefined;
   throw backwards(query, revisionsOf(crossings));
 }
@@ -288,7 +285,7 @@ function crossingIn(stamps: readonly Stamp[], query: TimeQuery): Pair | undefine
 const backwards = ({ timeMs, momentFlag }: TimeQuery, revisions: readonly number[]): Error =>
   new Error(
     `the timestamps in the backup run backwards or jump near ${timeText(timeMs)}, ` +
-      "because the clock of a backup process was wrong. " +
+      "because the clock of a backup process was wrong, or its machine was suspended. " +
       `Choose a revision near ${revisions.slice(0, 10).join(" or ")} with ${momentFlag}`,
   );
 
