@@ -14,6 +14,10 @@ interface Moment<Owner> {
   readonly timeMs: number;
 }
 
+/** Whether the stamp is wrong by more than any outage lasts. */
+const isMisdated = ({ timeMs }: Named, atMs: number): boolean =>
+  Math.abs(timeMs - atMs) > 1_800_000;
+
 export class Holdings<Owner> {
   readonly #uploads: Upload<Owner>[] = [];
   readonly #vanished = new Set<string>();
@@ -38,6 +42,25 @@ export class Holdings<Owner> {
         run.timeline === timeline &&
         this.#vanished.has(name) &&
         ["changes", "snapshot"].includes(kind),
+    );
+  }
+
+  /** The last revision of each object of changes that has vanished from the timeline. */
+  lostRevisions(timeline: string): number[] {
+    return this.#changesOf(timeline)
+      .filter(({ object }) => this.#vanished.has(object.name))
+      .map(({ object }) => object.revision);
+  }
+
+  /** Whether a run of the timeline has stamped its first batch with a wrong clock within the stretch. */
+  beginsMisdated(timeline: string, fromMs: number, untilMs: number): boolean {
+    return this.#changesOf(timeline).some(
+      ({ object, atMs }) =>
+        object.kind === "changes" &&
+        object.last === object.run.sequence &&
+        fromMs <= atMs &&
+        atMs <= untilMs &&
+        isMisdated(object, atMs),
     );
   }
 
@@ -72,7 +95,10 @@ export class Holdings<Owner> {
     ];
   }
 
-  /** Whether the time lies between some writer's last upload before a stretch and its first one after it. */
+  /**
+   * Whether the time lies between some writer's last upload before a stretch and its first one after it.
+   * If that writer's uploads end within the stretch, the next writer's first one counts.
+   */
   isBetweenUploadsAround(
     timeline: string,
     timeMs: number,
@@ -80,20 +106,20 @@ export class Holdings<Owner> {
     untilMs: number,
   ): boolean {
     const runs = Map.groupBy(this.#changesOf(timeline), ({ object }) => object.run.id);
+    const [, nextMs] = this.uploadsAround(timeline, untilMs);
     return [...runs.values()].some((uploads) => {
       const times = uploads.map(({ atMs }) => atMs);
       const beforeMs = times.findLast((atMs) => atMs <= fromMs) ?? fromMs;
-      const afterMs = times.find((atMs) => atMs > untilMs) ?? untilMs;
+      const hasEndedWithin = fromMs <= times.at(-1)!;
+      const afterMs = times.find((atMs) => atMs > untilMs) ?? (hasEndedWithin ? nextMs : untilMs);
       return times[0]! <= untilMs && beforeMs <= timeMs && timeMs <= afterMs;
     });
   }
 
-  /** Whether the last batch of a writer has a stamp that is wrong by more than any outage lasts. */
+  /** Whether the last batch of a writer has a wrong stamp. */
   endsMisdated(timeline: string): boolean {
     const ends = new Map(this.#changesOf(timeline).map((upload) => [upload.object.run.id, upload]));
-    return [...ends.values()].some(
-      ({ object, atMs }) => Math.abs(object.timeMs - atMs) > 1_800_000,
-    );
+    return [...ends.values()].some(({ object, atMs }) => isMisdated(object, atMs));
   }
 
   /** Whether the timeline has a whole snapshot at or before the revision, and has reached that revision. */
@@ -132,9 +158,10 @@ export class Holdings<Owner> {
     const bases = own.filter(({ object, atMs }) => {
       if (object.kind !== "snapshot" || object.ending !== "" || atMs > moment.timeMs) return false;
       const { timeline } = object.run;
-      const changes = own.filter(
-        ({ object: { kind, run } }) => kind === "changes" && run.timeline === timeline,
-      );
+      const changes = own
+        .filter(({ object: { kind, run } }) => kind === "changes" && run.timeline === timeline)
+        // Times are those of the writer's clock. Only its own batches show that it misdated a snapshot.
+        .filter((each) => !isMisdated(object, atMs) || each.object.run.id === object.run.id);
       return (
         [object.name, ...partNames(object)].every((name) => stored.has(name)) &&
         this.#changesReach(changes, object, moment)

@@ -7,6 +7,7 @@ import type { State } from "./ledger.ts";
 import { newCluster } from "./restore-checks.ts";
 import {
   blamesClock,
+  changesUsers,
   historiesIn,
   isAboutUsers,
   type Restored,
@@ -26,9 +27,6 @@ const text = (value: unknown): string => JSON.stringify(value);
 const hadState = ({ history }: Cluster, { leases, ...rest }: State): boolean =>
   Object.values(rest.keys).every(([, lease]) => lease === 0 || leases.includes(lease)) &&
   history.some((state) => isDeepStrictEqual({ ...state, leases }, { ...rest, leases }));
-
-const hasForked = ({ lines }: Script): boolean =>
-  lines.some((line) => line.includes("another cluster with the same ID"));
 
 /** Lets the writers settle, and judges the store. Returns how many restores were compared. */
 export async function judge(script: Script): Promise<number> {
@@ -80,6 +78,11 @@ async function judgeTimeline(
     if (typeof restored === "string") {
       const isJustified =
         isAboutUsers(script, restored) ||
+        lacksUsers(script, timeline, restored) ||
+        // Only a twin's snapshot is left to begin from.
+        (restored.includes("belongs to another cluster") &&
+          holdings.isShared(timeline.id) &&
+          holdings.hasLostData(timeline.id)) ||
         (restored.startsWith("two clusters wrote") && holdings.isShared(timeline.id));
       hold(isJustified, "a listed revision is restored", () => `revision ${revision}: ${restored}`);
     } else {
@@ -89,14 +92,34 @@ async function judgeTimeline(
       states.push(restored.state);
     }
   }
-  // Twins that joined while both were empty share revision 1, each with its own users.
-  const own = hasForked(script) ? states.filter(({ revision }) => revision > 1) : states;
+  // Twins that joined while neither had keys share revision 1, each with its own users.
+  const owners = script.clusters.filter((cluster) =>
+    holdings.timelinesOf(cluster).includes(timeline.id),
+  );
+  const isTwinsState = (state: State): boolean =>
+    owners.length > 1 && state.revision === 1 && owners.some((owner) => hadState(owner, state));
+  const own = states.filter((state) => !isTwinsState(state));
+  // Twins are told apart by their changes. Where those have vanished, each state must still be one twin's.
+  const isUncompared =
+    owners.length > 1 && holdings.lostRevisions(timeline.id).some((revision) => revision > 1);
   hold(
-    script.clusters.some((cluster) => own.every((state) => hadState(cluster, state))),
+    isUncompared
+      ? own.every((state) => owners.some((owner) => hadState(owner, state)))
+      : script.clusters.some((cluster) => own.every((state) => hadState(cluster, state))),
     "a timeline holds states of one cluster",
     () => `${timeline.id} gives ${text(states)}`,
   );
   return states.length;
+}
+
+/** Whether a refusal is about a change of users, and an object has vanished that may have held it. */
+function lacksUsers(script: Script, { id }: Timeline, refusal: string): boolean {
+  const named = /^the backup is missing a change to users before revision (\d+)/.exec(refusal);
+  if (named === null) return false;
+  const last = Number(named[1]);
+  return script.holdings
+    .lostRevisions(id)
+    .some((revision) => revision <= last && changesUsers(script, 1, revision));
 }
 
 /** The timelines that hold all that the moment needs, and that only its cluster wrote to. */
@@ -113,6 +136,18 @@ function resultOf(restored: Restored | string): State | string {
   return restored.warning?.startsWith("the backup ends at") ? restored.warning : restored.state;
 }
 
+/** A lease whose end was in a vanished object is restored and expires again, like one that ended in a lag. */
+const keepsEndedLeases = (
+  { holdings }: Script,
+  { id }: Timeline,
+  state: State,
+  result: State | string,
+): boolean =>
+  typeof result !== "string" &&
+  holdings.lostRevisions(id).includes(state.revision) &&
+  state.leases.every((lease) => result.leases.includes(lease)) &&
+  isDeepStrictEqual({ ...result, leases: state.leases }, state);
+
 /** Restores quiet moments by time. A timeline may refuse only if it lacks something. */
 async function judgeMoments(script: Script, timelines: readonly Timeline[]): Promise<number> {
   const moments = sample(script, script.quietMoments, sampledMoments);
@@ -123,12 +158,14 @@ async function judgeMoments(script: Script, timelines: readonly Timeline[]): Pro
     for (const timeline of timelines) {
       const restored = await tryRestore(script, [timeline], { timeMs });
       const result = resultOf(restored);
-      results.push(result);
+      results.push(keepsEndedLeases(script, timeline, state, result) ? state : result);
       if (!required.includes(timeline.id)) continue;
       script.requiredRestores++;
       const isExcused =
         typeof result === "string" &&
         (script.isBeforeLeap(moment) ||
+          (result.startsWith("users or roles changed while") &&
+            script.isAfterUnseenLeap(moment, timeline.id)) ||
           (blamesClock.test(result) && script.isNearLeap(moment, timeline.id)));
       hold(
         isExcused || isDeepStrictEqual(result, state),

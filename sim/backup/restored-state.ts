@@ -30,13 +30,16 @@ export interface Restored {
 export const blamesClock = /the clock of a backup process was wrong/;
 
 /** Whether a refusal names revisions between which some cluster did change its users. */
-export function isAboutUsers({ clusters }: Site, refusal: string): boolean {
+export function isAboutUsers(site: Site, refusal: string): boolean {
   const named =
     /^users or roles changed (?:between revisions|after revision) (\d+)(?: and (\d+))?/.exec(
       refusal,
     );
-  if (named === null) return false;
-  const [first, last] = [Number(named[1]), Number(named[2] ?? Infinity)];
+  return named !== null && changesUsers(site, Number(named[1]), Number(named[2] ?? Infinity));
+}
+
+/** Whether some cluster changed its users at one of these revisions. */
+export function changesUsers({ clusters }: Site, first: number, last: number): boolean {
   const usersOf = ({ users, isAuthEnabled }: State): string =>
     JSON.stringify([users, isAuthEnabled]);
   return clusters.some(({ history }) =>

@@ -58,6 +58,16 @@ export class Script extends Site {
     );
   }
 
+  /** Like `isAfterLeap`, if a run began during that leap. Its writer saw only the clock's return. */
+  isAfterUnseenLeap({ cluster, state }: QuietMoment, timeline: string): boolean {
+    return this.#leaps.some(
+      (leap) =>
+        leap.cluster === cluster &&
+        leap.revision + 1 === state.revision &&
+        this.holdings.beginsMisdated(timeline, leap.timeMs, leap.timeMs + leapMs),
+    );
+  }
+
   hasWritten(cluster: Cluster, fromMs: number, untilMs: number): boolean {
     return this.#writes.some(
       (write) => write.cluster === cluster && fromMs <= write.timeMs && write.timeMs <= untilMs,

@@ -53,6 +53,20 @@ const twinsWithOwnUsers =
     assert.equal(await timelineCount(script), 2);
   };
 
+const keylessTwinSaves =
+  (hasAsManyUsers: boolean): Sequence =>
+  async (script) => {
+    const [production, staging] = [await backedUp(script), await script.found()];
+    await script.addUser(staging).then(() => script.save(staging));
+    if (hasAsManyUsers) await script.addUser(production).then(() => script.run(2000));
+    await script.puts(production, 2, 1000).then(() => script.uploaded(production));
+    for (const at of [{}, { revision: 3 }]) {
+      const restored = await tryRestore(script, await historiesIn(script), at);
+      const state = typeof restored === "string" ? restored : restored.state;
+      assert.deepEqual(state, production.history.at(-1));
+    }
+  };
+
 export const sequences: Readonly<Record<string, Sequence>> = {
   ...clockSequences,
   ...copySequences,
@@ -83,6 +97,8 @@ export const sequences: Readonly<Record<string, Sequence>> = {
   },
   "a member's twin has no keys and as many users": twinsWithOwnUsers(false),
   "a command's twin has no keys and as many users": twinsWithOwnUsers(true),
+  "a twin without keys saves its users before production has any": keylessTwinSaves(false),
+  "a twin without keys saves as many users as production will have": keylessTwinSaves(true),
   "an older state is restored with the same id and a bump": async (script) => {
     const first = await backedUp(script);
     await script.puts(first, 3).then(() => script.rest(first));
@@ -199,6 +215,19 @@ export const sequences: Readonly<Record<string, Sequence>> = {
     const { status } = script.startWriter(cluster);
     await script.rest(cluster);
     assert.deepEqual([await timelineCount(script), status.gaps], [1, 0]);
+  },
+  "a writer begins at a saved snapshot, shortly after later writes": async (script) => {
+    const cluster = await backedUp(script);
+    script.killWriters(cluster);
+    await script.puts(cluster, 2).then(() => script.save(cluster));
+    await script.puts(cluster, 2, 1000);
+    const timeMs = script.clock.wallMs() - 500;
+    script.startWriter(cluster);
+    await script.rest(cluster);
+    assert.match(
+      (await tryRestore(script, await historiesIn(script), { timeMs })) as string,
+      /was not running.* revision 3 .* revision 5 /,
+    );
   },
   "a time at which the backup was down is refused": async (script) => {
     const cluster = await backedUp(script);

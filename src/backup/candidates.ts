@@ -28,9 +28,13 @@ import { withoutOvertakenSaves } from "./overtaken-saves.ts";
  * one of their writers saw.
  */
 export const wereWrittenConcurrently = (one: TimelineReport, other: TimelineReport): boolean =>
-  (one.lastWriteMs > beganMs(other) + jitterMs && other.lastWriteMs > beganMs(one) + jitterMs) ||
+  (endsAfterBeginning(one, other) && endsAfterBeginning(other, one)) ||
   hasRunBeside(one, other) ||
   hasRunBeside(other, one);
+
+/** A timeline has not ended before it began, whatever a wrong clock has stamped on its last write. */
+const endsAfterBeginning = (one: TimelineReport, other: TimelineReport): boolean =>
+  Math.max(one.lastWriteMs, beganMs(one)) > beganMs(other) + jitterMs;
 
 const hasRunBeside = (
   { beside, copies, knownCopies }: TimelineReport,

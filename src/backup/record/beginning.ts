@@ -32,8 +32,8 @@ export interface Beginning {
   readonly position: Position;
   /** When `position` was requested. Slow backup storage may have delayed the writer since then. */
   readonly asked: Instant;
-  /** The closing time of the batch that the run continues. */
-  readonly parentEndMs?: number;
+  /** The time of the batch that the run continues, or else of the snapshot at its revision. */
+  readonly parentEndMs?: number | undefined;
   /** Version of the users and roles that the run inherits; 0 when it inherits nothing. */
   readonly authVersion: number;
   /** The digest of the inherited users, if their batch has one. */
@@ -214,7 +214,10 @@ export async function reportLosses(
 /** Links the run to the last stored batch, if the comparison covered that batch's revision. */
 function continuing(beginning: Beginning, { timeline, marks }: Stored): Beginning {
   const tip = timeline.changes.at(-1);
-  if (tip?.revision !== beginning.run.revision) return beginning;
+  if (tip?.revision !== beginning.run.revision) {
+    const snapshot = timeline.snapshots.findLast((one) => one.revision === beginning.run.revision);
+    return { ...beginning, parentEndMs: snapshot?.timeMs };
+  }
   const run = { ...beginning.run, parent: tip.run.id, sequence: tip.last + 1 };
   const base = timeline.spans().findLast((span) => leadsTo(span, run))?.snapshot;
   const { authVersion, usersDigest, authKnownUntil = tip.revision } = marks.at(-1)!;

@@ -12,7 +12,9 @@ import type { Backend } from "../../core/mvcc/index.ts";
 import {
   type AuthImage,
   isEnabledIn,
+  readAuth,
   storedAuthVersion,
+  usersDigestOf,
   writeAuth,
 } from "../archive/auth-image.ts";
 import { type AuthChange, type BatchHead, type ClockJump, heartbeatMs } from "../archive/batch.ts";
@@ -22,12 +24,17 @@ import { jitterMs, type Point } from "../archive/names.ts";
 /** Which users to restore if they changed at about the restored moment. */
 export type UsersChoice = "before" | "after";
 
+/** The snapshot and the batches are from two clusters. Unlike damage, that also matters after the moment. */
+export class OtherUsersError extends DamagedObjectError {}
+
 /** This many batches after a change are searched for evidence that its timestamp is wrong. */
 const stampCheckBatches = 32;
 
 export class AuthReplay {
   readonly #backend: Backend;
   readonly #target: Point;
+  /** The users of a snapshot without keys, if keys are to be added to it. */
+  readonly #keyless: { version: number; digest: string | undefined } | undefined;
   /** The highest auth version that had certainly been reached at the restored moment. */
   #version: number;
   /** The users and roles of `#version`, or undefined if the snapshot already has them. */
@@ -64,6 +71,8 @@ export class AuthReplay {
     this.#version = this.#seenVersion = storedAuthVersion(backend);
     this.#knownUntil = this.#lastRevision = snapshot.revision;
     this.#beganAhead = snapshot.timeMs > target.timeMs;
+    if (snapshot.revision === 1 && target.revision > 1)
+      this.#keyless = { version: this.#version, digest: usersDigestOf(readAuth(backend), 1) };
   }
 
   /** Whether later batches cannot change the result. */
@@ -84,6 +93,8 @@ export class AuthReplay {
 
   /** Must be called with the head of every batch, in order. @throws DamagedObjectError */
   read(head: BatchHead): void {
+    if (this.#contradictsSnapshot(head))
+      throw new OtherUsersError("the snapshot belongs to another cluster: it has other users");
     for (const jump of head.clockJumps ?? []) this.#addJump(jump);
     for (const change of head.authChanges ?? []) this.#add(change, false);
     if (head.auth !== undefined) {
@@ -151,6 +162,16 @@ export class AuthReplay {
       "and the backup does not include that change";
     if (choice === "before" || this.#knownUntil === revision) return doubt;
     throw new Error(`${doubt}. Choose --at ${this.#knownUntil}, or add --users before`);
+  }
+
+  /** A snapshot without keys fits the changes of any cluster, so only its users can show a mismatch. */
+  #contradictsSnapshot(head: BatchHead): boolean {
+    const { authVersion, authKnownUntil = 0, authChanges = [], usersDigest } = head;
+    if (this.#keyless === undefined || authVersion === 0) return false;
+    const { version, digest } = this.#keyless;
+    if (authChanges.some(({ after, image }) => after > 1 && image.version <= version)) return true;
+    if (authVersion < version) return authKnownUntil > 1;
+    return authVersion === version && (usersDigest ?? digest) !== digest;
   }
 
   /** Once the clock has returned from a brief leap ahead, that leap casts no doubt on later changes. */

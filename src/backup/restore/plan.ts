@@ -311,9 +311,9 @@ async function planIn(
     timeline.newestRestorable()!,
   ];
   // A missing object matters even if it had no revisions, because it may have changed users or
-  // leases.
+  // leases. A wrong stamp can put the end of such a span after the newest point.
   const isCutShort = (span: Span): boolean =>
-    byPoint(span.end, newest) < 0 && timeline.hasBatchesAfter(span);
+    byPoint(span.end, newest) !== 0 && timeline.hasBatchesAfter(span);
   // The absence of later objects may mean an idle cluster, but not if some are known to be lost.
   const hasLostEnd = byPoint(restorable, newest) < 0;
   const { timeMs = Infinity } = at;
@@ -331,7 +331,12 @@ async function planIn(
     spans
       .filter(({ snapshot, end }) => byPoint(snapshot, target) <= 0 && revision <= end.revision)
       .toReversed()
-      .toSorted((a, b) => byPoint(b.end, a.end));
+      .toSorted(
+        (a, b) =>
+          b.end.revision - a.end.revision ||
+          Number(isCutShort(a)) - Number(isCutShort(b)) ||
+          byPoint(b.end, a.end),
+      );
   const doubtful = timeline
     .longestSpans({ withDoubtful: true })
     .filter(({ link }) => link === "doubtful");

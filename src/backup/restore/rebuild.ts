@@ -27,7 +27,7 @@ import {
 import { type Span, type Step, stepsOf } from "../archive/timeline.ts";
 import { defaultSizes } from "../record/context.ts";
 import { mapConcurrently, parallelRequests } from "../waiting.ts";
-import type { UsersChoice } from "./auth-replay.ts";
+import { OtherUsersError, type UsersChoice } from "./auth-replay.ts";
 import type { Plan } from "./plan.ts";
 import { Replay } from "./replay.ts";
 import { type ReplayForecast, readForecast, isCompactionDue, compact } from "./compaction.ts";
@@ -130,7 +130,7 @@ async function rebuildFrom(
       [mark.hash, replay.hash].filter((hash) => hash !== undefined);
     const objects = mapConcurrently(steps, parallelRequests, read);
     await replayAll(context, objects, replay, backend, forecast, hashes).catch((error: unknown) => {
-      if (!(error instanceof DamagedObjectError)) throw error;
+      if (!(error instanceof DamagedObjectError) || error instanceof OtherUsersError) throw error;
       // Damage after the wanted moment does not matter.
       if (replay.isPast || replay.revision === plan.at.revision) return;
       throw new ReplayError(error, replay);

@@ -11,6 +11,7 @@ import { type Batch, eventsOf, heartbeatMs, type Lag, takeOverMs } from "../arch
 import { changeOf } from "../archive/change.ts";
 import { DamagedObjectError } from "../archive/envelope.ts";
 import {
+  byPoint,
   isFromFuture,
   jitterMs,
   onDemand,
@@ -115,14 +116,23 @@ async function revisionIn(
   }
   // The previous writer may have been running during this time, so try its run.
   const parent = outage === undefined ? span.before : outage.parent;
-  // If a missing object separates the span from the writer of its snapshot, try that one too.
+  // If the span's batches are borrowed, try the writer of its snapshot too, and those of older ones.
   const own = span.link === "own" ? [] : timeline.spans();
-  const witness = [parent, ...own.filter(({ snapshot }) => snapshot === span.snapshot)].find(
-    (each) => each !== undefined && each.end.timeMs >= timeMs,
+  const others = own
+    .filter(({ snapshot }) => byPoint(snapshot, span.snapshot) <= 0)
+    .toSorted((a, b) => byPoint(b.snapshot, a.snapshot));
+  const witness = [parent, ...others].find(
+    (each) =>
+      each !== undefined && each.end.timeMs >= timeMs && each.end.revision >= pair[0].revision,
   );
   if (witness !== undefined) {
-    const found = await revisionIn(archive, timeline, witness, { ...query, slackMs: 0 });
-    return found && { ...found, isOvertaken: true };
+    try {
+      const found = await revisionIn(archive, timeline, witness, { ...query, slackMs: 0 });
+      return found && { ...found, isOvertaken: true };
+    } catch (error) {
+      // Its wrong clock may be the only reason why it seems to have been running.
+      if (!(error instanceof ClockError)) throw error;
+    }
   }
   if (outage === undefined) throw lagError(lag!, timeMs, query.momentFlag);
   throw new Error(
@@ -171,6 +181,8 @@ async function lagNear(
   const batches: Batch[] = [];
   let next = steps.length;
   for (const [at, step] of steps.entries()) {
+    // A run that began later has no lag at that time, even if it dates one from a wrong stamp.
+    if (step.changes.run.revision > read.revision) break;
     if (!isNear(at) && !isNear(at - 1)) continue;
     batches.push(...(await batchesIn(archive, step, false)));
     next = at + 1;
@@ -197,7 +209,10 @@ async function stampsOf(archive: Archive, span: Span, timeMs: number): Promise<S
     const nextMs = steps[at + 1]?.changes.timeMs ?? Infinity;
     const isNear = beforeMs <= timeMs && timeMs < endMs;
     const isAtJump = endMs < beforeMs - jitterMs || nextMs < endMs - jitterMs;
-    const isRead = isNear || isAtJump || step.to < step.changes.last;
+    // A long gap may begin with a jump, which the name of a merged object does not show.
+    const isBeforeGap = endMs <= timeMs && timeMs < nextMs && nextMs - endMs > 2 * heartbeatMs;
+    const isRead =
+      isNear || isAtJump || (isBeforeGap && nextMs < Infinity) || step.to < step.changes.last;
     for (const stamp of isRead ? await stampsIn(archive, step, isNear) : [step.changes]) {
       const isLater = stamp.revision === snapshot.revision && stamp.timeMs >= snapshot.timeMs;
       if (stamp.revision > snapshot.revision || isLater || stamps.length > 1) stamps.push(stamp);
@@ -282,8 +297,10 @@ function crossingIn(stamps: readonly Stamp[], query: TimeQuery): Pair | undefine
   throw backwards(query, revisionsOf(crossings));
 }
 
+class ClockError extends Error {}
+
 const backwards = ({ timeMs, momentFlag }: TimeQuery, revisions: readonly number[]): Error =>
-  new Error(
+  new ClockError(
     `the timestamps in the backup run backwards or jump near ${timeText(timeMs)}, ` +
       "because the clock of a backup process was wrong, or its machine was suspended. " +
       `Choose a revision near ${revisions.slice(0, 10).join(" or ")} with ${momentFlag}`,
