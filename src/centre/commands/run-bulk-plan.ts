@@ -87,8 +87,10 @@ const hints: Partial<Record<PlanNote["kind"], string>> = {
   otherKeys: "use `quorate undo REVISION` to undo a whole transaction",
 };
 
-function printNotes(call: Call, { notes, changes }: BulkPlan): void {
-  for (const { kind, text } of notes)
+function printNotes(call: Call, { notes, changes, obstacle }: BulkPlan): void {
+  // The refusal names those keys, with the exact command.
+  const isRefused = obstacle?.transaction !== undefined;
+  for (const { kind, text } of notes.filter((each) => !isRefused || each.kind !== "otherKeys"))
     call.err(
       `${text}${hints[kind] === undefined ? "" : ` (${withConnection(call, hints[kind])})`}\n`,
     );
@@ -120,6 +122,8 @@ const remedyTexts = (plan: BulkPlan): Record<Obstacle["remedy"], string> => ({
   forceOrExclude:
     "add --force to discard the later changes, or --exclude KEY to leave a key unchanged",
   wholeTransaction: `\`quorate undo ${undoWordsOf(plan)}\` takes both back. To leave those keys as they are, add --partial`,
+  namePrefix:
+    "to bring those back too, give their prefix and --prefix instead of --app and --env. To go on without them, add --partial",
   chooseDeletion: "choose one of the commands above",
   fixExclusion: String.raw`specify a whole key, or 'PREFIX*'. An import also takes a setting's name. Commas separate keys; write \x2c for a comma in a key`,
 });

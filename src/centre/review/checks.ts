@@ -124,13 +124,22 @@ export function unknownReaderFindings(
   const isUnread = ({ key }: KeyChange): boolean =>
     !latin1FromBytes(key).startsWith(applicationsPrefix) &&
     readersOf(known.applications, key).length === 0;
-  if (known.isComplete || !changes.some(isUnread)) return [];
+  const isShared = ({ key }: KeyChange): boolean =>
+    readersOf(known.applications, key).some(({ environment, prefix }) =>
+      environment.prefixes.slice(0, -1).includes(prefix),
+    );
   const [invalid] = known.invalid;
+  const hasUnread = !known.isComplete && changes.some(isUnread);
+  if (!hasUnread && (invalid === undefined || !changes.some(isShared))) return [];
   const cause =
     invalid === undefined
       ? `you may not read all of ${applicationsPrefix}`
       : `the definition of ${escapeForTerminal(invalid.name)} is invalid: ${invalid.problem}`;
-  return [unchecked(`the change was not checked for any application, because ${cause}`)];
+  return [
+    unchecked(
+      `the change was not checked for ${hasUnread ? "any" : "every"} application, because ${cause}`,
+    ),
+  ];
 }
 
 function missingNames(

@@ -52,6 +52,7 @@ function placementOf(
     isRequest,
     overwrites,
     isFromFile: isFromFile(proposal),
+    ifAbsent: kind === "import" && proposal.ifAbsent === true,
     isComplete: kind === "files",
     mayMove: kind !== "final" && kind !== "requested",
     asks: kind !== "requested",
@@ -145,14 +146,9 @@ function ofPlanned(
   );
   const isKept = ({ key }: Change): boolean =>
     [key, settingKeyOf(key)].some((each) => kept.has(latin1FromBytes(each)));
-  // A name that is absent from the settings may exist among the secrets.
-  const isAbsent = ({ current, wanted }: Change): boolean =>
-    current === undefined || wanted === undefined;
-  const allowed =
-    proposal.kind === "import" && proposal.ifAbsent === true ? added.filter(isAbsent) : added;
   return {
     ...draft,
-    changes: [...changes.filter(isKept), ...withMarkChanges(snapshot.marks, allowed)],
+    changes: [...changes.filter(isKept), ...withMarkChanges(snapshot.marks, added)],
   };
 }
 

@@ -47,7 +47,8 @@ export interface Unseen {
 
 export interface ChangedKey {
   readonly key: Uint8Array;
-  readonly revision: number;
+  /** Undefined for a deletion whose revision is not known. */
+  readonly revision: number | undefined;
 }
 
 export type Proposal =

@@ -232,6 +232,15 @@ function surplusOf(list: readonly Comparison[], chosen: ReadonlySet<Comparison>)
   return surplusItems(stored, given).filter(({ result }) => result === "different");
 }
 
+/** A list that contains a secret is one secret. A guess counts only for what the promotion would change. */
+const hasSecret = (list: readonly Comparison[], { known, isWriteOnly }: Secrecy): boolean =>
+  list.some(({ sourceKey, targetKey, source, target, result }) => {
+    const sides = [source, target].filter((side) => side !== undefined);
+    if (sides.some(({ keyBytes, bytes }) => isWriteOnly(keyBytes, bytes))) return true;
+    const values = result === "different" ? sides.map(({ bytes }) => bytes) : [];
+    return secrecyAmong(known.applications, [sourceKey, targetKey], values, isWriteOnly) !== "none";
+  });
+
 export interface PromotionDraft extends ReviewDraft {
   /** The inherited keys of surplus items, which go away because the other items are copied. */
   readonly dropped: ReadonlySet<string>;
@@ -257,16 +266,17 @@ export function draftOfPromotion(
   const dropped = new Set<string>();
   const blockers: Finding[] = [];
   for (const list of listsOf(comparisons)) {
+    if (!list.some((each) => named.has(each)) && hasSecret(list, secrecy)) {
+      for (const item of list)
+        if (chosen.delete(item)) findings.set(item, findingOf("secret", item));
+      continue;
+    }
     const isOwn = list.some(({ source }) => source !== undefined && source.isInherited !== true);
     const isInBulk = isBulk && isOwn && !list.some((each) => isOnPurpose(each, secrecy));
     const namedEnd = list.find((each) => named.has(each) && isOnlyInherited(each));
     const hasChosen = list.some((each) => chosen.has(each) && each.source !== undefined);
     if (!isInBulk && !hasChosen && namedEnd === undefined) continue;
     const surplus = surplusOf(list, chosen);
-    // Only its name shortens a list of secrets.
-    const isSecret = ({ target }: Comparison): boolean =>
-      target !== undefined && secrecy.isWriteOnly(target.keyBytes, target.bytes);
-    if (list.some(isSecret) && !list.some((each) => named.has(each))) continue;
     if (namedEnd !== undefined && !surplus.includes(namedEnd))
       throw new OperationError(
         `${escapeBytes(namedEnd.name)} can be promoted only with the other differences of its list, because the target inherits that list`,

@@ -58,11 +58,12 @@ function conflictsIn(snapshot: Snapshot, intent: Intent, effect: EnvironmentEffe
   const byName = groupBy(secrets, ({ keyName }) => stemNameOf(application.definition, keyName));
   return [...byName].flatMap(([name, items]) => {
     const keys = given.get(name) ?? items;
+    // The environment to which the files belong answers for a prefix for secrets that it shares.
+    if (keys === items && items.every(({ reader }) => isOfSecrets(reader))) return [];
     // An export, or an import into the prefix for secrets, has the secret's own key.
     const isNamed = keys.some(
       ({ reader, keyName }) =>
-        (keys !== items && isOfSecrets(reader)) ||
-        choiceFor(intent.overwrites, reader, keyName) === "overwrite",
+        isOfSecrets(reader) || choiceFor(intent.overwrites, reader, keyName) === "overwrite",
     );
     const verb = items.every(({ isDeleted }) => isDeleted) ? "shorten" : "change";
     const rest = `is a stored secret, which the file would ${verb}`;
@@ -70,17 +71,42 @@ function conflictsIn(snapshot: Snapshot, intent: Intent, effect: EnvironmentEffe
   });
 }
 
-/** An edit names each of its keys, and a promotion takes only the secrets that it names. */
+/** Whoever says that a name is no secret does not mean to replace that secret. */
+function deniedSecrets(snapshot: Snapshot, intent: Intent, effect: EnvironmentEffect): Finding[] {
+  const replaced = effect.altered.flatMap(({ before, after }) =>
+    before.state === "set" &&
+    after.state === "set" &&
+    before.isStoredAsSecret &&
+    after.isStoredAsSecret
+      ? [before]
+      : [],
+  );
+  if (replaced.length === 0) return [];
+  const given = givenKeysIn(snapshot, intent, effect);
+  return replaced.flatMap((secret): Finding[] => {
+    const spellings = given.get(stemNameOf(effect.application.definition, secret.keyName)) ?? [
+      secret,
+    ];
+    if (!spellings.some(({ keyName }) => intent.answers(keyName) === "plain")) return [];
+    const text = `${escapeBytes(secret.key)} is a stored secret, which this would replace. To make it a setting, delete it first`;
+    return [{ kind: "misplaced-secret", key: secret.key, blocks: true, text }];
+  });
+}
+
+/** An edit names each of its keys. The other intents that name no secret have left them out. */
 export function replacedSecretFindings(
   snapshot: Snapshot,
   intent: Intent,
   { findings }: ReviewDraft,
   effects: readonly EnvironmentEffect[],
 ): Finding[] {
-  if (!isFromFile(intent.proposal)) return [];
   const idOf = ({ key }: Finding): string => latin1FromBytes(key ?? new Uint8Array());
   const misplaced = new Set(findings.filter(({ kind }) => kind === "misplaced-secret").map(idOf));
-  const conflicts = effects.flatMap((effect) => conflictsIn(snapshot, intent, effect));
+  const conflicts = effects.flatMap((effect) =>
+    isFromFile(intent.proposal)
+      ? conflictsIn(snapshot, intent, effect)
+      : deniedSecrets(snapshot, intent, effect),
+  );
   return [...groupBy(conflicts, idOf)].flatMap(([id, [first]]) =>
     misplaced.has(id) ? [] : [first!],
   );

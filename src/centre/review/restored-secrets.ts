@@ -17,6 +17,7 @@ import { writtenDefinitions } from "./definition.ts";
 import type { ChangedKey, Proposal } from "./intent.ts";
 import { putOf, revealsNothing } from "./secret-verdict.ts";
 import type { Snapshot } from "./snapshot.ts";
+import { StoredNames } from "./stored-names.ts";
 
 type Restore = Extract<Proposal, { kind: "restore" }>;
 
@@ -37,9 +38,11 @@ function keepsSecrets({ application, environment }: Place, changes: readonly Cha
 
 /** Returns the changes that a restore leaves out, with their type marks. */
 export function unrestorableChanges(
-  { known, secrets }: Snapshot,
+  snapshot: Snapshot,
   { changes, isOfEnvironment = false }: Restore,
 ): Set<Change> {
+  const { known, secrets } = snapshot;
+  const stored = new StoredNames(snapshot, changes);
   const definitions = changes.filter(({ key }) =>
     latin1FromBytes(key).startsWith(applicationsPrefix),
   );
@@ -47,7 +50,10 @@ export function unrestorableChanges(
   for (const change of foldMarkChanges(changes)) {
     const { key, current, wanted } = change;
     for (const reader of isOfEnvironment ? readersOf(known.applications, key) : [])
-      if ([current, wanted].some((state) => state && secrets.isSecret(reader, key, state.value)))
+      if (
+        [current, wanted].some((state) => state && secrets.isSecret(reader, key, state.value)) ||
+        stored.secretIn(reader, keyNameIn(reader.prefix, key) ?? "").length > 0
+      )
         names.add(idOf(reader, key));
     const put = putOf(change, known);
     if (put === undefined || revealsNothing(put.change.wanted)) continue;
@@ -68,7 +74,7 @@ export function unrestorableChanges(
 
 /** A user name and its password may have changed together, and then work only together. */
 export function separatedKeys(
-  { known }: Snapshot,
+  { known, secrets }: Snapshot,
   { changes, otherKeys = [], isOfEnvironment = false }: Restore,
   restored: readonly Change[],
 ): ChangedKey[] {
@@ -92,9 +98,13 @@ export function separatedKeys(
         halves.has(halfOf(reader, !isOfSecrets(reader))) && !staying.has(idOf(reader, key)),
     ),
   );
-  const revisions = new Set(restored.map(({ current }) => current?.modRevision));
-  const amongSettings = (isOfEnvironment ? leftOut : []).flatMap(({ key, current }) =>
-    current && revisions.has(current.modRevision) ? [{ key, revision: current.modRevision }] : [],
-  );
+  const revisions = new Set(foldMarkChanges(restored).map(({ current }) => current?.modRevision));
+  // A listed name has moved to the other prefix. Deleted keys count as deleted together.
+  const amongSettings = (isOfEnvironment ? leftOut : [])
+    .filter(
+      ({ key }) => !readersOf(known.applications, key).some((each) => secrets.isListed(each, key)),
+    )
+    .map(({ key, current }) => ({ key, revision: current?.modRevision }))
+    .filter(({ revision }) => revisions.has(revision));
   return [...inOtherPrefix, ...amongSettings];
 }

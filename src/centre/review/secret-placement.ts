@@ -7,7 +7,7 @@
 //   a secret            cannot move it              it is refused (3)
 //                       is a file's, with a blank   the stored secret stays (4)
 //                       is any other                it goes to the prefix for secrets (3)
-import { groupBy, latin1FromBytes } from "../../base/index.ts";
+import { equalBytes, groupBy, latin1FromBytes } from "../../base/index.ts";
 import { pathOf, storedTypeOf, surplusItems } from "../../settings/index.ts";
 import {
   isOfSecrets,
@@ -45,6 +45,8 @@ export interface Placement extends Judging {
   /** False if the change must write exactly the keys that it has, as a copy or an approval does. */
   readonly mayMove: boolean;
   readonly isRequest: boolean;
+  /** The change writes only what is absent. */
+  readonly ifAbsent: boolean;
   readonly overwrites: Overwrites;
   /** The files are all that the prefix is to have. Their spellings count, and they name their secrets in every run. */
   readonly isComplete: boolean;
@@ -213,14 +215,6 @@ function moved(given: Group, owner: Reader, placing: Placing): ReviewDraft {
   const secret = stored.secretIn(owner, given[0].keyName);
   if (isFromFile && (secret.length > 0 || !own.every(isBlank)) && areBlank(given))
     return keptForBlank(given);
-  if (!isFromFile && secrets.length > 0 && placing.answers(given[0].keyName) === "plain") {
-    const rest =
-      "is a stored secret, which this would replace. To make it a setting, delete it first";
-    return {
-      changes: changesOf(given),
-      findings: findingsOf(given, "misplaced-secret", true, rest),
-    };
-  }
   const puts = withBlanksFilled(given, secret, placing);
   const settings = own.filter(({ key }) => !changed.has(latin1FromBytes(key)));
   const surplus = isFromFile ? surplusOf(owner, puts, secrets) : [];
@@ -269,9 +263,18 @@ function questionFinding({ key, isGuess, reason }: Question, obstacle = ""): Fin
   return { kind: "looks-secret", key, blocks: true, text, isGuess };
 }
 
+/** A key that is absent may still override a secret, or add to its list. One that keeps its value may move. */
+function existsAsSecret([put]: Group, { stored }: Placing): boolean {
+  const last = put.owner === undefined ? put.readers[0]!.prefix : undefined;
+  const secret = stored.secretIn(put.readers[0]!, put.keyName, last);
+  return secret.length > 0 && !secret.some(({ key }) => equalBytes(key, put.change.key));
+}
+
 /** Returns the changes that replace those of the name, and what is to be said about them. */
 function placed(puts: Group, verdicts: readonly Verdict[], placing: Placing): ReviewDraft {
   const { owner, readers } = puts[0];
+  if (placing.ifAbsent && existsAsSecret(puts, placing))
+    return skipped(puts, "left-out", "is left out, because it exists as a secret");
   const secret = verdicts.filter((each) => each.kind === "secret");
   const obstacle = whyUnmovable(puts, placing);
   if (secret.length === 0) {

@@ -16,15 +16,18 @@ export function slipFindings(
   const unseen = proposal.kind === "edit" ? proposal.unseen : undefined;
   const effect = effects.find(({ environment }) => environment === unseen?.environment);
   if (unseen === undefined || effect === undefined) return [];
-  const { application } = effect;
+  const { application, environment } = effect;
   const typed = unseen.typedNames.map((name) => settingNameOf(application.definition, name));
   return effect.altered.flatMap(({ name, before, after }): Finding[] => {
     // What is not written comes from an earlier prefix, after a deletion.
     if (before.state !== "set" || after.state !== "set" || after.modRevision > 0) return [];
     const { key, prefix, keyName } = after;
     const shown = escapeText(keyName);
+    const reader = { application, environment, prefix: before.prefix };
     const isEmptied =
-      before.isStoredAsSecret && before.value.length > 0 && after.value.length === 0;
+      after.value.length === 0 &&
+      before.value.length > 0 &&
+      snapshot.secrets.isSecret(reader, before.key, before.value);
     if (isEmptied && choiceFor(overwrites, { application, prefix }, keyName) !== "overwrite") {
       const text = `the secret ${shown} would become empty`;
       return [{ kind: "secret-conflict", key, blocks: true, text }];

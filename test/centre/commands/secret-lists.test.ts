@@ -77,7 +77,7 @@ test("a user who may write the secrets but not their list still stores one", asy
 test("only the exact --not-secret takes a name off the list, and only after its secret was deleted", async (t) => {
   const etcd = await shopOn(t);
   await outputOf(etcd, "set", ...prod, "a=1", "--secret=a");
-  await outputOf(etcd, "set", ...prod, "a=2", "--not-secret=a");
+  await refusalOf(etcd, "set", ...prod, "a=2", "--not-secret=a");
   await outputOf(etcd, "set", ...prod, "--delete=a");
   await outputOf(etcd, "set", ...prod, "a=3", "--not-secret=*");
   assert.deepEqual(await keysBelow(etcd, "shop/prod/"), { pool: "5" });
@@ -191,6 +191,9 @@ test("a file hides no inherited secret, and shortens no list of secrets among th
   ];
   await outputOf(etcd, ...importing("licence="));
   await outputOf(etcd, ...applying('licence: ""', ...prod));
+  for (const line of ["licence=", "licence=changeme", "partners[2]=changeme"])
+    await outputOf(etcd, ...importing(line), "--if-absent");
+  assert.match(await refusalOf(etcd, "set", ...prod, "licence="), /would become empty/);
   assert.match(await refusalOf(etcd, ...importing("licence=changeme")), /is a stored secret/);
   assert.match(await refusalOf(etcd, ...importing("partners[0]=a")), /would shorten/);
   assert.deepEqual(JSON.parse(await outputOf(etcd, "render", ...prod)), {
@@ -200,6 +203,71 @@ test("a file hides no inherited secret, and shortens no list of secrets among th
   });
   await outputOf(etcd, ...importing("partners[0]=a"), "--overwrite=partners");
   assert.deepEqual(await keysBelow(etcd, "prod/"), { "partners[0]": "a" });
+});
+
+test("a deleted environment does not come back without the secret among its settings", async (t) => {
+  const etcd = await serverWith(t, oldShop);
+  await outputOf(etcd, "set", ...prod, "pool=1", "licence=hush");
+  const start = await revisionOf(etcd);
+  await etcd.delete({ prefix: "prod/" });
+  for (const words of [["undelete"], ["revert", `--to=${start}`]])
+    assert.match(await refusalOf(etcd, ...words, ...prod), /prod\/licence[^]*give their prefix/);
+  await outputOf(etcd, "undelete", "prod/", "--prefix");
+  assert.deepEqual(await keysBelow(etcd, "prod/"), { pool: "1", licence: "hush" });
+});
+
+test("a list with a secret in its items is not promoted or reverted in part", async (t) => {
+  const users = { type: "array", items: { properties: { pw: { writeOnly: true } } } };
+  const kept = {
+    "users[0]/name": "a",
+    "users[0]/pw": "A",
+    "api_tokens[0]": "x",
+    "api_tokens[1]": "y",
+  };
+  const given = { "users[0]/name": "b", "users[0]/pw": "B", "api_tokens[0]": "x", pool: "5" };
+  const etcd = await serverWith(t, {
+    ...oldShop,
+    "_quorate/applications/shop/schema": JSON.stringify({ properties: { users } }),
+  });
+  for (const [name, value] of Object.entries(kept)) await etcd.put(`prod/${name}`, value);
+  for (const [name, value] of Object.entries(given)) await etcd.put(`dev/${name}`, value);
+  await outputOf(etcd, "promote", "--app=shop", "dev", "prod", "--all");
+  assert.deepEqual(await keysBelow(etcd, "prod/"), { ...kept, pool: "5" });
+  const start = await revisionOf(etcd);
+  await etcd.put("prod/users[0]/name", "c");
+  await outputOf(etcd, "revert", ...prod, `--to=${start}`);
+  assert.equal((await etcd.get("prod/users[0]/name"))?.text, "c");
+});
+
+test("--not-secret replaces no stored secret", async (t) => {
+  const etcd = await shopOn(t);
+  await outputOf(etcd, "set", ...prod, "a=hush", "--secret=a");
+  await outputOf(etcd, "set", "--app=shop", "--env=staging", "a=open", "--not-secret=a");
+  for (const words of [
+    ["set", ...prod, "a=open"],
+    ["promote", "--app=shop", "staging", "prod", "a"],
+  ])
+    assert.match(await refusalOf(etcd, ...words, "--not-secret=a"), /delete it first/);
+  await outputOf(etcd, "set", ...prod, "--delete=a");
+  await outputOf(etcd, "set", ...prod, "a=open", "--not-secret=a");
+  assert.equal((await etcd.get("shop/prod/a"))?.text, "open");
+});
+
+test("two applications with one prefix for secrets need one answer, and a damaged one is not missed", async (t) => {
+  const definitionOf = (app: string): string =>
+    `{"version":1,"environments":[{"name":"prod","prefixes":["all/","${app}/"],"secrets":"secrets/both/"}]}`;
+  const etcd = await serverWith(t, {
+    "_quorate/applications/a/definition": definitionOf("a"),
+    "_quorate/applications/b/definition": definitionOf("b"),
+    "all/pool": "5",
+    "secrets/both/pin": "hush",
+  });
+  const importing = ["import", fileOf("b.yaml", "pin: other"), "--prefix=b/"];
+  assert.match(await refusalOf(etcd, ...importing), /because of the problem above/);
+  await outputOf(etcd, ...importing, "--overwrite=b/pin");
+  await etcd.put("_quorate/applications/b/definition", "{");
+  const { err } = await quorate(etcd, "import", fileOf("all.yaml", "pool: 6"), "--prefix=all/");
+  assert.match(err, /definition of b is invalid/);
 });
 
 test("a promotion shortens a list of secrets only if it names the item", async (t) => {

@@ -54,6 +54,7 @@ export interface Obstacle {
     | "forceOrExclude"
     | "chooseDeletion"
     | "wholeTransaction"
+    | "namePrefix"
     | "fixExclusion";
   /** The one that the remedy "wholeTransaction" means. */
   readonly transaction?: EnvironmentName & { readonly revision: number };

@@ -60,14 +60,13 @@ function withoutLeftOut(planned: KeyPlan, { changes }: ChangeReview): KeyPlan {
 }
 
 function obstacleOfSecrets({ separated, snapshot }: ChangeReview): Obstacle | undefined {
-  const last = separated.toSorted((a, b) => a.revision - b.revision).at(-1);
-  if (last === undefined) return undefined;
-  const { application, environment } = readersOf(snapshot.known.applications, last.key)[0]!;
-  return {
-    reason: `that would separate settings from the secrets that changed with them. It leaves out ${keyList(separated)}`,
-    remedy: "wholeTransaction",
-    transaction: { revision: last.revision, app: application.name, env: environment.name },
-  };
+  if (separated.length === 0) return undefined;
+  const reason = `that would separate settings from the secrets that changed with them. It leaves out ${keyList(separated)}`;
+  const { key, revision } = separated.toSorted((a, b) => (b.revision ?? 0) - (a.revision ?? 0))[0]!;
+  if (revision === undefined) return { reason, remedy: "namePrefix" };
+  const { application, environment } = readersOf(snapshot.known.applications, key)[0]!;
+  const transaction = { revision, app: application.name, env: environment.name };
+  return { reason, remedy: "wholeTransaction", transaction };
 }
 
 /** A wrong schema must not stand in the way of going back, so no finding of the review blocks. */
