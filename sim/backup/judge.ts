@@ -2,8 +2,9 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Timeline } from "../../src/backup/index.ts";
 import { listAll } from "../../src/backup/store/object-store.ts";
+import { localMember } from "../../src/server/extensions/backup/index.ts";
 import { hold } from "../judge/violation.ts";
-import type { State } from "./ledger.ts";
+import { type State, stateIn } from "./ledger.ts";
 import { newCluster } from "./restore-checks.ts";
 import {
   blamesClock,
@@ -42,8 +43,10 @@ export async function judge(script: Script): Promise<number> {
     newest.push(typeof restored === "string" ? restored : restored.state);
     compared += await judgeTimeline(script, timeline, newest.at(-1)!);
   }
-  for (const { history, writers } of script.clusters) {
-    const last = history.at(-1)!;
+  for (const { history, writers, member } of script.clusters) {
+    // A lease that was restored with a guessed TTL expires without a request.
+    const { leases } = stateIn(localMember(member.server!).backend());
+    const last = { ...history.at(-1)!, leases };
     hold(
       writers.length === 0 || newest.some((state) => isDeepStrictEqual(state, last)),
       "a running backup holds the cluster's state",
@@ -92,12 +95,15 @@ async function judgeTimeline(
       states.push(restored.state);
     }
   }
-  // Twins that joined while neither had keys share revision 1, each with its own users.
+  // Twins that differ only in their users share those revisions, each with its own users.
   const owners = script.clusters.filter((cluster) =>
     holdings.timelinesOf(cluster).includes(timeline.id),
   );
+  const hadKeys = ({ history }: Cluster, { revision, keys }: State): boolean =>
+    history.some((state) => state.revision === revision && isDeepStrictEqual(state.keys, keys));
   const isTwinsState = (state: State): boolean =>
-    owners.length > 1 && state.revision === 1 && owners.some((owner) => hadState(owner, state));
+    owners.filter((owner) => hadKeys(owner, state)).length > 1 &&
+    owners.some((owner) => hadState(owner, state));
   const own = states.filter((state) => !isTwinsState(state));
   // Twins are told apart by their changes. Where those have vanished, each state must still be one twin's.
   const isUncompared =

@@ -16,13 +16,14 @@ const seeds = [1, 21, 44, 77, 132, 155, 164, 173, 202, 232, 281];
 // A twin's snapshot lies in the timeline in 1004, 1174, 1231 and 1503, and twins cannot be compared in 1513
 // and 1539. A change of users is lost in 1036 and 1397. A run begins on a wrong clock in 1092 and 1594,
 // and at a saved snapshot in 1131. The end of a lease is lost in 1842. A merged object hides jumps in 1882.
+// A restored lease expires in 2051, and two restored twins differ only in their users in 2130.
 seeds.push(
   1004,
   1131,
   1397,
   1503,
   1882,
-  ...sampleOr([], [1036, 1092, 1174, 1231, 1513, 1539, 1594, 1842]),
+  ...sampleOr([], [1036, 1092, 1174, 1231, 1513, 1539, 1594, 1842, 2051, 2130]),
 );
 for (const seed of seeds)
   test(`restores are right after the random sequence of seed ${seed}`, async () =>
