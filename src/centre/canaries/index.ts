@@ -14,6 +14,7 @@ export {
   type StoredPointer,
   withFailures,
 } from "./read.ts";
+export type { Doubt, DoubtWait } from "./readiness.ts";
 export { type CanaryRun, readCanaries, readRunOf, readRuns, type RequestCanaries } from "./runs.ts";
 export {
   type NewVerdict,

@@ -27,10 +27,6 @@ const machinesOf = (processes: readonly Process[]) =>
 const hasRunning = (processes: readonly Process[]): boolean =>
   processes.some(({ life }) => life === "running");
 
-/** A running process speaks for an ended one of its machine, unless that has crashed before it was ever healthy. */
-const mayHaveRecovered = ({ life, status }: Process, machine: readonly Process[]): boolean =>
-  life !== "running" && hasRunning(machine) && !(status.exited === true && status.revision === 0);
-
 /** The state of each running process with the stored settings, by its ID. */
 async function statesOf(fleet: Fleet, processes: readonly Process[]) {
   const states = new Map<string, MachineRow["state"]>();
@@ -43,59 +39,95 @@ async function statesOf(fleet: Fleet, processes: readonly Process[]) {
   return states;
 }
 
-/** What keeps a canary from beginning. A program that is `starting` will soon be healthy or not, so nobody guesses. */
-export interface Obstacle {
-  readonly kind: "starting" | "lasting";
+/** A status does not say how old a crash is. A program that keeps exiting shows that within this time. */
+const restartMsMax = 15_000;
+
+/** It is open whether the machines can take a canary, so they must be watched. */
+export interface Doubt {
+  readonly kind: "doubt";
   readonly cause: string;
+  /** The IDs of the named processes that are starting, and of those that have crashed. */
+  readonly starting: readonly string[];
+  readonly crashed: readonly string[];
+}
+
+export type Obstacle = Doubt | { readonly kind: "lasting"; readonly cause: string };
+
+/** How the wait for the end of a doubt has gone so far. */
+export interface DoubtWait {
+  readonly last: Doubt;
+  readonly elapsedMs: number;
+  readonly isOver: boolean;
 }
 
 const lasting = (cause: string): Obstacle => ({ kind: "lasting", cause });
+const idsOf = (processes: readonly Process[]): string[] => processes.map(({ id }) => id);
+const programsOn = (processes: readonly Process[]): string =>
+  `the program on ${namesOf(processes.map(({ status }) => status.name))}`;
 
-/** Returns undefined if a canary can begin, or if that is unknown. */
+/**
+ * Returns undefined if a canary can begin, or if the statuses are hidden. An obstacle lasts only if a running process
+ * reports it, if a named machine has died, or if the wait has seen a start fail. An old crash proves nothing.
+ */
 export async function obstacleToCanary(
   fleet: Fleet,
-  changes: KeyChanges,
-  choice: Named,
+  { changes, choice }: { readonly changes: KeyChanges; readonly choice: Named },
+  wait?: DoubtWait,
 ): Promise<Obstacle | undefined> {
-  const { members, replaced, unknown, mayBeMore } = await fleet.select({
-    kind: "change",
-    revision: 0,
-    changes,
-  });
+  const question = { kind: "change", revision: 0, changes } as const;
+  const { members, replaced, unknown, mayBeMore } = await fleet.select(question);
   if (mayBeMore || unknown.length > 0) return undefined;
   const running = members.filter(({ life }) => life === "running");
   if (running.length === 0) return lasting("no machine is running");
   const states = await statesOf(fleet, running);
+  const isStarting = ({ id }: Process): boolean => states.get(id) === "starting";
   const isUnhealthy = ({ id, life, status }: Process): boolean => {
-    if (life !== "running") return life === "silent" || status.exited === true;
     const isExiting = status.stale === "no-keys" && status.revision === 0;
     const refusesStored = status.stale !== null && status.canary?.state === "suspended";
-    return isExiting || refusesStored || failedStates.has(states.get(id));
+    return life === "running" && (isExiting || refusesStored || failedStates.has(states.get(id)));
   };
-  // One process is enough, because a machine has a canary only if all of its processes have it.
-  const isMachineUnhealthy = (processes: readonly Process[]): boolean =>
-    processes.filter((each) => !mayHaveRecovered(each, processes)).some(isUnhealthy);
-  const present = members.filter(({ key }) => !replaced.has(key));
-  const named = present.filter((each) => isNamed(choice, each));
-  const byName = machinesOf(named);
-  if (named.length === 0 || choice.machines?.some((name) => !byName.has(name))) {
-    const machines = [...machinesOf(present).values()].filter(hasRunning);
-    return machines.every(isMachineUnhealthy) ? lasting("no machine is healthy") : undefined;
-  }
+  const named = members.filter((each) => isNamed(choice, each) && !replaced.has(each.key));
   const folders = new Set(named.map(({ folder }) => folder));
-  if (running.some(({ id, folder }) => folders.has(folder) && heldStates.has(states.get(id))))
-    return lasting("a change is held back");
-  // The pods of a group come and go, so its canary needs only those that run.
-  const needsAll = choice.machines !== undefined || !hasRunning(named);
-  const unhealthy = [...byName]
-    .filter(([, processes]) => (needsAll || hasRunning(processes)) && isMachineUnhealthy(processes))
-    .map(([name]) => name);
-  if (unhealthy.length > 0)
-    return lasting(`the program on ${namesOf(unhealthy)} is not healthy with the stored settings`);
-  const starting = named.filter(({ id }) => states.get(id) === "starting");
-  if (starting.length === 0) return undefined;
-  const names = namesOf(starting.map(({ status }) => status.name));
-  return { kind: "starting", cause: `the program on ${names} is still starting` };
+  const byName = machinesOf(named);
+  const hasAllNames = choice.machines?.every((name) => byName.has(name)) ?? true;
+  const isHeld = ({ id, folder }: Process) => folders.has(folder) && heldStates.has(states.get(id));
+  if (hasAllNames && running.some(isHeld)) return lasting("a change is held back");
+
+  // The pods of a group come and go, so its canary needs only some that run.
+  const needed = choice.machines?.map((name) => byName.get(name) ?? []) ?? [named];
+  const absent = needed.filter((processes) => !hasRunning(processes));
+  const starting = named.filter(isStarting);
+  const crashed = named.filter(({ status }) => status.exited === true);
+  const isWatching = crashed.length > 0 && (wait?.elapsedMs ?? 0) < restartMsMax;
+  const hasDied = ({ life, status }: Process): boolean =>
+    life === "silent" || (status.exited === true && !isWatching);
+  // One process is enough, because a machine has a canary only if all of its processes have it.
+  const unhealthy = [...named.filter(isUnhealthy), ...absent.flat().filter(hasDied)];
+  if (hasAllNames && unhealthy.length > 0)
+    return lasting(`${programsOn(unhealthy)} is not healthy with the stored settings`);
+  const hasFailedStart =
+    wait !== undefined &&
+    (wait.last.starting.some((id) => !idsOf(running).includes(id)) ||
+      crashed.some(({ id }) => !wait.last.crashed.includes(id)));
+  if (hasFailedStart) return lasting("its program keeps exiting with the stored settings");
+
+  const machines = [...machinesOf(running).values()];
+  const isDownEverywhere = machines.every((each) => each.some(isUnhealthy));
+  const hasHealthy = machines.some(
+    (each) => !each.some((one) => isUnhealthy(one) || isStarting(one)),
+  );
+  if (isDownEverywhere || (wait?.isOver === true && !hasHealthy))
+    return lasting("no machine is healthy");
+  const doubt = (cause: string): Doubt => ({
+    kind: "doubt",
+    cause,
+    starting: idsOf(starting),
+    crashed: idsOf(crashed),
+  });
+  if (starting.length > 0) return doubt(`${programsOn(starting)} is still starting`);
+  if (isWatching && wait?.isOver !== true)
+    return doubt(`${programsOn(crashed)} has crashed earlier`);
+  return absent.length > 0 && !hasHealthy ? doubt("no machine is healthy yet") : undefined;
 }
 
 /** A failed canary protects healthy machines. These slots have none, and no canary can begin there that would clear it. */

@@ -30,7 +30,13 @@ import {
   type StoredPointer,
   withFailures,
 } from "./read.ts";
-import { downSlotsAmong, hasTried, type Obstacle, obstacleToCanary } from "./readiness.ts";
+import {
+  type DoubtWait,
+  downSlotsAmong,
+  hasTried,
+  type Obstacle,
+  obstacleToCanary,
+} from "./readiness.ts";
 
 export interface CanaryRun extends Canary {
   readonly verdict: Verdict;
@@ -61,7 +67,7 @@ export interface RequestCanaries extends Slots {
   readonly mayBeMore: boolean;
   /** The user may read at least some statuses. */
   readonly seesStatuses: boolean;
-  readonly obstacleTo: (choice: Choice) => Promise<Obstacle | undefined>;
+  readonly obstacleTo: (choice: Choice, wait?: DoubtWait) => Promise<Obstacle | undefined>;
   /** The cluster's ID, for `planStart`. */
   readonly cluster: string;
 }
@@ -92,7 +98,7 @@ async function runOf(fleet: Fleet, request: Request, canary: Canary): Promise<Ca
     seenAt: fleet.revision,
     hasFailed,
     isTried: hasFailed || present.some((each) => hasTried(each, pointer.revision)),
-    obstacle: () => obstacleToCanary(fleet, changes, pointer),
+    obstacle: () => obstacleToCanary(fleet, { changes, choice: pointer }),
     verdict: await fleet.judge(question),
     digest: digestOfChanges(changes),
     unreadKeys: unread.map(({ key }) => key),
@@ -202,7 +208,8 @@ export async function readCanaries(
       verdicts.map(({ slot }) => slot),
     ),
     passes: slots.passes.filter((each) => each.digest === digest),
-    obstacleTo: (choice) => obstacleToCanary(fleet, changesOf(request), choice),
+    obstacleTo: (choice, wait) =>
+      obstacleToCanary(fleet, { changes: changesOf(request), choice }, wait),
     runs,
     offers: offers.toSorted((a, b) => nameOrder.compare(a.label, b.label)),
     unseen: others.filter(({ status }) => status.canary?.holds === revision),

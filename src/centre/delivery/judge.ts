@@ -197,7 +197,8 @@ export function judge(question: Question, selected: Selected, facts: Facts): Ver
   const subject = subjectOf(question);
   const find = finderOf(question, facts);
   const hasExited = (process: Process): boolean => {
-    if (since === undefined) return false;
+    // `run` ends with a crash only on the stored settings. From a canary it goes back, and stores that failure.
+    if (since === undefined || process.status.exited === true) return false;
     if (process.modRevision > since.revision) return true;
     if (since.processes !== undefined) return Object.hasOwn(since.processes, process.id);
     // Nothing tells when it went silent.

@@ -1,5 +1,6 @@
 // What the judge says: a row for each process, and the count. It does no I/O.
 import { groupBy } from "../../base/index.ts";
+import { placeOf } from "../../settings/index.ts";
 import {
   type Outcome,
   outcomes,
@@ -148,13 +149,15 @@ export const isRefused = ({ rows, having }: Verdict): boolean =>
 
 const machineOf = ({ name, host }: MachineRow): string => JSON.stringify([name, host]);
 
-/** True if a program is known to be down, or to have crashed, on each running machine, and on at least one at all. */
+/** True if each running machine has a program that is down, or is starting after a crash, or if the last have crashed. */
 export function isDown({ rows, ended }: Verdict): boolean {
-  const down = [...rows, ...ended].filter(({ state }) =>
-    ["unhealthy", "still-down", "exited"].includes(state),
-  );
-  const machines = new Set(down.map(machineOf));
-  return machines.size > 0 && rows.every((row) => machines.has(machineOf(row)));
+  const crashed = new Set(ended.filter(({ state }) => state === "exited").map(placeOf));
+  if (rows.length === 0) return crashed.size > 0;
+  const isProgramDown = (row: MachineRow): boolean =>
+    row.state === "starting"
+      ? crashed.has(placeOf(row))
+      : row.state === "unhealthy" || row.state === "still-down";
+  return [...groupBy(rows, machineOf).values()].every((each) => each.some(isProgramDown));
 }
 
 /** It also counts machines that have all gone silent, although their programs may still run. */

@@ -123,12 +123,63 @@ async function releasesAfterFailedCanary(t: TestContext): Promise<void> {
 async function waitsForSlowStart(t: TestContext): Promise<void> {
   await using shop = await startShop(t, "quorate", 1);
   const health = "--health '[ -e listens ]' --health-timeout 1h --min-healthy 200ms";
+  assert.equal(await shop.start(0, "--watch", "sh -c 'exit 1'").status, 1);
   const run = shop.start(0, `--watch ${health}`);
   await run.prints(/the program is not healthy/);
   const canary = await startCanary(shop);
   await canary.prints(/waiting, because the program on web0 is still starting/);
   shop.space.write("listens", "");
   await canary.prints(/the canary has passed/);
+}
+
+async function ignoresOldCrash(t: TestContext): Promise<void> {
+  await using shop = await startShop(t, "quorate", 1);
+  shop.start(0, `--watch ${shop.healthOf(0)}`);
+  assert.equal(await shop.start(0, "--watch", "false").status, 1);
+  await shop.shows(/1 of 1.*Its program has crashed/s);
+  assert.doesNotMatch(await doctor(shop), /shop\/prod/);
+  const change = await request(shop, 1, "bad");
+  assert.match((await change("canary", "--machine=web0")).err, /the canary has failed/);
+  await shop.shows(/1 of 1 running machine has the current/);
+  assert.match((await change("approve")).err, /problem: the canary on shop\/prod has failed/);
+}
+
+async function survivesCrashInQueue(t: TestContext): Promise<void> {
+  await using shop = await startShop(t, "quorate", 2);
+  const health = "--health '[ $GREETING = one ] || [ -e ready ]' --health-timeout 1h";
+  const start = (at: number) => shop.start(at, `--watch ${health} --min-healthy 200ms`);
+  const runs = [start(0), start(1)];
+  await shop.shows(/2 of 2/);
+  const fix = await request(shop, 1, "two");
+  const canary = fix("canary", "--machine=web0,web1", "--hold=0s", "--timeout=1h");
+  await shop.shows(/It is the turn of web\d. 1 is waiting/);
+  const queued = (await shop.app("status")).out.includes("turn of web0") ? 1 : 0;
+  await serves(shop.ports[queued]!, "one");
+  await fetch(`http://127.0.0.1:${shop.ports[queued]}/exit`).catch(() => {});
+  assert.equal(await runs[queued]!.status, 7);
+  await start(queued).prints(/waiting for a turn/);
+  shop.space.write("ready", "");
+  assert.match((await canary).err, /2 of 2 running machines have the canary.*has passed/s);
+  assert.equal((await fix("approve")).status, 0);
+}
+
+async function skipsUnderProbe(t: TestContext): Promise<void> {
+  await using shop = await startShop(t, "quorate", 2);
+  const flags = "--watch --health false --health-timeout 1h";
+  const probed = shop.start(0, flags);
+  shop.start(1, flags);
+  await shop.shows(
+    /web0: pending. Its program is starting.*web1: pending. Its program is starting/s,
+  );
+  const canary = await startCanary(shop);
+  await canary.prints(/waiting, because/);
+  probed.child.kill("SIGTERM");
+  await canary.prints(/skipped, because its program keeps exiting/);
+  // Now web0 is stopped, and web1 is not known to be healthy.
+  const fix = await request(shop, 2, "three");
+  const { status, err } = await fix("canary", "--machine=web0", "--timeout=1s");
+  assert.match(err, /skipped, because no machine is healthy/);
+  assert.equal(status, 0);
 }
 
 async function skipsInNewOutage(t: TestContext): Promise<void> {
@@ -305,12 +356,11 @@ async function skipsForExitingProgram(t: TestContext): Promise<void> {
   const canary = await startCanary(shop);
   await canary.prints(/waiting, because/);
   shop.space.write("exit", "");
-  await canary.prints(/the canary is skipped, because the program on web0 is not healthy/);
+  await canary.prints(/the canary is skipped, because its program keeps exiting/);
   assert.equal(await canary.status, 0);
   const fix = await request(shop, 1, "two");
   assert.doesNotMatch(shop.space.read("greetings")!, /two/);
   await shop.shows(/web0: pending.*web0: ended. Its program has crashed/s);
-  assert.match((await fix("canary", "--machine=web0")).err, /skipped, because the program on web0/);
   assert.doesNotMatch(await doctor(shop), /shop\/prod has no healthy machine/);
   healthy.child.kill("SIGTERM");
   await healthy.status;
@@ -326,7 +376,19 @@ describe("a bad day", { concurrency: 2 }, () => {
     "changes whose canary has failed get through once no machine is healthy",
     releasesAfterFailedCanary,
   );
-  test("a canary waits for a program that is slow to start", waitsForSlowStart);
+  test(
+    "a canary waits for a program that is slow to start, also after one crash",
+    waitsForSlowStart,
+  );
+  test("an old crash of another program neither skips nor excuses a canary", ignoresOldCrash);
+  test(
+    "a canary is skipped for programs that are restarted before they are healthy",
+    skipsUnderProbe,
+  );
+  test(
+    "a crash with the stored settings does not fail the canary of their fix",
+    survivesCrashInQueue,
+  );
   test("a canary is skipped if an outage has begun just before it", skipsInNewOutage);
   test("a failed canary is remembered although nobody has recorded it", remembersCanary);
   test(

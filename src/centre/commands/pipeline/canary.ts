@@ -62,35 +62,44 @@ function warnOfSkip(call: Call, cause: string): void {
   );
 }
 
-/** Returns the revision of the start, or undefined if there is no canary to follow. */
-async function start(call: Call, centre: Centre): Promise<number | undefined> {
-  const planFor = (given: Centre, named: NamedRequest) =>
-    startCanary(given, {
-      ...choicesOf(call),
-      ...named,
-      choice: (offers) => choiceOf(call, offers),
-      endsOther: call.flags.bool("replace"),
-      willBeJudged: true,
-    });
-  let plan = await planFor(centre, namedRequest(call));
-  if (plan?.whyTooEarly !== undefined) call.err(`waiting, because ${plan.whyTooEarly}\n`);
-  const untilMs = centre.clock.nowMs() + call.flags.durationMs("timeout");
-  while (plan?.whyTooEarly !== undefined) {
-    if (centre.clock.nowMs() > untilMs)
+/** Plans again until it is known whether the machines can take the canary. */
+async function planWhenKnown(call: Call, centre: Centre, named: NamedRequest) {
+  const asked = {
+    ...choicesOf(call),
+    ...named,
+    choice: (offers: readonly CanaryOffer[]) => choiceOf(call, offers),
+    endsOther: call.flags.bool("replace"),
+    willBeJudged: true,
+  };
+  let plan = await startCanary(centre, asked);
+  if (plan?.doubt !== undefined) call.err(`waiting, because ${plan.doubt.cause}\n`);
+  const sinceMs = centre.clock.nowMs();
+  while (plan?.doubt !== undefined) {
+    await pause(replanMs);
+    const elapsedMs = centre.clock.nowMs() - sinceMs;
+    const isOver = elapsedMs > call.flags.durationMs("timeout");
+    const wait = { last: plan.doubt, elapsedMs, isOver };
+    plan = await startCanary(centre.renewed(), { ...asked, wait });
+    if (isOver && plan?.doubt !== undefined)
       throw new Refusal(
-        `the canary cannot begin, because ${plan.whyTooEarly}`,
+        `the canary cannot begin, because ${plan.doubt.cause}`,
         "repeat the job, or raise --timeout",
       );
-    await pause(replanMs);
-    plan = await planFor(centre.renewed(), namedRequest(call));
   }
+  return plan;
+}
+
+/** Returns the revision of the start, or undefined if there is no canary to follow. */
+async function start(call: Call, centre: Centre): Promise<number | undefined> {
+  let plan = await planWhenKnown(call, centre, namedRequest(call));
   if (plan === undefined) {
     print(call, "skipped");
     call.err("no canary is needed, because the request changes nothing that a machine reads\n");
     return undefined;
   }
   if (plan.occupant !== undefined) checkRefusal(plan, "to end that one, add --replace");
-  const replan = async (named: NamedRequest) => (plan = (await planFor(centre.renewed(), named))!);
+  const replan = async (named: NamedRequest) =>
+    (plan = (await planWhenKnown(call, centre.renewed(), named))!);
   const startedAt = await release(call, { plan, verb: "started", replan });
   if (plan.whySkipped === undefined) return startedAt;
   warnOfSkip(call, plan.whySkipped);

@@ -4,6 +4,8 @@ import {
   type CanaryRun,
   type Choice,
   choose,
+  type Doubt,
+  type DoubtWait,
   labelOfSlot,
   type Offer,
   planStart,
@@ -76,6 +78,7 @@ interface Starting extends Releasing {
   readonly endsOther?: boolean | undefined;
   /** `judgeCanary` follows, where no canary passes while a status is hidden, and none should wait for unhealthy machines. */
   readonly willBeJudged?: boolean;
+  readonly wait?: DoubtWait | undefined;
 }
 
 interface CanaryPlan extends RequestPlan {
@@ -83,8 +86,8 @@ interface CanaryPlan extends RequestPlan {
   readonly occupant: string | undefined;
   /** Set if the machines cannot take a canary. The plan then only records that for the approval. */
   readonly whySkipped?: string;
-  /** Set while it is open whether the machines can take a canary. The caller should plan again later. */
-  readonly whyTooEarly?: string | undefined;
+  /** Set while it is open whether the machines can take a canary. The plan must not be run, but made again later. */
+  readonly doubt?: Doubt | undefined;
 }
 
 /** Returns undefined if the request needs no canary, because it changes nothing that a machine reads. */
@@ -111,7 +114,8 @@ export async function startCanary(
   const pick = (): Choice =>
     typeof asked.choice === "function" ? asked.choice(offers) : asked.choice;
   const choice = refusal === undefined ? pick() : undefined;
-  const obstacle = choice && asked.willBeJudged ? await canaries.obstacleTo(choice) : undefined;
+  const obstacle =
+    choice && asked.willBeJudged ? await canaries.obstacleTo(choice, asked.wait) : undefined;
   const whySkipped = obstacle?.kind === "lasting" ? obstacle.cause : undefined;
   if (whySkipped !== undefined) {
     const skip = await planRelease(centre, request, asked, {
@@ -128,7 +132,7 @@ export async function startCanary(
     });
     return { ...skip, occupant: undefined, whySkipped };
   }
-  const selections = choice === undefined ? [] : choose(offers, choice);
+  const selections = choice === undefined || obstacle !== undefined ? [] : choose(offers, choice);
   const chosen = selections.map(({ offer }) => offer);
   const slots = chosen.map(({ slot }) => slot);
   const occupant = chosen.find((offer) => offer.occupant !== undefined)?.occupant;
@@ -151,7 +155,7 @@ export async function startCanary(
       return commit(etcd, start);
     },
   });
-  return { ...plan, occupant, whyTooEarly: obstacle?.cause };
+  return { ...plan, occupant, doubt: obstacle?.kind === "doubt" ? obstacle : undefined };
 }
 
 interface Stop {
