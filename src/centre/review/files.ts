@@ -211,7 +211,7 @@ function draftOfOthers(
     else if (files.prunes) {
       changes.push(deletionOf(item));
       hasPruned = true;
-    } else note("surplus", item, "is not in the files");
+    } else if (!files.areSecrets) note("surplus", item, "is not in the files");
   }
   const { isComplete, invalid } = snapshot.known;
   if (hasPruned && !isComplete && (!files.knowsAllReaders || invalid.length > 0))

@@ -32,6 +32,8 @@ export interface Files extends FilesPlace {
   readonly keys: readonly FileKey[];
   readonly sources: readonly SourceFile[];
   readonly prunes: boolean;
+  /** Every value is a secret, and the files say nothing about the settings. */
+  readonly areSecrets: boolean;
   /** Only the differences are wanted, so nothing is written or recorded. */
   readonly isCheck: boolean;
   /** The user sees the definition of every application that reads the prefix. */

@@ -157,6 +157,7 @@ export interface Asked {
   readonly base?: Values | undefined;
   /** The file has no values, and does not say so with `{}`. */
   readonly isEmpty?: boolean;
+  readonly areSecrets?: boolean;
   readonly secret?: readonly string[];
   readonly notSecret?: readonly string[];
   readonly overwrite?: readonly string[];
@@ -166,7 +167,7 @@ export interface Asked {
 }
 
 function filesOf(world: World, { known }: Snapshot, asked: Asked): Files {
-  const { values, base, file = "./prod.yaml", prunes = false } = asked;
+  const { values, base, file = "./prod.yaml", prunes = false, areSecrets = false } = asked;
   const prefix = ownPrefixIn(world);
   const sourceOf = (name: string, own: Values) => {
     const keys = Object.entries(own).map(([keyName, text]) => ({
@@ -183,7 +184,7 @@ function filesOf(world: World, { known }: Snapshot, asked: Asked): Files {
   const application = known.applications[0]!;
   const environment = application.definition.environments[1];
   const place = { application, environment, prefix };
-  return { ...place, keys, sources, prunes, isCheck: false, knowsAllReaders: true };
+  return { ...place, keys, sources, prunes, areSecrets, isCheck: false, knowsAllReaders: true };
 }
 
 function proposalOf(world: World, snapshot: Snapshot, asked: Asked): Proposal {

@@ -129,7 +129,7 @@ function parseFile(bytes: Uint8Array, options: ImportOptions): Imported {
 }
 
 const isEmpty = ({ keys, profiles, text }: ImportFile): boolean =>
-  keys.length === 0 && profiles.size === 0 && !/^[^#\n]*\{/m.test(text);
+  keys.length === 0 && profiles.size === 0 && !/^(?:---)?[ \t]*\{\s*\}[ \t]*(?:#.*)?$/m.test(text);
 
 /** A dump of keys has their marks too, so a key without one has the type of its spelling. */
 const formatsWithMarks = new Set<ImportFormat>(["list", "csv", "etcdctl"]);

@@ -5,7 +5,7 @@ import { test, type TestContext } from "node:test";
 import { kinds } from "../../client/servers.ts";
 import { outputOf, quorate } from "../../support/quorate.ts";
 import { applyingFile, refusalOf, shopOn, teamOn } from "./applying.ts";
-import { applying, fileOf, keysBelow, schemaFlag, serverWith } from "./pipeline.ts";
+import { applying, fileOf, keysBelow, schemaFlag, schemaKey, serverWith } from "./pipeline.ts";
 
 const prod = ["--app=shop", "--env=prod"];
 
@@ -119,4 +119,57 @@ test("requests change a secret of an environment that has no prefix for them", a
   }
   await etcd.put("p/licence", "rotated");
   assert.match((await quorate(etcd, ...file("c"))).err, /does not own/);
+});
+
+const secretsFile = (yaml: string, ...flags: string[]): string[] =>
+  applyingFile("secrets.yaml", yaml, "--only-secrets", "--overwrite=*", ...flags);
+
+test("a file of secrets shows no value, and is checked against a schema that it does not publish", async (t) => {
+  const etcd = await shopOn(t);
+  const schemaWith = (...names: string[]): string => {
+    const properties = Object.fromEntries(names.map((name) => [name, {}]));
+    return `--schema=${fileOf("s.json", JSON.stringify({ properties, additionalProperties: false }))}`;
+  };
+  await outputOf(etcd, ...applying("pool: 5", schemaWith("pool")));
+  const published = await etcd.get(schemaKey);
+  const yaml = "pager: hush\nhosts: [hush]";
+  assert.match(await refusalOf(etcd, secretsFile(yaml)), /not a known setting/);
+  for (const flags of [["--dry-run"], [], ["--check"]]) {
+    const schema = schemaWith("pool", "pager", "hosts");
+    const { status, out, err } = await quorate(etcd, ...secretsFile(yaml, schema, ...flags));
+    assert.equal(status, 0, err);
+    assert.doesNotMatch(out + err, /hush|is not in the files/);
+  }
+  assert.deepEqual(await keysBelow(etcd, "shop/prod/"), { pool: "5" });
+  assert.deepEqual(Object.keys(await keysBelow(etcd, "secrets/shop/prod/")), ["hosts", "pager"]);
+  assert.equal((await etcd.get(schemaKey))?.modRevision, published!.modRevision);
+});
+
+test("a setting that moves to a file of secrets keeps its hotfix", async (t) => {
+  const etcd = await shopOn(t);
+  await outputOf(etcd, ...applying("pool: 5\nlicence: leaked"));
+  await outputOf(etcd, "set", ...prod, "licence=hotfix");
+  const err = await refusalOf(etcd, secretsFile("licence: leaked", "--overwrite=licence"));
+  assert.match(err, /does not own\. It was changed/);
+  for (const licence of ["hotfix", "next"])
+    await outputOf(etcd, ...secretsFile(`licence: ${licence}`));
+});
+
+test("a deleted secret stays deleted, and its name is free after it has left the file", async (t) => {
+  const etcd = await shopOn(t, { "shop/prod/pool": "5" });
+  await outputOf(etcd, ...secretsFile("a: 1\nb: 1"));
+  await etcd.delete("secrets/shop/prod/b");
+  assert.match(await refusalOf(etcd, secretsFile("a: 1\nb: 1")), /remove it from the file/);
+  for (const yaml of ["a: 1", "a: 1\nb: 2"]) await outputOf(etcd, ...secretsFile(yaml));
+});
+
+test("a brace in a comment, or an export without keys, does not say that a file has no settings", async (t) => {
+  const etcd = await shopOn(t);
+  for (const [name, text] of Object.entries({ "a.properties": "! a=${A}", "a.yaml": '{"kvs":[]}' }))
+    assert.match(await refusalOf(etcd, applyingFile(name, text, "--prune")), /is empty/);
+});
+
+test("the names to overwrite may have spaces after their commas", async (t) => {
+  const etcd = await shopOn(t, { "shop/prod/a": "1", "shop/prod/c d": "1" });
+  await outputOf(etcd, ...applying("a: 2\nc d: 2", "--overwrite=a, c d"));
 });

@@ -107,11 +107,12 @@ test("a placeholder does not let a secret become a setting unnoticed", async (t)
     "shop/prod/url": "postgres://db/shop",
     "shop/prod/token": "changeme",
   });
+  await outputOf(etcd, ...applying('password: ""\nurl: postgres://db/shop'));
   const yaml = "password: hush\nurl: postgres://app:hush@db/shop\n";
   const stopped = await quorate(etcd, ...applying(yaml));
   assert.equal(stopped.status, 1);
   assert.match(stopped.err, /password may be a secret[^]*url may be a secret/);
-  await outputOf(etcd, ...applying(yaml, "--secret=*", "--overwrite=password,url"));
+  await outputOf(etcd, ...applying(yaml, "--secret=*"));
   assert.deepEqual(await keysBelow(etcd, "shop/prod/"), { token: "changeme" });
   await outputOf(etcd, ...applying("token: changeme"));
   assert.equal((await quorate(etcd, ...applying("token: a"))).status, 1);
@@ -120,12 +121,10 @@ test("a placeholder does not let a secret become a setting unnoticed", async (t)
 
 test("--secret is not ignored for a setting that exists", async (t) => {
   const etcd = await shopOn(t, { "shop/prod/pay.live": "old", "shop/prod/bank": "old" });
+  await outputOf(etcd, ...applying("pay.live: old"));
   const mistyped = await quorate(etcd, ...applying("bank: hush", "--secret=bnak"));
   assert.match(mistyped.err, /--secret bnak matches no setting/);
-  await outputOf(
-    etcd,
-    ...applying("pay: { live: hush }", "--secret=pay/live", "--overwrite=pay/live"),
-  );
+  await outputOf(etcd, ...applying("pay: { live: hush }", "--secret=pay/live"));
   assert.deepEqual(await keysBelow(etcd, "shop/prod/"), { bank: "old" });
   const file = fileOf("a.env", "bank=old");
   await etcd.put("shop/prod/pool", "5");
@@ -201,8 +200,9 @@ test("a new name that only looks secret stops the change once", async (t) => {
 
 test("a list with a secret item is stored with the secrets as a whole", async (t) => {
   const etcd = await shopOn(t, { "shop/prod/u[0].name": "a", "shop/prod/x": "1" });
+  await outputOf(etcd, "apply", fileOf("a.properties", "u[0].name=a"), "--app=shop", "--env=prod");
   const file = fileOf("a.properties", "u[0].name=a\nu[0].password=hush\n");
-  await outputOf(etcd, "apply", file, "--app=shop", "--env=prod", "--secret=*", "--overwrite=u");
+  await outputOf(etcd, "apply", file, "--app=shop", "--env=prod", "--secret=*");
   assert.deepEqual(await keysBelow(etcd, "shop/prod/"), { x: "1" });
   assert.deepEqual(await keysBelow(etcd, "secrets/shop/prod/"), {
     "u[0].name": "a",

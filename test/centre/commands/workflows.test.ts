@@ -20,7 +20,7 @@ interface GitHubWorkflow {
   readonly jobs: Record<Job, { env: Variables; steps: { run?: string }[] }>;
 }
 
-type GitLabWorkflow = Record<Job, { script: string[] }> & { readonly variables: Variables };
+type GitLabWorkflow = Record<Job, { script: string[] }>;
 
 const fences = fencesOf(readFileSync(join(projectRoot, "docs/pipeline.md"), "utf8"));
 const [gitHubText = "", gitLabText = ""] = fences
@@ -33,15 +33,9 @@ const scripts: Record<string, (job: Job) => string[]> = {
   "GitHub Actions"(job) {
     const { env, steps } = gitHub.jobs[job];
     const user = env["ETCDCTL_USER"]!.replace(/\$\{\{ secrets\.(\w+) \}\}/, "$$$1");
-    return [
-      `export ETCDCTL_USER="${user}" PROD_SECRETS=${gitHub.env["PROD_SECRETS"]}`,
-      ...steps.flatMap((step) => step.run ?? []),
-    ];
+    return [`export ETCDCTL_USER="${user}"`, ...steps.flatMap((step) => step.run ?? [])];
   },
-  GitLab: (job) => [
-    `export PROD_SECRETS=${gitLab.variables["PROD_SECRETS"]}`,
-    ...gitLab[job].script,
-  ],
+  GitLab: (job) => gitLab[job].script,
 };
 
 function folderFor(t: TestContext): string {
@@ -146,8 +140,11 @@ for (const [system, scriptOf] of Object.entries(scripts))
     const secretsFile = join(folder, "prod.secrets.yaml");
     writeFileSync(secretsFile, "db: { password: first }");
     assert.match((await shell(scriptOf("release"), correction)).stderr, /an undo of revision/);
-    writeFileSync(secretsFile, "db: { password: leaked }");
-    await passes(scriptOf("release"), correction, { OVERWRITE_PROD: "db/pool" });
+    assert.equal(await root.count({ prefix: "secrets/" }), 0, "a refused commit stores no secret");
+    writeFileSync(secretsFile, "db: { password: leaked }\npager: hush");
+    const log = await passes(scriptOf("release"), correction, { OVERWRITE_PROD: "db/pool" });
+    assert.doesNotMatch(log, /hush/);
+    assert.ok(await root.get("secrets/shop/prod/pager"));
     assert.partialDeepStrictEqual(web2.value, { db: { pool: 35, password: "leaked" } });
     await admin("set", "--app=shop", "--env=prod", "db/password=rotated");
     assert.match((await shell(scriptOf("release"), correction)).stderr, /does not own/);

@@ -104,7 +104,12 @@ async function marksUndone({ write, request, approve, list, open, releaser, revi
   }
   await approve(await request("prod/a", "2"));
   await write({ "prod/a": "3", "prod/new": "3" });
-  assert.deepEqual(await marks(), [true, true, true, false], "a later change is not an undo");
+  // Each undo has a decision of its own.
+  const undone = changes.flatMap(() => [true, false]);
+  assert.deepEqual(await marks(), [...undone, false], "a later change is not an undo");
+  await approve(await request("prod/a", "2"));
+  await approve(await request("prod/a", "3"));
+  assert.deepEqual((await marks()).slice(-2), [false, false], "nor is the earlier value");
 }
 
 async function requestsOnce({ write, request, list }: Team) {

@@ -118,7 +118,10 @@ async function undoes({
     await (await review(await request("gone", "--delete"))).confirm();
     const approved = await state();
     await undo(await revision());
-    assert.deepEqual(await state(), { ...approved, "prod/gone": "old" });
+    const others = Object.entries(await state()).filter(
+      ([key]) => key in approved || !key.includes("-undo-"),
+    );
+    assert.deepEqual(Object.fromEntries(others), { ...approved, "prod/gone": "old" });
   }
   const id = await request("a");
   await (await review(id, "withdrawRequest")).confirm();

@@ -277,7 +277,8 @@ test("a developer can read a value that may be a secret only if its writer said 
       !(answer === "secret" && label === "request approve");
     assert.equal(isSeen, isUnasked || isAllowed(kind, answer), subject);
     const isOfOthers =
-      traits.includes("owns") && kind === "secret" && (earlier ?? secrets) !== undefined;
+      traits.includes("owns") &&
+      (earlier !== undefined || (kind === "secret" && secrets !== undefined));
     const isMoved =
       traits.includes("moves") &&
       !isShared &&

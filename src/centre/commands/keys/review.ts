@@ -26,7 +26,8 @@ const namesIn = ({ flags }: Call, flag: string): readonly string[] =>
 
 /** Whoever pipes a secret in and gives its exact name means to set it, unlike a pipeline with its files. */
 function overwritesOf(call: Call): Overwrites {
-  const overwrite = namesIn(call, "overwrite");
+  // People type a space after a comma, and a name may begin with one too.
+  const overwrite = namesIn(call, "overwrite").flatMap((name) => [name, name.trim()]);
   const exclude = namesIn(call, "exclude");
   if (overwrite.some((name) => exclude.includes(name)))
     throw new ExitError(128, "--overwrite and --exclude cannot have the same name");
@@ -95,6 +96,8 @@ function remedyOf(finding: Finding, { mayMove }: Reviewed, verb: string): string
   if (finding.kind === "equalized")
     return "if that value is meant, add --override-check, or --overwrite NAME to apply or import";
   if (finding.kind === "emptying") return undefined;
+  if (finding.kind === "secret-conflict" && finding.conflict?.cause === "deleted")
+    return "to leave the secret deleted, remove it from the file. To have it again, release that commit first, or store it with `quorate set`";
   if (finding.kind === "secret-conflict" && finding.conflict !== undefined)
     return "a file replaces only a secret that it owns, even with --overwrite. Make the two equal first: put the stored secret into the file, or store the file's with `quorate set`. If the file has a placeholder, leave it empty, or add --exclude NAME";
   if (finding.conflict?.cause === "other-file")

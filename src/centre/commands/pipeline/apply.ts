@@ -38,10 +38,16 @@ function checkFlags(call: Call): void {
   const ofEnvironment = ["env", "schema", "wait"].find((name) => flags.isChanged(name));
   if (isShared && ofEnvironment !== undefined)
     throw new ExitError(128, `--prefix and --${ofEnvironment} cannot be used together`);
-  if (call.arguments.length === 0 && (flags.string("schema") === "" || flags.bool("prune")))
+  if (
+    call.arguments.length === 0 &&
+    (flags.string("schema") === "" || flags.bool("prune") || flags.bool("only-secrets"))
+  )
     throw new ExitError(128, "name the files to apply");
   if (flags.bool("check") && flags.bool("request"))
     throw new ExitError(128, "--check and --request cannot be used together");
+  const ofSettings = ["prune", "request", "not-secret"].find((name) => flags.isChanged(name));
+  if (flags.bool("only-secrets") && ofSettings !== undefined)
+    throw new ExitError(128, `--only-secrets and --${ofSettings} cannot be used together`);
   checkWaitFlags(call, ["check", "dry-run", "request"]);
   checkReasonFlags(call);
 }
@@ -171,6 +177,7 @@ async function runApply(call: CentreCall): Promise<number> {
     paths: paths.filter(isNamed).map(relativePathOf),
     profiles: profilesOf(call),
     prunes: flags.bool("prune"),
+    areSecrets: flags.bool("only-secrets"),
     isCheck: flags.bool("check"),
   });
   printInformation(call, plan.notes);

@@ -28,6 +28,8 @@ interface Applying extends Choices {
   readonly paths: readonly string[];
   readonly profiles: readonly string[];
   readonly prunes: boolean;
+  /** Every value is stored as a secret. A schema is only checked against, because it is released with the settings. */
+  readonly areSecrets?: boolean;
   /** Only the differences are wanted, however many there are. */
   readonly isCheck: boolean;
 }
@@ -75,7 +77,7 @@ function refusalOfRecord(
 }
 
 export async function apply(centre: Centre, asked: Applying): Promise<ApplyPlan> {
-  const { target, prunes, isCheck } = asked;
+  const { target, prunes, isCheck, areSecrets = false } = asked;
   const knowledge = await centre.knowledge();
   const { keys, notes } = settingsOfFiles(asked.files, target, asked.profiles);
   const files: Files = {
@@ -83,6 +85,7 @@ export async function apply(centre: Centre, asked: Applying): Promise<ApplyPlan>
     keys,
     sources: asked.files.map(sourceOf),
     prunes,
+    areSecrets,
     isCheck,
     knowsAllReaders: hasMadeRole(knowledge, target),
   };
@@ -92,10 +95,15 @@ export async function apply(centre: Centre, asked: Applying): Promise<ApplyPlan>
       : { kind: "files", files, changes: target.schemaChanges };
   const found = await reviewChange(centre, proposal, {
     ...asked,
+    ...(areSecrets && { answers: () => "secret" as const }),
     targets: [Buffer.from(target.prefix)],
     isOneTransaction: !isCheck,
   });
-  const review = { ...found, findings: await withOrigins(knowledge, target, found.findings) };
+  const review = {
+    ...found,
+    changes: found.changes.filter((each) => !areSecrets || !target.schemaChanges.includes(each)),
+    findings: await withOrigins(knowledge, target, found.findings),
+  };
   const { changes, recording } = review;
   const applied = await appliedOf(centre, { ...asked, files, review });
   const mayRecord = asked.isRequest === true || mayWriteRecord(knowledge.permissions, target);

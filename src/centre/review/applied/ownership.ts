@@ -97,10 +97,11 @@ function secretConflictOf(
   const first = shown[0]!;
   const keyName = keyNameOf(first);
   const prefix = Buffer.from(first.key.subarray(0, -first.name.length)).toString();
+  const kind = secretIn(run, run.before, name) ? "a stored secret" : "a secret";
   const state =
     stored === undefined
       ? "a secret, which the file would bring back"
-      : "a stored secret, which the file would change but does not own";
+      : `${kind}, which the file would change but does not own`;
   const textWith = (origin: string): string =>
     `${escapeText(run.files.prefix + keyName)} is ${state}. It ${pastOf(run, name, cause, origin)}`;
   return findingOf(run, "secret-conflict", { cause, keyName, prefix, textWith });
@@ -115,9 +116,14 @@ function conflictOf(run: Run, name: string): Finding | undefined {
     return secretConflictOf(run, name, { stored, shown: stored });
   }
   if (wanted === undefined) return settingConflictOf(run, name);
-  // A setting that only moves to the secrets loses nothing.
-  if (setting !== undefined)
-    return haveSameValues(run, setting, wanted) ? undefined : settingConflictOf(run, name);
+  if (setting !== undefined) {
+    // A setting that only moves to the secrets loses nothing.
+    if (haveSameValues(run, setting, wanted)) return undefined;
+    // A secret's name is overwritten in every run, which must not take back a hotfix.
+    const isOfFile = causeOf(run, name, setting) === "other-file";
+    if (isOfFile || setting.every(isBlank)) return settingConflictOf(run, name);
+    return secretConflictOf(run, name, { stored: setting, shown: setting });
+  }
   if (wanted.every(isBlank)) return undefined;
   return secretConflictOf(run, name, { stored, shown: wanted });
 }
