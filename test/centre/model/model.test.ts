@@ -76,6 +76,11 @@ const rareScenarios: Record<string, readonly Step[]> = {
     { do: { ...licence, secret: ["licence"] } },
     { do: { ...licence, env: "staging", values: { licence: '"hush-2-x"' } }, user: "developer" },
   ],
+  "a developer sets the value of a setting that a secret overrides": [
+    { do: licence },
+    { do: { kind: "import", prefix: "secrets/shop/prod/", file: { licence: '"hush-2-x"' } } },
+    { do: { ...licence, notSecret: ["licence"] }, user: "developer" },
+  ],
   "a user undoes a change of which they may read nothing": [
     { do: licence },
     { do: { kind: "undo" }, user: "outsider" },

@@ -1,7 +1,13 @@
 // Saves edited keys in one transaction. Nothing is overwritten that the user has not seen.
 import { latin1FromBytes, OperationError } from "../../../base/index.ts";
 import { readAs, typeNames, type ValueType } from "../../../settings/index.ts";
-import { isOfSecrets, keyNameIn, PrefixReader, readersOf } from "../../applications/index.ts";
+import {
+  isOfSecrets,
+  keyNameIn,
+  PrefixReader,
+  type Reader,
+  readersOf,
+} from "../../applications/index.ts";
 import { type Change, currentOf, isSameState, type StoredKeyState } from "../../changes/index.ts";
 import { changesMax, withPairs } from "../../ranges/index.ts";
 import type { ChangeReview, Unseen } from "../../review/index.ts";
@@ -82,16 +88,16 @@ async function reviewEdits(
   const reader = asked.reader ?? new PrefixReader(etcd, { at: revision, permissions, signal });
   const withType = await readTyping(knowledge, asked.edits, reader);
   const answers = answersOf(asked);
-  // A value that stays the same still moves if the user calls it a secret.
+  // A value that stays the same still moves if the user calls it a secret. If it is set by a name that is
+  // listed, a secret that the user cannot read may override it.
+  const isSecretFor = (each: Reader, change: Change): boolean =>
+    answers(keyNameIn(each.prefix, change.key) ?? "", change) === "secret" ||
+    (asked.unseen !== undefined && knowledge.secrets.isListed(each, change.key));
   const isNeeded = ({ changes: [change, mark] }: TypedEdit): boolean =>
     asked.putsEqualValues === true ||
     mark !== undefined ||
     !isSameState(change!.current, change!.wanted) ||
-    readersOfKey(change!.key).some(
-      (each) =>
-        !isOfSecrets(each) &&
-        answers(keyNameIn(each.prefix, change!.key) ?? "", change) === "secret",
-    );
+    readersOfKey(change!.key).some((each) => !isOfSecrets(each) && isSecretFor(each, change!));
   async function reviewed(typed: readonly TypedEdit[]): Promise<Reviewed> {
     const changes = typed.filter(isNeeded).flatMap((each) => each.changes);
     const targets = asked.edits.map(({ key }) => key);
