@@ -155,12 +155,15 @@ test("a setting that moves to a file of secrets keeps its hotfix", async (t) => 
     await outputOf(etcd, ...secretsFile(`licence: ${licence}`));
 });
 
-test("a deleted secret stays deleted, and its name is free after it has left the file", async (t) => {
+test("a deleted secret stays deleted, also after a run of another piped file", async (t) => {
   const etcd = await shopOn(t, { "shop/prod/pool": "5" });
   await outputOf(etcd, ...secretsFile("a: 1\nb: 1"));
   await etcd.delete("secrets/shop/prod/b");
   assert.match(await refusalOf(etcd, secretsFile("a: 1\nb: 1")), /remove it from the file/);
-  for (const yaml of ["a: 1", "a: 1\nb: 2"]) await outputOf(etcd, ...secretsFile(yaml));
+  await outputOf(etcd, ...secretsFile("a: 1"));
+  assert.match(await refusalOf(etcd, secretsFile("b: 1")), /remove it from the file/);
+  await outputOf(etcd, "set", ...prod, "--secret=b", "b=2");
+  await outputOf(etcd, ...secretsFile("a: 1\nb: 2"));
 });
 
 test("a brace in a comment, or an export without keys, does not say that a file has no settings", async (t) => {

@@ -27,7 +27,7 @@ import {
   recordOf,
   recordWriteOf,
 } from "./record.ts";
-import { isExcluded, isOfRun, isSecretName, mayDecide, type Run, runOf, secretIn } from "./run.ts";
+import { isExcluded, isSecretName, mayDecide, type Run, runOf, secretIn } from "./run.ts";
 
 export interface RecordWrites {
   /** For the transaction of the changes. Undefined if the record stays as it is. */
@@ -68,10 +68,7 @@ function versionOfOther(run: Run, name: string, entry: Entry): string {
   if (isSetting) return version;
   const maySecretExist = secret !== undefined || (!run.knowsSecrets && isSecretName(run, keyName));
   // Another pipeline must still learn that somebody has deleted its setting.
-  if (!maySecretExist) {
-    const isRetired = run.files.areSecrets && isOfSecret(version) && isOfRun(run, entry.file);
-    return !run.given.has(name) && (isRetired || mayDecide(run, entry)) ? absent : version;
-  }
+  if (!maySecretExist) return !run.given.has(name) && mayDecide(run, entry) ? absent : version;
   if (isOfSecret(version)) return version;
   // A name that has become a secret loses its digest.
   const isOwned = secret !== undefined && isRecordedAs(version, secret);
