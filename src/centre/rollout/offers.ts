@@ -32,7 +32,8 @@ export function standingOf(state: State, offered: Target): Standing {
   const { offer, shown } = state;
   const { revision, keyCounts, content } = offer.target!;
   const waiting: Standing = { step: "waiting", revision, keyCounts };
-  if (shown === undefined) return waiting;
+  // Nothing is known of the program before its first checks, so a pipeline must wait for it.
+  if (shown === undefined) return { ...waiting, step: "starting" };
   const { target, is } = shown;
   const isUnaffected = is.step === "healthy" && equalBytes(target.content, content);
   if (target !== offer.target && !isUnaffected) return waiting;
