@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { copyFileSync } from "node:fs";
 import { after, test } from "node:test";
+import { setTimeout as pause } from "node:timers/promises";
 import type { TLSSocket } from "node:tls";
 import { startConsole } from "../../../src/centre/console/server/index.ts";
 import { freePorts, ServerProcess } from "../../e2e/server-process.ts";
@@ -55,6 +56,8 @@ for (const [kind, tokens] of servers) {
     assert.match(await next(bobSees), /^{"failure".*roles do not allow/);
     assert.match(await next(annSees), /second/, "somebody else's roles do not disturb a login");
 
+    // After two seconds, the view reads the user's roles again before it checks the login.
+    await pause(2100);
     await root.auth.changePassword("ann", "new");
     await root.put("app/a", "third");
     assert.match(await next(annSees), /^{"failure".*"kind":"signIn"/);

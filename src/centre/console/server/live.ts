@@ -40,6 +40,11 @@ export async function* liveAnswers<Answer>(
     for await (const event of events) collect(event);
   };
   Promise.all(watches.map(follow)).catch((error: unknown) => (failure ??= error));
+  // Any read may be the first to find that the login has ended, and the page must then ask for a new one.
+  const explain = async (error: unknown): Promise<never> => {
+    await login?.verify();
+    throw error;
+  };
   let wasCurrent = false;
   let wasInterrupted = false;
   for (let checkedMs = clock.nowMs(); !signal.aborted;) {
@@ -51,14 +56,16 @@ export async function* liveAnswers<Answer>(
     if (isCurrent && wasInterrupted && failure === undefined) return;
     wasInterrupted ||= wasCurrent && !isCurrent;
     wasCurrent = isCurrent;
-    const answer = failure === undefined ? await take() : undefined;
+    const answer = failure === undefined ? await take().catch(explain) : undefined;
     const isDue = (answer ?? failure) !== undefined || clock.nowMs() - checkedMs > idleCheckMs;
     if (isDue) {
       checkedMs = clock.nowMs();
       await login?.verify();
       // etcd checks the permissions of both branches, but reads nothing here.
       const probes = ranges.map((range) => etcd.txn().else(op.list(range)));
-      await Promise.all(probes.map((probe) => probe.commit({ idempotent: true, signal })));
+      await Promise.all(probes.map((probe) => probe.commit({ idempotent: true, signal }))).catch(
+        explain,
+      );
     }
     if (failure !== undefined) throw failure;
     if (answer !== undefined) yield answer;
