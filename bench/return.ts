@@ -109,6 +109,7 @@ interface Figures {
   readonly "database, MB": number;
   readonly "seconds until a read": number;
   readonly "MB sent": number;
+  readonly "leader's anonymous MiB before": number;
   readonly "leader's anonymous MiB": number;
   readonly "clients' p99, ms": number;
   readonly "leader's CPU s": number;
@@ -138,6 +139,7 @@ async function measure(
       "seconds until a read": (performance.now() - startMs) / 1000,
       "leader's CPU s": (leader.usage().cpuMilliseconds - before.cpuMilliseconds) / 1000,
       "member's CPU s": member.usage().cpuMilliseconds / 1000,
+      "leader's anonymous MiB before": before.anonymousBytes / 2 ** 20,
       "leader's anonymous MiB": peakBytes / 2 ** 20,
       "clients' p99, ms": await writes.p99Ms(),
       "MB sent": (await metricOf(member, "etcd_network_peer_received_bytes_total")) / 1e6,
@@ -158,9 +160,11 @@ async function runCases(kind: Kind, gigabytes: number, note: Note): Promise<void
     readyMilliseconds: waitMs,
   });
   const [first, second, away] = cluster.members as [ServerProcess, ServerProcess, ServerProcess];
-  await cluster.moveLeader(first);
+  // The leader of this load holds much memory for minutes, so it is not one that is measured.
+  await cluster.moveLeader(away);
   const pods = Math.ceil(gigabytes * podsPerGigabyte);
-  await load(first, `-pods=${pods}`, `-puts=${pods}`);
+  await load(away, `-pods=${pods}`, `-puts=${pods}`);
+  await cluster.moveLeader(first);
   const secondId = (await cluster.idOf(second)).toString(16);
   await using writes = new Writes(first);
   // Go's etcd keeps its whole log for 30 s after a snapshot, which would shorten the next case.
@@ -197,6 +201,7 @@ const columns: readonly (keyof Figures)[] = [
   "database, MB",
   "seconds until a read",
   "MB sent",
+  "leader's anonymous MiB before",
   "leader's anonymous MiB",
   "clients' p99, ms",
   "leader's CPU s",
