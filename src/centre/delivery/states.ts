@@ -82,7 +82,10 @@ function rawDifferenceOf(member: Member, facts: Facts): string | undefined {
   return isOverridden ? "A later prefix of the definition overrides its key." : undefined;
 }
 
-/** Finds what keeps a process from having anything: another definition, or the revisions of another cluster. */
+/**
+ * Finds what keeps a process from having anything: another definition, or the revisions of another cluster.
+ * After a restore that keeps the cluster's ID, a restored status counts until its process reports again or goes silent.
+ */
 export function obstacleOf(member: Member, facts: Facts): Finding | undefined {
   const { status, environment, environments } = member;
   const detail =
