@@ -50,8 +50,8 @@ export interface ConnectOptions {
   readonly password?: string | undefined;
   /**
    * A token to use instead of a name and password, or a function that returns one. The function is
-   * called again after two thirds of a provider's token's lifetime, and whenever the cluster rejects
-   * the token. Its tokens are sent only over TLS or to this machine.
+   * called again whenever the cluster rejects the token, and before an identity provider's token
+   * expires. The function's tokens are sent only over TLS or to this machine.
    * @example token: () => readFile("/var/run/secrets/quorate/token", "utf8")
    */
   readonly token?: string | (() => string | Promise<string>) | undefined;

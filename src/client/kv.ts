@@ -224,8 +224,8 @@ export class Kv {
   /**
    * Atomically replaces a key's value with the result of `change`. If another client writes the key
    * in between, `change` is called again. The key keeps its lease, unless `ttlSeconds` or `lease` gives
-   * it another, or `keepLease` is false. With `keepLease: true`, those two options apply only if the
-   * key does not exist yet.
+   * it another, or `keepLease` is false. With `keepLease: true`, `ttlSeconds` and `lease` apply
+   * only to a new key.
    * @throws {EtcdError} With `Code.DeadlineExceeded` if it keeps conflicting with other writers,
    * and with `isOutcomeUnknown` if the write may have been applied. It is never applied twice.
    * @example await etcd.update("visits", (before) => String(Number(before?.text ?? 0) + 1));

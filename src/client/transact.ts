@@ -59,7 +59,7 @@ export class Draft {
 
   /**
    * Reads a key, including this draft's own writes. A pair that the draft has put has 0 for its
-   * revisions. A lease that it keeps is known only if the key was read before.
+   * revisions. If the put keeps the key's lease, `lease` is 0n unless the key was read before.
    * @throws {EtcdError} If the read fails.
    */
   async get(key: Bytes): Promise<Pair | undefined> {

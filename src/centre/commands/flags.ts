@@ -24,7 +24,7 @@ export const notSecret = flags.strings(
 
 export const overwrite = flags.strings(
   "overwrite",
-  "names whose stored secret, or change by somebody else, the files may replace; a trailing * matches a prefix",
+  "names that the files may replace although they are secrets, or somebody else has changed them; a trailing * matches a prefix",
 );
 
 /** The flags of every command whose changes are reviewed. */
@@ -33,7 +33,7 @@ export const reviewFlags = [
   bool("validate", "write nothing unless a usable schema covers every changed setting"),
   flags.strings(
     "secret",
-    "names to store as secrets; db/* matches a prefix, and * all that look secret",
+    "names to store as secrets; db/* matches a prefix, and * every name that looks secret",
   ),
   notSecret,
 ];

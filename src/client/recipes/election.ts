@@ -72,11 +72,11 @@ export class Election {
 
   /**
    * Campaigns, and runs `work` as the leader. If the leadership is lost, it aborts the work's
-   * signal, waits for the work to end, and campaigns again. If the work ends while this candidate
-   * still leads, or after it has released the leadership itself, `run` resigns, and resolves or
-   * rejects as the work did. It waits through outages, and while the database is full.
+   * signal, waits for the work to end, and campaigns again. Otherwise, when the work ends, `run`
+   * resigns, and resolves or rejects as the work did. The work may also release the leadership itself.
+   * `run` waits through outages, and while the database is full.
    *
-   * When `options.signal` aborts or the client is closed, it resolves, with the work's result if
+   * When `options.signal` aborts or the client is closed, `run` resolves, with the work's result if
    * there is one. An error that the work throws after that causes at most a warning.
    * @throws {EtcdError} If the cluster rejects the first campaign, as for a missing permission.
    * @example await election.run("10.0.0.1:80", (signal) => runJob({ signal }), { ttlSeconds: 10 });

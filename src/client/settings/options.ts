@@ -20,11 +20,11 @@ import type { Selection } from "./layout.ts";
 /** The options of `settings`. */
 export interface SettingsOptions<Value = unknown> {
   /**
-   * Validates each object and gives it its type. If it refuses a setting, the setting's other reading
-   * is tried: its stored text, or that text as JSON.
+   * Validates each object and gives it its type. If it refuses a setting, the client tries a number
+   * or boolean as a string, and a string as JSON.
    */
   readonly schema?: StandardSchema<unknown, Value> | undefined;
-  /** Those of the prefixes that may have no keys. */
+  /** The prefixes that may have no keys. */
   readonly optional?: readonly string[] | undefined;
   /** What separates the parts of a name after its prefix. Default: "/". */
   readonly separator?: string | undefined;
@@ -48,10 +48,10 @@ export interface SettingsOptions<Value = unknown> {
   /**
    * Called once for each refused change, instead of a warning. The error's message names keys and no
    * values. Its `issues` are the validator's messages, which may quote values. At a start from the
-   * cache, it is called before `settings` resolves, so it must not use the result.
+   * cache, it is called before `settings` resolves, so the settings do not exist yet.
    */
   readonly onInvalid?: ((error: CallError) => void) | undefined;
-  /** Cancels the start, or limits it like `timeoutMs` if it times out. It has no effect once the call has resolved. */
+  /** Cancels the start. A signal from `AbortSignal.timeout` acts like `timeoutMs`. It has no effect after the start. */
   readonly signal?: AbortSignal | undefined;
   /**
    * How long the start waits for the cluster, before it uses the cache or rejects. Default: the

@@ -107,8 +107,8 @@ const playground: CommandSpec = {
   use: "playground [options] <folder>",
   short: "Export a web page with a simulated cluster",
   long:
-    "Export a web page with a simulated cluster. It needs no server: " +
-    "open\nindex.html in the folder, or put the folder on a web site.",
+    "Export a web page with a simulated cluster.\n" +
+    "It needs no server: open index.html in the folder, or put the folder on a web site.",
   flags: [flags.bool("force", "replace files of the same names in the folder")],
   inheritsFlags: false,
   usageExitCode: 2,

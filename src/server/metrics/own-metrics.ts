@@ -99,7 +99,7 @@ export function addStorageMetrics(registry: MetricsRegistry, member: EtcdMember)
     })),
   );
   registry.feedValue(kept, () => member.store.pins.keptBytes);
-  const alarms = gauge("quorate_alarms", "Members for which this alarm is raised.", {
+  const alarms = gauge("quorate_alarms", "Number of members with this alarm.", {
     labels: ["alarm"],
   });
   registry.addSamples(alarms, () =>

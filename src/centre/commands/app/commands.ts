@@ -90,7 +90,7 @@ const status: CommandSpec = {
     bool("wait", "wait until all machines have it"),
     flags.int(
       "machines",
-      "with --wait, how many machines must be running; silent and stopped ones then do not matter",
+      "with --wait, how many machines must be running; silent and stopped ones are then ignored",
     ),
     flags.duration("timeout", "how long --wait waits for the next machine", 120_000),
     json,

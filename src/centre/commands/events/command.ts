@@ -17,7 +17,7 @@ export const events: CommandSpec = {
   use: "events [options]",
   short: "Print what happens to applications as lines of JSON, or post it to a webhook",
   long: `Print a line of JSON for each change, request, decision, canary and failed rollout of an application, or post it to a webhook.
-Without --since, it begins at the oldest revision, or with --follow or a webhook at the next one.`,
+By default it begins at the oldest revision. With --follow or a webhook, it begins now.`,
   example: "  quorate events --app shop --follow --state events.json --webhook-file chat.url",
   suggestFor: ["audit", "notify"],
   flags: [

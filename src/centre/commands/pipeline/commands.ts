@@ -23,7 +23,7 @@ const waitFlags = [
   bool("wait", "wait until all machines have the settings"),
   int64(
     "machines",
-    "with --wait, how many machines must be running; silent and stopped ones then do not matter",
+    "with --wait, how many machines must be running; silent and stopped ones are then ignored",
   ),
   flags.duration("timeout", "how long --wait waits for the next machine", 120_000),
 ];
@@ -80,8 +80,8 @@ ${exitStatus}`,
   flags: [
     string("app", "the application"),
     string("env", "the environment"),
-    strings("delete", "names to delete; that of a list deletes all of its items"),
-    strings("type", "NAME=TYPE, for a value that is not to get its usual type, such as zip=string"),
+    strings("delete", "names to delete; a list is deleted with all its items"),
+    strings("type", "the type of a value, as NAME=TYPE, such as zip=string"),
     strings("overwrite", "secrets that may become empty"),
     dryRun,
     ...reasonFlags,
@@ -137,13 +137,13 @@ const approve: CommandSpec = {
 
 const canary: CommandSpec = {
   use: "canary [options] <id>",
-  short: "Give a request to some machines, until they have held it or one fails",
+  short: "Try a request on some machines, and wait until it passes or fails",
   flags: [
     revision,
     strings("machine", "the machines that get it, by the names under which they report"),
     string("group", "the group of machines that gets it"),
-    flags.duration("hold", "how long the machines must keep it", 30_000),
-    flags.duration("timeout", "how much longer than --hold it may take", 120_000),
+    flags.duration("hold", "how long the machines must stay healthy", 30_000),
+    flags.duration("timeout", "how long to wait in addition to --hold", 120_000),
     bool("replace", "end another request's canary on the same environment or group"),
     bool("stop", "stop this request's canary"),
     overrideCheck,

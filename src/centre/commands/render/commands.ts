@@ -41,9 +41,9 @@ export const render: CommandSpec = {
   use: "render [options] [prefix]...",
   short:
     "Write an environment's settings, or the keys below prefixes, as a file, and keep it current",
-  long: `Write the settings of an application's environment, or the keys below prefixes, as a file.
+  long: `Write an environment's settings, or the keys below prefixes, as a file, and keep it current.
 A later prefix overrides an earlier one. With --app, the prefixes come after those of the definition.
-With --format raw the arguments are keys, or with --app their names, and the file is the value of the last one.`,
+With --format raw, the file is one key's value. Instead of prefixes, pass keys, or with --app their names.`,
   example:
     "  quorate render --app shop --env prod -o app.yaml --watch --reload 'systemctl reload app'",
   suggestFor: ["template"],

@@ -20,7 +20,7 @@ const json = bool("json", "Print the result as JSON.");
 const moment = [
   string("at", 'A revision, or a time such as "10m ago"; the latest state by default.'),
   string("timeline", "The timeline or cluster ID, as shown by quorate backup list."),
-  string("users", "Which users to restore if they changed around that time: before or after."),
+  string("users", "If users changed around that time, restore them from before or after."),
 ];
 
 const save: CommandSpec = {
@@ -83,7 +83,7 @@ const backup: CommandSpec = {
   use: "backup [options]",
   short: "Back up a cluster continuously, until stopped",
   long:
-    "Backs up a cluster's snapshots and every change, until you stop it.\n" +
+    "Back up a cluster continuously, until stopped.\n" +
     "Connect with etcdctl's flags: --endpoints, --user, --cacert, --cert, --key.\n" +
     "Environment variables work too, such as QUORATE_BACKUP_S3_BUCKET for --s3-bucket.",
   flags: [

@@ -43,8 +43,11 @@ const space: CommandSpec = {
       use: "recover [options]",
       short: "Defragment one member after the other, compact if needed, and disarm NOSPACE",
       flags: [
-        int64("keep", "discard all but this many revisions of history, even without need"),
-        string("keep-since", "discard the history before this revision or time, even without need"),
+        int64("keep", "discard all but this many revisions, even if there is enough space"),
+        string(
+          "keep-since",
+          "discard the history before this revision or time, even if there is enough space",
+        ),
         dryRun,
         json,
       ],

@@ -4,8 +4,9 @@ import { type CommandSpec, exactly, flags } from "../../../io/command-line/index
 const login: CommandSpec = {
   use: "login [options]",
   short: "Sign in to a cluster with its identity provider, in a browser",
-  long: `Sign in to a cluster with its identity provider, in a browser. Afterwards quorate and its etcdctl
-use this login for the same endpoints, unless they are given another user, token or certificate.`,
+  long: `Sign in to a cluster with its identity provider, in a browser.
+Afterwards quorate and its etcdctl use this login for the same endpoints, unless they
+are given another user, token or certificate.`,
   flags: [
     flags.string("provider", "the issuer or client ID to use, if the cluster has several"),
     flags.string("listen", "the loopback address to which the provider sends the browser back", {

@@ -70,7 +70,7 @@ has changed, and restarts the member if its settings have changed.`,
 const certs: CommandSpec = {
   use: "certs",
   short: "Issue, renew and show the setup's certificates, and replace its CA",
-  long: "Issues, renews and shows the setup's certificates, and replaces its CA.\nWithout a subcommand, it lists the certificates.",
+  long: "Issue, renew and show the setup's certificates, and replace its CA.\nWithout a subcommand, it lists the certificates.",
   flags: [bool("json", "print JSON")],
   sharedFlags: [folder],
   arguments: exactly(0),
@@ -127,7 +127,7 @@ const otherStore = storeFlagSpecs.map((flag) => ({
 const backupFlags = [
   string("at", 'a revision, or a time such as "10m ago"; the latest state by default'),
   string("timeline", "the timeline or cluster ID, if the backup storage has several"),
-  string("users", "which users to restore if they changed around that time: before or after"),
+  string("users", "if users changed around that time, restore them from before or after"),
   bool("rehearse", "restore into a temporary cluster and check it, without changing production"),
   ...otherStore,
 ];

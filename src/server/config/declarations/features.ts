@@ -23,9 +23,8 @@ export const featureFlags = {
     "Time between compaction hash checks.",
   ),
   /**
-   * How many revisions a compaction handles before it pauses; twice as many from 1,000 on. 0 means 1,000.
-   * While clients write, a compaction that nobody waits for starts with fewer, and takes more as needed
-   * to keep up with them.
+   * How many revisions a compaction handles before it pauses. 0 means 1,000, and a limit of 1,000 or more
+   * is doubled. While clients write, batches start smaller, and grow to keep up with the writes.
    */
   compactionBatchLimit: field(
     "compaction-batch-limit",
@@ -81,9 +80,9 @@ export const featureFlags = {
     part("downgrade-check-time", "duration", "5s", "Time between downgrade checks."),
   ),
   /**
-   * How many log entries are kept for slow followers. One that is further behind gets them
-   * [from the log files](../cluster.md#a-member-that-was-away), or gets the whole database. Below the
-   * default, it always gets the database. Any other value than the default keeps them all in memory.
+   * How many log entries are kept in memory for slow followers, by default within 32 MiB. A follower that is
+   * further behind catches up [from the log files](../cluster.md#a-member-that-was-away), or gets the whole
+   * database. With a value below 5,000, it always gets the database.
    */
   snapshotCatchUpEntries: field(
     "snapshot-catchup-entries",

@@ -117,8 +117,7 @@ export const memberFlags = {
   ),
   /**
    * The longest time between two commits of the database. 0 means 100 ms. Without this flag, a
-   * commit waits up to 1 s once writes have kept coming for 5 s, if they delete no key and amount
-   * to less than 1 MiB. Writes are durable before that, through the log.
+   * steady stream of small puts is committed only once a second. The log makes writes durable before that.
    */
   backendBatchMs: field(
     "backend-batch-interval",

@@ -185,9 +185,8 @@ export const ownFlags = {
     "Record which user made each change.",
   ),
   /**
-   * Keeps a cluster version of 3.5 or 3.6, so that every member can return to that etcd. It lasts
-   * while one member has the flag, or until `quorate migrate confirm`. After that the flag does
-   * nothing.
+   * Keeps a cluster version of 3.5 or 3.6, so that every member can return to that etcd. The version
+   * rises when no member has the flag, or with `quorate migrate confirm`. After that the flag does nothing.
    */
   holdsClusterVersion: field(
     "quorate-hold-cluster-version",
