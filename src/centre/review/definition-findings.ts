@@ -212,7 +212,7 @@ function* shapeFindings({ versions: { before, after }, effects }: Facts): Genera
   const hasSettings = effects.some((each) => (each.before?.settings.size ?? 0) > 0);
   if (hasSettings && before?.format !== "raw" && after?.format === "raw")
     yield blocking(
-      "with the format raw, a machine does not start unless it names a key with --key",
+      "with the format raw, a machine does not start unless its command names a key",
     );
 }
 
