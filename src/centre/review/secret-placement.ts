@@ -213,7 +213,9 @@ function moved(given: Group, owner: Reader, placing: Placing): ReviewDraft {
   if (secrets === "unread") return uncompared(given, owner, placing);
   const own = stored.knownIn(owner, owner.prefix, given[0].keyName);
   const secret = stored.secretIn(owner, given[0].keyName);
-  if (isFromFile && (secret.length > 0 || !own.every(isBlank)) && areBlank(given))
+  // A listed secret may have been deleted. A file that stored a blank there would own it again.
+  const isListed = placing.snapshot.secrets.isListed(owner, given[0].change.key);
+  if (isFromFile && (isListed || secret.length > 0 || !own.every(isBlank)) && areBlank(given))
     return keptForBlank(given);
   const puts = withBlanksFilled(given, secret, placing);
   const settings = own.filter(({ key }) => !changed.has(latin1FromBytes(key)));

@@ -161,6 +161,8 @@ test("a deleted secret stays deleted, also after a run of another piped file", a
   await etcd.delete("secrets/shop/prod/b");
   assert.match(await refusalOf(etcd, secretsFile("a: 1\nb: 1")), /remove it from the file/);
   await outputOf(etcd, ...secretsFile("a: 1"));
+  await outputOf(etcd, ...applyingFile("secrets.yaml", "pool: 5", "--prune"));
+  await outputOf(etcd, ...secretsFile('a: 1\nb: ""'));
   assert.match(await refusalOf(etcd, secretsFile("b: 1")), /remove it from the file/);
   await outputOf(etcd, "set", ...prod, "--secret=b", "b=2");
   await outputOf(etcd, ...secretsFile("a: 1\nb: 2"));

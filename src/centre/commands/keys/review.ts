@@ -97,7 +97,7 @@ function remedyOf(finding: Finding, { mayMove }: Reviewed, verb: string): string
     return "if that value is meant, add --override-check, or --overwrite NAME to apply or import";
   if (finding.kind === "emptying") return undefined;
   if (finding.kind === "secret-conflict" && finding.conflict?.cause === "deleted")
-    return "to leave the secret deleted, remove it from the file. To have it again, release that commit first, or store it with `quorate set`";
+    return "to leave the secret deleted, remove it from the file. To have it again, first store its new value with `quorate set`";
   if (finding.kind === "secret-conflict" && finding.conflict !== undefined)
     return "a file replaces only a secret that it owns, even with --overwrite. Make the two equal first: put the stored secret into the file, or store the file's with `quorate set`. If the file has a placeholder, leave it empty, or add --exclude NAME";
   if (finding.conflict?.cause === "other-file")

@@ -65,11 +65,11 @@ function versionOfOther(run: Run, name: string, entry: Entry): string {
   const { keyName, version } = entry;
   const secret = secretIn(run, run.after, name);
   const isSetting = secret === undefined && run.after.settings.has(name);
-  if (isSetting) return version;
+  // A deleted secret is never forgotten, or a file with its leaked value could store it again.
+  if (isSetting || isOfSecret(version)) return version;
   const maySecretExist = secret !== undefined || (!run.knowsSecrets && isSecretName(run, keyName));
   // Another pipeline must still learn that somebody has deleted its setting.
   if (!maySecretExist) return !run.given.has(name) && mayDecide(run, entry) ? absent : version;
-  if (isOfSecret(version)) return version;
   // A name that has become a secret loses its digest.
   const isOwned = secret !== undefined && isRecordedAs(version, secret);
   return isOwned ? revisionOf(secret) : unknownRevision;
