@@ -157,17 +157,18 @@ test("a follower accepts 32 MiB of missed entries ahead of what it has applied",
   const first = server.loop.appliedIndex;
   // Nothing is applied before it is synced.
   wal.completesAtOnce = false;
-  for (let index = first + 1; index <= first + 50; index++) {
+  for (let index = first + 1; index <= first + 90; index++) {
     const entries = [{ ...newEntry(EntryType.EntryNormal, data), index, term: 2 }];
     const logTerm = index === first + 1 ? 1 : 2;
-    receive(MessageType.MsgApp, { index: index - 1, logTerm, commit: first + 50, entries });
+    receive(MessageType.MsgApp, { index: index - 1, logTerm, commit: first + 90, entries });
   }
   assert.equal(wal.saves.flatMap(({ entries }) => entries).length, 32);
   while (wal.saves.length > 0) {
     wal.finish();
     clock.settle();
+    assert.ok(wal.saves.flatMap(({ entries }) => entries).length <= 32);
   }
-  assert.equal(server.loop.appliedIndex, first + 50);
+  assert.equal(server.loop.appliedIndex, first + 90);
 });
 
 test("a follower forwards 16 MiB at a time, also to a new leader", () => {

@@ -120,7 +120,8 @@ export class FlowControl {
 
   /** Passes waiting appends and proposals to Raft, as far as the limits allow in this turn. */
   release(): void {
-    if (!this.#appends.isEmpty && this.#takesAppends()) this.#stepAll(this.#appends);
+    while (!this.#appends.isEmpty && this.#takesAppends())
+      this.#step(this.#appends.takeOldest(), undefined);
     const appliedTerm = this.#deps.appliedTerm();
     if (this.#oldestTerm < appliedTerm) this.#recoverLost(appliedTerm);
     const isIdle = this.own.isEmpty && this.#proposals.isEmpty;
@@ -165,7 +166,8 @@ export class FlowControl {
   /** Passes local and forwarded proposals to Raft, oldest first. */
   #releaseProposals(): void {
     if (!this.#proposals.isEmpty && !this.#isBehind()) {
-      this.#stepAll(this.#proposals, this.own.oldest?.sinceMs);
+      for (const { message, stepped } of this.#proposals.release(this.own.oldest?.sinceMs))
+        this.#step(message, stepped);
     }
     if (!this.own.isEmpty && !this.#isBehind()) this.#propose(this.own.take(turnBytesMax));
     if (this.own.hasUrgent) this.#propose(this.own.takeUrgent());
@@ -206,10 +208,6 @@ export class FlowControl {
     if (message.type === MessageType.MsgApp) this.#missed.accepted(message);
     const refusal = this.#deps.raft.step(message);
     stepped?.(refusal === undefined ? undefined : new Error(refusal.message));
-  }
-
-  #stepAll(held: HeldMessages, limitMs?: number): void {
-    for (const { message, stepped } of held.release(limitMs)) this.#step(message, stepped);
   }
 
   #propose(taken: Proposal[]): void {

@@ -36,6 +36,13 @@ export class HeldMessages {
     return true;
   }
 
+  /** There must be one, and nobody may be waiting for it to be stepped. */
+  takeOldest(): Message {
+    const { message, bytes } = this.#held.shift()!;
+    this.#bytes -= bytes;
+    return message;
+  }
+
   /** Drops the messages held since `limitMs` or earlier. */
   expire(limitMs: number): void {
     for (const { stepped } of this.release(limitMs)) stepped?.(proposalDropped());
