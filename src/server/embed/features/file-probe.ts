@@ -3,8 +3,8 @@
 import { open } from "node:fs/promises";
 import { mayBlockExit, nodeClock } from "../../../io/host/node/index.ts";
 
-/** Half of Prometheus's default timeout for a scrape. */
-const openMsMax = 5000;
+/** The doctor waits 5 s for a scrape, and must still get its response. */
+const openMsMax = 3000;
 
 export interface NamedFile {
   readonly flag: string;
