@@ -101,8 +101,7 @@ async function promotes({ releaser, developer, write, state }: Scene): Promise<v
   await press(button(releaser, "Refresh"));
   await link(row(releaser, "level"), "request waiting for prod/shop/level").waitFor();
   assert.equal(await link(releaser, "Requests").getAttribute("aria-description"), "1 waiting");
-  await releaser.getByRole("heading", { name: "shop" }).click();
-  await inspect(releaser, "console-application");
+  await inspect(releaser);
   await press(link(releaser, "request waiting for prod/shop/level"));
   await press(button(releaser, "Approve"));
   await confirm(releaser, "Approve");

@@ -7,6 +7,8 @@ import { after, test } from "node:test";
 import type { Page } from "playwright-core";
 import { assertAccessible, launchBrowser, screenshot } from "../../support/browser.ts";
 import { sampleOr } from "../../support/bulk.ts";
+import { outputOf } from "../../support/quorate.ts";
+import { blocksOf } from "../../docs/shell-page.ts";
 import { ServerProcess } from "../../e2e/server-process.ts";
 import { steadyLeader, TestCluster } from "../../e2e/test-cluster.ts";
 import { waitMsMax } from "../../support/wait-limit.ts";
@@ -157,5 +159,21 @@ test("a read-only console shows keys and their history, and no button that chang
     await link(page, "Open a").waitFor();
     assert.equal(await page.getByRole("table").getByRole("button").count(), 0);
     await inspect(page);
+  });
+});
+
+test("the README's picture shows the README's settings before their promotion", async () => {
+  await using server = await ServerProcess.start({ kind: "quorate", flags: ["--unsafe-no-fsync"] });
+  using testConsole = await startTestConsole([server.endpoint]);
+  for (const line of blocksOf("README.md")[0]!.commands.split("\n")) {
+    if (!/^quorate (app|set) /.test(line)) continue;
+    await outputOf(testConsole.etcd, ...line.split(" ").slice(1));
+  }
+  await inTab(browser, `${testConsole.url}#applications?name=shop`, async (page) => {
+    await page.setViewportSize({ width: 1280, height: 500 });
+    await sees(page, "No running machine reports.");
+    const row = page.getByRole("row").filter({ has: button(page, "db/pool") });
+    assert.match(await row.innerText(), /20\s+10/);
+    await screenshot(page, "console-application");
   });
 });
