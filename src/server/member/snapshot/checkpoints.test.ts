@@ -62,3 +62,14 @@ test("a checkpoint is due for the store of a received snapshot", () => {
   clock.settle();
   assert.deepEqual(saved, [[5, -1]]);
 });
+
+test("a database that has shrunk replaces its checkpoint, and a small one gets none", () => {
+  const { state, checkpoints, saved } = busyMember();
+  state.backend.sizeBytes = () => 2 ** 20;
+  state.store.compact(4);
+  compactStep(state.store, 1e6);
+  checkpoints.stop();
+  assert.deepEqual(saved.splice(0), [[5, 4]]);
+  new Checkpoints(state).stop();
+  assert.deepEqual(saved, []);
+});

@@ -122,10 +122,10 @@ export class Checkpoints {
     const { store, backend } = this.#deps;
     // During a compaction, the index is partly updated.
     if (backend.checkpoints === undefined || store.pendingCompactions > 0) return false;
-    const hasFewKeys = store.index.size < this.#keysMin;
-    if (hasFewKeys && backend.sizeBytes() < databaseBytesMin) return false;
+    if (this.#lastRevision === 0)
+      return store.index.size >= this.#keysMin || backend.sizeBytes() >= databaseBytesMin;
+    // Even if the database has shrunk, or each start would load the keys that were deleted.
     return (
-      this.#lastRevision === 0 ||
       store.currentRevision - this.#lastRevision > this.#revisionsBehindMax ||
       store.counts.putBytes - this.#lastPutBytes > bytesBehindMax ||
       store.compactedRevision !== this.#lastCompacted
