@@ -270,7 +270,6 @@ export class Autopilot {
       voters,
       rejoins,
       isEmpty: this.#startup.isEmpty,
-      takesAddedId: true,
       id: isCopy ? zeroId : ownId,
       hasOldData,
       isForceSpent,

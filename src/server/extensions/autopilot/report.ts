@@ -112,8 +112,6 @@ const reportSchema = v.object({
   rejoins: v.boolean(),
   /** The member has no log. It has never used `id`, and asks to be added under it. */
   isEmpty: v.boolean(),
-  /** Only 0.10.0 reads it. Without it, such a leader removes the place that `member add` has created. */
-  takesAddedId: v.optional(v.literal(true)),
   /** 0 while the member opens its files. */
   id,
   /** The disk holds the files of an earlier membership. */
