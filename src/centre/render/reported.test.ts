@@ -26,9 +26,7 @@ test("a status tells which values its machine refuses", () => {
   assert.equal(kindOf(keys, { allowed: ["OTHER"] }), "refused");
   assert.equal(kindOf(keys, {}, { isEnvironment: true }), "accepted");
   assert.equal(kindOf(keys, {}, { allowHashes: null }), "doubtful");
-  assert.equal(kindOf(keys, {}, { refusesExpansion: undefined }), "doubtful");
   assert.equal(kindOf(keys, {}, { format: "later" }), "unknown");
   assert.equal(kindOf({ path: "/bin" }, {}), "refused");
   assert.equal(kindOf({ path: "/bin" }, { allowedRuntime: ["PATH"] }), "accepted");
-  assert.equal(kindOf({ path: "/bin" }, {}, { runtimeHashes: undefined }), "doubtful");
 });

@@ -29,7 +29,7 @@ export function reportedOptionsOf(options: RenderOptions): ReportedOptions {
 
 type MachineRefusal =
   | { readonly kind: "accepted" }
-  /** It is `doubtful` if that depends on an option which the status lacks. */
+  /** It is `doubtful` if that depends on an `--allow` which the status lacks. */
   | { readonly kind: "refused" | "doubtful"; readonly reason: string }
   /** The machine has not read its definition yet, takes single keys, or has a format of a later release. */
   | { readonly kind: "unknown" };
@@ -46,8 +46,7 @@ function reasonOf(render: () => unknown): string | undefined {
 
 /**
  * Renders the layers with the options in a status. A status has only hashes of `--allow`, so the entries are
- * found among those that would admit a key. One of an older release lacks some options, and any leaves out
- * an `--allow` with too many entries.
+ * found among those that would admit a key. It leaves out an `--allow` with too many entries.
  */
 export function refusalByMachine(reading: Reading, layers: readonly Layer[]): MachineRefusal {
   const { separator, keepsCase, allowHashes, runtimeHashes, envPrefix = "" } = reading;
@@ -64,24 +63,18 @@ export function refusalByMachine(reading: Reading, layers: readonly Layer[]): Ma
       ? { kind: "accepted" }
       : { kind: "refused", reason: "no key matches its --allow, so its file would be empty" };
   const render = reading.isEnvironment === true ? variablesOf : renderLayers;
-  const reasonWith = (unreported: "strict" | "lenient"): string | undefined =>
-    reasonOf(() =>
-      render(layers, {
-        format,
-        separator,
-        keepsCase,
-        envPrefix,
-        allowed,
-        isAllStrings: false,
-        allowedRuntime:
-          unreported === "lenient" && !runtimeHashes ? entries : among(runtimeHashes ?? []),
-        refusesExpansion: reading.refusesExpansion ?? unreported === "strict",
-      }),
-    );
-  const strict = reasonWith("strict");
-  if (strict === undefined) return { kind: "accepted" };
-  const certain = allowHashes === null ? undefined : reasonWith("lenient");
-  return certain === undefined
-    ? { kind: "doubtful", reason: strict }
-    : { kind: "refused", reason: certain };
+  const reason = reasonOf(() =>
+    render(layers, {
+      format,
+      separator,
+      keepsCase,
+      envPrefix,
+      allowed,
+      isAllStrings: false,
+      allowedRuntime: among(runtimeHashes ?? []),
+      refusesExpansion: reading.refusesExpansion ?? true,
+    }),
+  );
+  if (reason === undefined) return { kind: "accepted" };
+  return { kind: allowHashes === null ? "doubtful" : "refused", reason };
 }

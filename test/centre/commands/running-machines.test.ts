@@ -33,8 +33,10 @@ test("a value that a running machine refuses blocks, and an unreported option wa
     { prefixes: ["other/"] },
   ])
     assert.equal(await reviewWith(fields), "0 quiet", JSON.stringify(fields));
-  for (const fields of [{ refusesExpansion: undefined }, { allowHashes: null }])
-    assert.match(await reviewWith(fields), /^0 warning: web1, with the format env, may refuse/);
+  assert.match(
+    await reviewWith({ allowHashes: null }),
+    /^0 warning: web1, with the format env, may refuse/,
+  );
   assert.match(await reviewWith({ format: "later" }), /^0 warning: .* not know the format of web1/);
 
   await reviewWith({});
