@@ -142,7 +142,7 @@ function withLaterOnes(ids: readonly string[], facts: readonly Fact[]): Set<stri
   return found;
 }
 
-type Excuse = "copy" | "acknowledged" | "continued" | "judged by an older release";
+type Excuse = "copy" | "acknowledged" | "continued" | "judged without owners";
 
 /** Says why the cluster has not lost `other`, although it lacks its writes. */
 function excuseFor(
@@ -154,7 +154,7 @@ function excuseFor(
   if (isAcknowledged(other, own.id, seen.records) || seen.givenUp.includes(other.id))
     return "acknowledged";
   if (isContinued(other, seen) || wasRestoredOver(other, seen)) return "continued";
-  if (wasJudgedByOlderRelease(other, seen)) return "judged by an older release";
+  if (wasJudgedWithoutOwners(other, seen)) return "judged without owners";
   return undefined;
 }
 
@@ -197,7 +197,7 @@ function isLeftToAbandonedOwners(id: string, own: TimelineState, seen: Observati
  * stand for the timelines before its own. This is the only use of the order of `compared`, which comes from
  * timestamps. It is needed once, because the result is stored as a fact.
  */
-function wasJudgedByOlderRelease(
+function wasJudgedWithoutOwners(
   other: ComparedTimeline,
   { compared, records }: Observation,
 ): boolean {

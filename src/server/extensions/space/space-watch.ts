@@ -32,7 +32,7 @@ interface Options {
   readonly clearsQuota: boolean;
   readonly disk: Disk;
   /**
-   * Releases up to 0.10.0 raised NOSPACE for a full disk, and left this empty file. That alarm may still
+   * In a data directory, this empty file says that NOSPACE was raised for a full disk. That alarm may still
    * be uncommitted, so it is disarmed unseen. If the quota is exceeded too, the next write raises it again.
    */
   readonly markerPath: string;
