@@ -9,7 +9,7 @@ import type { ServerProcess } from "../e2e/server-process.ts";
 import { projectRoot } from "../support/project-root.ts";
 import { outputOf, refusalOf } from "../support/quorate.ts";
 import { untilTrue } from "../support/until.ts";
-import { connectTo, openRequestOf, releasesSince, startOn } from "./released-data.ts";
+import { connectTo, eventsIn, openRequestOf, releasesSince, startOn } from "./released-data.ts";
 import { healthFlags, Renderer } from "./renderer.ts";
 
 const status = ["app", "status", "shop", "--env=prod"];
@@ -88,5 +88,30 @@ for (const release of releasesSince("0.11.0")) {
     await untilTrue("it fails", async () => (await stateOf(etcd, "web2")) === "went-back");
     await untilTrue("it goes back", () => contentOf(renderer)["greeting"] !== "bad");
     assert.deepEqual(contentOf(renderer), { ...lastGood, colour: "green" });
+  });
+}
+
+for (const release of releasesSince("0.12.0")) {
+  const archive = release.path("rollout.tar.gz");
+
+  test(`the failure of a canary that a machine of ${release.version} stored blocks the approval by itself`, async () => {
+    await using server = await startOn(archive);
+    await using etcd = connectTo(server);
+    assert.equal((await etcd.delete("_quorate/canaries/+shop/prod/canary~verdicts")).deleted, 1);
+    const refusal = await refusalOf(etcd, "request", "approve", ...(await openRequestOf(etcd)));
+    assert.match(refusal, /the canary on .* has failed.*web1/);
+  });
+
+  test(`the failures that a machine of ${release.version} stored are events that name it`, async () => {
+    await using server = await startOn(archive);
+    await using etcd = connectTo(server);
+    const events = await outputOf(etcd, "events", "--app=shop", "--since=1");
+    const failed = { action: "failed", machine: "web1" };
+    assert.partialDeepStrictEqual(eventsIn(events), [
+      { kind: "canary", action: "passed" },
+      { kind: "canary", ...failed },
+      { kind: "canary", ...failed },
+      { kind: "rollout", ...failed },
+    ]);
   });
 }

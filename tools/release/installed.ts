@@ -47,10 +47,14 @@ interface Commands {
 }
 
 /** These do not block the process, so a service can run in it. */
-export function installedCommands(installed: string, server: ServerProcess): Commands {
+export function installedCommands(
+  installed: string,
+  server: ServerProcess,
+  cwd?: string,
+): Commands {
   const at = [`--endpoints=${server.endpoint}`, ...longTimeouts];
   const quorate = async (...args: string[]): Promise<string> =>
-    (await promisify(execFile)(join(installed, "bin/quorate"), [...args, ...at])).stdout;
+    (await promisify(execFile)(join(installed, "bin/quorate"), [...args, ...at], { cwd })).stdout;
   return {
     quorate,
     async request(...args) {

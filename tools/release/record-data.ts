@@ -20,6 +20,7 @@ import { recordPipeline } from "./record-pipeline.ts";
 import { recordRenderer } from "./record-renderer.ts";
 import { recordRequests } from "./record-requests.ts";
 import { recordRollout } from "./record-rollout.ts";
+import { recordSecrets } from "./record-secrets.ts";
 import { recordSetup } from "./record-setup.ts";
 import { recordSignOn } from "./record-sign-on.ts";
 
@@ -161,6 +162,7 @@ export async function recordData(folders: Folders): Promise<void> {
   await recordEnvironments(folders);
   await recordRenderer(folders);
   await recordPipeline(folders);
+  await recordSecrets(folders);
   await recordRollout(folders);
   await recordSignOn(folders);
   await recordLosses(folders);

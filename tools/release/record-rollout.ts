@@ -56,6 +56,8 @@ export async function recordRollout({
     return hasFailed && !readFileSync(renderer.output, "utf8").includes("bad");
   });
   copyFileSync(renderer.recordPath("last-good"), join(folder, "rendered.last-good"));
+  const keys = await quorate("ctl", "get", "--prefix", "--keys-only", "_quorate/delivery/");
+  for (const record of [/~attempt-/, /~failed-canary-/]) assert.match(keys, record);
   // The member stops first, because the machine would report its stop.
   await server.end("SIGTERM");
   packFolder(server.dataDirectory, join(folder, "rollout.tar.gz"));
