@@ -175,8 +175,9 @@ for (const release of withAutopilot) {
     const stored = parsed("last.keys.json");
     assert.ok(stored.length > 0);
     for (const format of ["ndjson", "yaml"]) assert.deepEqual(parsed(`export.${format}`), stored);
-    // CSV cannot mark a lease, and this recording has left the leased key out of it.
-    const skipped = release.version === "0.10.0-second" && Buffer.from("leased").toString("hex");
+    // CSV cannot mark a lease, and these recordings have left the leased key out of it.
+    const lacksLeased = ["0.10.0-second", "0.11.0-second"].includes(release.version);
+    const skipped = lacksLeased && Buffer.from("leased").toString("hex");
     const inCsv = stored.filter(([key]) => key !== skipped);
     assert.deepEqual(parsed("export.csv"), inCsv);
   });

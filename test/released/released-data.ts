@@ -43,6 +43,7 @@ export const withAutopilot = [
   "0.8.0-second",
   "0.9.0-second",
   "0.10.0-second",
+  "0.11.0-second",
 ].map((version) => new Release(version));
 
 /** The releases whose data a server or a command opens. CI takes the first and the last. */
