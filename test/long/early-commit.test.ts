@@ -1,13 +1,13 @@
 // Members with --quorate-early-commit over delayed links and under faults: alone, with Go's etcd, and
-// with the last release that lacks the flag.
+// with the last release.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type FaultOptions, withFaults } from "../e2e/faulty-cluster.ts";
 import type { Kind } from "../e2e/server-process.ts";
+import { lastRelease } from "../released/releases.ts";
 import { releasedServer } from "./released-build.ts";
 
-const release = "0.10.0";
-const releaseCommit = "67be48b1";
+const release = "the last release";
 
 const layouts: readonly (readonly (Kind | typeof release)[])[] = [
   ["quorate", "quorate", "quorate"],
@@ -32,10 +32,10 @@ const more: FaultOptions["more"] = {
 
 for (const layout of layouts) {
   test(`${layout.join(", ")}: the history is linearizable with early commit`, async (t) => {
-    const released = layout.includes(release) ? await releasedServer(releaseCommit) : undefined;
+    const released = layout.includes(release) ? await releasedServer(lastRelease) : undefined;
     const kinds = layout.map((one) => (one === release ? "quorate" : one));
     const done = await withFaults(kinds, (line) => t.diagnostic(line), {
-      // The other programs ignore the variable, whereas they would refuse the flag.
+      // Go's etcd ignores the variable, whereas it would refuse the flag.
       process: { environment: { ETCD_QUORATE_EARLY_COMMIT: "true" } },
       programs: layout.map((one) => (one === release ? released : undefined)),
       roundTripMs: 30,

@@ -70,9 +70,7 @@ export async function startShop(endpoints: string, released: string) {
       await run(released, `app grant shop --env prod --as ${role} --yes ${user} --user root:pw`);
     }
     await shop.apply(released, "pool: 0");
-    // 0.10.0 has no `set`.
-    space.write("secret.json", JSON.stringify({ password: "secret-0" }));
-    await run(released, `apply - ${inProd} --secret password < secret.json`);
+    await shop.setSecret(released, "secret-0");
   } catch (error) {
     await shop[Symbol.asyncDispose]();
     throw error;

@@ -1,18 +1,19 @@
-// Machines of 0.11.0 and of today take turns in one environment, and each obeys the other's holds.
+// Machines of the last release and of today take turns in one environment, and each obeys the other's holds.
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { connect } from "../../src/client/index.ts";
 import { ServerProcess } from "../e2e/server-process.ts";
+import { lastRelease } from "../released/releases.ts";
 import { healthFlags, Renderer } from "../released/renderer.ts";
 import { projectRoot } from "../support/project-root.ts";
 import { outputOf, quorate } from "../support/quorate.ts";
 import { untilTrue } from "../support/until.ts";
 import { releasedBuild } from "./released-build.ts";
 
-test("machines of 0.11.0 and of today share their turns and holds", async () => {
-  const builds = { earlier: await releasedBuild("978d3405"), today: projectRoot };
+test("machines of the last release and of today share their turns and holds", async () => {
+  const builds = { earlier: await releasedBuild(lastRelease), today: projectRoot };
   await using server = await ServerProcess.start({ kind: "quorate" });
   const { endpoint } = server;
   await using etcd = connect(endpoint);

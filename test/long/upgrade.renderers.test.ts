@@ -24,7 +24,7 @@ test("renderers of both releases get each change during a rolling upgrade, and b
   const renderers = {
     earlier: shop.render(released, "earlier"),
     today: shop.render(projectRoot, "today"),
-    first: shop.render(projectRoot, "first", health("first")),
+    first: shop.render(released, "first", health("first")),
     second: shop.render(projectRoot, "second", health("second")),
   };
   const names = Object.keys(renderers);
@@ -37,8 +37,6 @@ test("renderers of both releases get each change during a rolling upgrade, and b
 
   async function releaseWithBoth(): Promise<void> {
     for (const build of [released, projectRoot]) {
-      // A run with unchanged files records what the other release has written.
-      await shop.apply(build, `pool: ${settings.pool}`);
       await shop.apply(build, `pool: ${++settings.pool}`, wait);
       checkFiles();
       settings.password = `secret-${settings.pool}`;

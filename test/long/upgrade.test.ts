@@ -106,6 +106,31 @@ test("a rolling upgrade from the last release, and back, loses no write", async 
   t.diagnostic(`${acknowledged.size - oldKeyCount} puts acknowledged, ${failed.size} failed`);
 });
 
+test("a member of the last release catches up from today's log files, whose leader then goes back", async () => {
+  const released = await releasedServer(lastRelease);
+  await using cluster = await TestCluster.start(["quorate", "quorate", "quorate"], {
+    flags: [steadyLeader],
+  });
+  const [leader, , away] = cluster.members as [ServerProcess, ServerProcess, ServerProcess];
+  await cluster.moveLeader(leader);
+  await using etcd = connect({ endpoints: leader.endpoint, timeoutMs: waitMsMax });
+  // A small database would be cheaper to send than the missed writes.
+  for (let at = 0; at < 20; at++) await etcd.put(`large/${at}`, new Uint8Array(1_000_000));
+  await cluster.sameHash();
+  await away.end("SIGTERM");
+  for (let round = 0; round < 60; round++)
+    await Promise.all(Array.from({ length: 100 }, (_, at) => etcd.put(`${round}/${at}`, "")));
+  away.program = released;
+  await away.restart();
+  const revision = await cluster.sameHash();
+  assert.match(leader.log, /catching up a member from the log files/);
+  assert.doesNotMatch(away.log, /applying snapshot/);
+  await leader.end("SIGTERM");
+  leader.program = released;
+  await leader.restart();
+  assert.equal(await cluster.sameHash(), revision);
+});
+
 test("with the autopilot, auth and backups, the last release and today's share one timeline", async (t) => {
   const released = await releasedBuild(lastRelease);
   const folder = mkdtempSync(join(tmpdir(), "quorate-upgrade-"));
