@@ -6,6 +6,7 @@ import { decide, type Decision } from "./decide.ts";
 import { writtenDefinitionFindings } from "./definition.ts";
 import type { Intent } from "./intent.ts";
 import { readSnapshot, type Snapshot } from "./snapshot.ts";
+import { unmaskedFindings } from "./unmasked.ts";
 
 export interface ChangeReview extends Decision {
   readonly snapshot: Snapshot;
@@ -47,13 +48,15 @@ export async function reviewChanges(
   const reader = opened ?? (await readerFor(context, intent));
   const snapshot = await readSnapshot(context, intent, reader);
   const decision = await withinTime((run) => decide(snapshot, intent, run));
-  if (proposal.kind === "final" && proposal.isDefinitionReviewed === true)
-    return { ...decision, snapshot };
+  const isReviewed = proposal.kind === "final" && proposal.isDefinitionReviewed === true;
   const options = { at: reader.at, permissions, signal, isRestore };
-  const ofDefinitions = await writtenDefinitionFindings(context, decision.changes, options);
+  const ofDefinitions = isReviewed
+    ? []
+    : await writtenDefinitionFindings(context, decision.changes, options);
   const findings = [
     ...decision.findings,
     ...ofDefinitions.map((each) => ({ ...each, blocks: each.blocks && !isRestore })),
+    ...(await unmaskedFindings(known, decision.changes, reader)),
   ].sort((a, b) => Number(b.blocks) - Number(a.blocks));
   return { ...decision, findings, snapshot };
 }

@@ -3,7 +3,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { op } from "../../../src/client/index.ts";
 import type { Edit } from "../../../src/centre/console/server/index.ts";
+import { definitionKeyOf, schemaKeyOf } from "../../../src/settings/index.ts";
 import { startFileConsole } from "./file-console.ts";
+import { findingsOf } from "./office.ts";
 import { ask } from "./test-console.ts";
 
 const { url, etcd, preview } = await startFileConsole();
@@ -116,4 +118,40 @@ test("an import names every key that it skips", async () => {
   const file = { name: "keys.ndjson", base64: btoa(lines.join("\n")) };
   const { count, bulk } = await preview("importFile", { file, prefix: "", format: "automatic" });
   assert.deepEqual({ count, leftOut: bulk!.leftOut }, { count: 0, leftOut: names });
+});
+
+/** Returns the arguments of the form that edits the new application's definition. */
+async function declared(name: string, settings: Record<string, string>) {
+  for (const [key, text] of Object.entries(settings)) await etcd.put(`${name}/${key}`, text);
+  const environments = ["dev", "prod"].map((env) => ({ name: env, prefixes: [`${name}/${env}/`] }));
+  const stored = JSON.stringify({ version: 1, environments });
+  const { revision } = await etcd.put(definitionKeyOf(name), stored);
+  return { name, environments, format: "json", modRevision: revision };
+}
+
+test("every change that stops hiding a value names its key", async () => {
+  const form = await declared("pay", { "dev/merchant": "a", "prod/id": "b", "prod/token": "c" });
+  const key = schemaKeyOf("pay");
+  const schemaOf = (...names: string[]): string =>
+    JSON.stringify({
+      properties: Object.fromEntries(names.map((name) => [name, { writeOnly: true }])),
+    });
+  const schema = schemaOf("merchant", "id", "token");
+  const shownBy = async (action: string, args: object) =>
+    findingsOf(await preview(action, args), "definition").flatMap(
+      (text) => /would show (.*) in clear/.exec(text)?.[1] ?? [],
+    );
+  const { revision } = await etcd.put(key, schema);
+  // The name of the token still hides it.
+  const both = ["pay/dev/merchant, pay/prod/id"];
+  const selection = { prefix: "" };
+  assert.deepEqual(await shownBy("undo", { selection, revision }), both);
+  assert.deepEqual(await shownBy("undo", { selection, revision: form.modRevision }), both);
+  assert.deepEqual(await shownBy("remove", { selection: { key } }), both);
+  assert.deepEqual(await shownBy("deleteApplication", { name: "pay" }), both);
+  const withoutDev = { ...form, environments: form.environments.slice(1) };
+  assert.deepEqual(await shownBy("declareApplication", withoutDev), ["pay/dev/merchant"]);
+  const shownWith = async (text: string) => shownBy("put", await edited(key, schema, text));
+  assert.deepEqual(await shownWith(schemaOf("merchant")), ["pay/prod/id"]);
+  assert.deepEqual(await shownWith(schemaOf("merchant", "id", "other")), []);
 });

@@ -6,16 +6,12 @@ import {
   declaredApplicationOf,
   type KnownApplications,
 } from "../../applications/index.ts";
-import { keyList } from "../../values/index.ts";
 import {
   environmentsOf,
   planSecretMove,
   storedEnvironmentsOf,
   type WantedEnvironment,
 } from "../../definitions/index.ts";
-import { mayHideKeys } from "../../permissions/index.ts";
-import type { Finding } from "../../review/index.ts";
-import { secretsAmongSettings } from "../../secrets/index.ts";
 import type { Centre } from "../centre.ts";
 import {
   type DefinitionPlan,
@@ -107,32 +103,10 @@ export async function editApplication(
   });
 }
 
-/** The schemas go with the application, and only they may say that a setting is secret. */
-async function exposureFindings(centre: Centre, name: string, at: number): Promise<Finding[]> {
-  const { etcd, known, permissions } = await centre.knowledge();
-  const application = known.applications.find((each) => each.name === name);
-  if (application === undefined || application.schemas.size === 0) return [];
-  const prefixes = application.definition.environments
-    .flatMap((each) => each.prefixes)
-    .filter((prefix) => !mayHideKeys({ prefix }, permissions));
-  const marked = (await secretsAmongSettings(etcd, application, { prefixes, at })).filter(
-    ({ isDeclared }) => isDeclared,
-  );
-  if (marked.length === 0) return [];
-  return [
-    {
-      kind: "definition",
-      blocks: false,
-      text: `without the schema, the console and the commands may show ${keyList(marked)} in clear`,
-    },
-  ];
-}
-
 /** No setting and no secret is deleted. */
 export async function deleteApplication(centre: Centre, subject: Subject): Promise<DefinitionPlan> {
   const found = await readStoredDefinition(centre, subject);
-  const findings = await exposureFindings(centre, subject.name, found.options.at);
-  const plan = await planDefinitionChange(centre, found, { value: undefined, findings });
+  const plan = await planDefinitionChange(centre, found, { value: undefined });
   if (plan.changes.length + plan.roleSteps.length === 0) throw absent(subject.name);
   return plan;
 }
