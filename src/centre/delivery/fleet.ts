@@ -31,7 +31,7 @@ import {
   type PrefixKeys,
   slotOfProcess,
 } from "./members.ts";
-import { type Changes, type Facts, isPickedBy, type Member } from "./states.ts";
+import { type Changes, type Facts, isPickedBy, type Member, redefinedBy } from "./states.ts";
 import type { MachineRow, Verdict } from "./verdict.ts";
 
 /** Each process has two keys. */
@@ -153,6 +153,7 @@ export class Fleet {
     );
     if (this.#processes.some(({ status }) => status.keyHashes.length > 0))
       await this.#readPrefixes(concerned.flatMap(({ prefixes }) => prefixes));
+    const redefined = redefinedBy(question.kind === "change" ? (changes ?? []) : []);
     const reads = new Map<string, boolean>();
     const readsChanges = ({
       prefixes,
@@ -162,6 +163,10 @@ export class Fleet {
       if (!reads.has(id)) reads.set(id, readsPatch({ prefixes, keyHashes }, changes ?? []));
       return reads.get(id)!;
     };
+    // Only a machine that was started with --app reads the definition.
+    const followed = named
+      ? concerned
+      : this.#environments.filter((each) => concerned.includes(each) || redefined.has(each.app));
     const isSelected = (member: Member): boolean => {
       const { status, environment, environments } = member;
       if (
@@ -171,12 +176,16 @@ export class Fleet {
         return false;
       if (named)
         return environment ? isSameEnvironment(environment, named) : environments.length > 0;
+      if (environment && redefined.has(environment.app) && environments.length > 0) return true;
       return readsChanges(status) || (status.keyHashes.length === 0 && environments.length > 0);
     };
     const members = this.#processes
-      .map((process) => ({ ...process, environments: this.#environmentsOf(process, concerned) }))
+      .map((process) => ({
+        ...process,
+        environments: this.#environmentsOf(process, process.environment ? followed : concerned),
+      }))
       .filter(isSelected);
-    const folders: readonly EnvironmentName[] = named ? [named] : concerned;
+    const folders: readonly EnvironmentName[] = named ? [named] : followed;
     const unknown = this.#unknown.filter(({ key, sources }) => {
       if (key.startsWith(`${reportsPrefix}+`))
         return folders.some((each) => key.startsWith(statusesPrefixOf(each)));

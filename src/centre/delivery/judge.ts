@@ -26,7 +26,7 @@ import {
   obstacleOf,
   reachOf,
 } from "./states.ts";
-import { type MachineRow, sortedRows, type Verdict, verdictOf } from "./verdict.ts";
+import { type MachineRow, sortedRows, subjects, type Verdict, verdictOf } from "./verdict.ts";
 import { tones, words } from "./words.ts";
 
 /** The start of a canary. Each exit after it is a failure. */
@@ -77,8 +77,6 @@ export interface Selected {
   readonly unknown: readonly UnknownProcess[];
   readonly mayBeMore: boolean;
 }
-
-const subjects = { current: "the current settings", change: "this change", canary: "the canary" };
 
 /** Without the changed keys, nothing tells whether a machine skips or overrides them. */
 const subjectOf = (question: Question): string =>
@@ -146,6 +144,7 @@ function finderOf(question: Question, facts: Facts): (member: Member) => Finding
       );
       const { allowHashes = "all", envPrefix } = member.status;
       const id = JSON.stringify([
+        member.environment?.app,
         prefixes,
         keyHashes,
         keyCounts,

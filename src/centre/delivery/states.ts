@@ -1,9 +1,11 @@
 // The state of one process, for each kind of question. It does no I/O.
 import type { FoundCanary } from "../../client/settings/index.ts";
 import {
+  applicationsPrefix,
   type Attempt,
   type CanaryPointer,
   type CanaryStatus,
+  definitionKeyOf,
   hasTakenCanary,
   holdsCanary,
   isHiddenByPatch,
@@ -48,6 +50,16 @@ export interface Finding {
 }
 
 export type Changes = Parameters<typeof reachOfPatch>[2];
+
+/** The names of the applications whose definitions are among the changed keys. */
+export const redefinedBy = (changes: Changes): ReadonlySet<string> =>
+  new Set(
+    changes.flatMap(({ key }) => {
+      const text = Buffer.from(key).toString();
+      const name = text.slice(applicationsPrefix.length, text.lastIndexOf("/"));
+      return text === definitionKeyOf(name) ? name : [];
+    }),
+  );
 
 export function failureOf({ stale, reloadFailed }: Status): State | undefined {
   if (stale !== null) return staleCodes.find((code) => code === stale) ?? "stale";
@@ -207,7 +219,14 @@ export function currentStateOf(member: Member, facts: Facts, revision?: number):
 }
 
 /** Says whether the changed keys arrive. Only the sources after the first changed one can override them. */
-export function reachOf({ status }: Member, facts: Facts, changes: Changes): Reach | undefined {
+export function reachOf(
+  { status, environment }: Member,
+  facts: Facts,
+  changes: Changes,
+): Reach | undefined {
+  // Nothing overrides a definition.
+  if (environment && !readsPatch(status, changes) && redefinedBy(changes).has(environment.app))
+    return { state: "delivered", keys: [] };
   const { prefixes, keyHashes, keyCounts, revision } = status;
   const isChanged = (sources: Partial<Status>): boolean =>
     readsPatch({ prefixes: [], keyHashes: [], ...sources }, changes);

@@ -107,6 +107,12 @@ function turnsOf({ rows }: Count): string {
     .join("");
 }
 
+export const subjects = {
+  current: "the current settings",
+  change: "this change",
+  canary: "the canary",
+};
+
 function countOf(counted: Counted, subject: string): string {
   const { running, having, machines, exited, mayBeMore } = counted;
   const countIn = (...wanted: State[]): number =>
@@ -115,8 +121,10 @@ function countOf(counted: Counted, subject: string): string {
   const noun = `running machine${running === 1 ? "" : "s"}${mayBeMore ? " that you may see" : ""}`;
   const verb = running === 1 ? "has" : "have";
   const exits = exited.length > 0 ? ` A process has exited on ${namesOf(exited)}.` : "";
+  // Machines that read other keys may be running.
+  const about = subject === subjects.change ? " that it reads these keys" : "";
   if (running === 0)
-    return `No running machine${mayBeMore ? " that you may see" : ""} reports.${exits}`;
+    return `No running machine${mayBeMore ? " that you may see" : ""} reports${about}.${exits}`;
   if (unknown === running)
     return `It is unknown whether ${number(running)} ${noun} ${verb} ${subject}.${exits}`;
   const remarks = Object.entries({

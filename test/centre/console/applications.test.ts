@@ -473,7 +473,17 @@ test("a machine is up to date only while it runs and has every change, including
   await shows("prod waiting");
   renderer.child.kill("SIGCONT");
   await shows("prod delivered");
+  const follower = fleet.render("web2", "--app=shop --env=prod");
+  await shows("prod delivered,prod delivered");
+  follower.child.kill("SIGSTOP");
+  const edited = await fleet.put(definitionKey, JSON.stringify({ ...definition, differ: [] }));
+  await fleet.shows(edited, "0 of 1", "web2 waiting");
+  follower.child.kill("SIGCONT");
+  await fleet.shows(edited, "1 of 1");
+  const { headline } = await fleet.look(await fleet.put(schemaKey, "{}"));
+  assert.equal(headline, "No running machine reports that it reads these keys.");
+  await fleet.kill(follower, "web2");
   await fleet.kill(renderer, "web1");
   await fleet.compact();
-  await shows("prod silent");
+  await shows("prod silent,prod silent");
 });

@@ -328,7 +328,7 @@ async function showsPromotion(kind: Kind): Promise<void> {
   await etcd.txn().then(op.put("staging/a", "2"), op.put("staging/b", "1")).commit();
   await using browser = await launchBrowser();
   const { page, problems } = await openPage(browser, `${url}#delivery?revision=2`);
-  await sees(page, "No running machine reports.");
+  await sees(page, "No running machine reports that it reads these keys.");
   const web1 = fleet.render("web1");
   const web2 = fleet.render("web2");
   fleet.render("web3", "prod/ --reload '! test -e down'");
