@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Locator, Page } from "playwright-core";
+import { definitionKeyOf } from "../../../src/settings/index.ts";
 import { assertAccessible, launchBrowser, openPage, screenshot } from "../../support/browser.ts";
 import { type Office, startOffice } from "./office.ts";
 import { schemaKey, schemaWith, settings, shopTeam } from "./shop.ts";
@@ -187,6 +188,29 @@ async function rotatesSecret({ releaser, url, root }: Scene): Promise<void> {
   }
 }
 
+async function keepsEditsApart({ releaser, url, write, state }: Scene): Promise<void> {
+  const environments = ["staging", "prod"].map((name) => ({ name, prefixes: [`${name}/mail/`] }));
+  await write({
+    [definitionKeyOf("mail")]: JSON.stringify({ version: 1, environments, files: ["a,b.json"] }),
+    "prod/mail/port": "25",
+  });
+  await releaser.goto(`${url}#applications?name=shop`);
+  await press(button(releaser, "Change db/host in prod"));
+  await field(releaser, "Value of prod/shop/db/host").fill("unsaved");
+  await releaser.goto(`${url}#applications?name=mail`);
+  await press(button(releaser, "Change port in prod"));
+  await field(releaser, "Value of prod/mail/port").fill("587");
+  await press(button(releaser, "Review and save"));
+  await confirm(releaser, "Save");
+  assert.partialDeepStrictEqual(await state(), {
+    "prod/mail/port": "587",
+    "prod/shop/db/host": "db.prod.internal",
+  });
+  await releaser.goto(`${url}#applications?name=shop`);
+  assert.equal(await field(releaser, "Value of prod/shop/db/host").inputValue(), "unsaved");
+  await press(button(releaser, "Discard the change to prod/shop/db/host"));
+}
+
 const steps = {
   "an application is declared from suggested prefixes, and the console then opens on it": declares,
   "a wrong value needs an override, which the history shows": overrides,
@@ -195,6 +219,7 @@ const steps = {
   "a promotion explains inherited values, and its preview names a copied host": explainsPromotion,
   "a change whose effect is no longer the previewed one needs a new review": reviewsEffectsAgain,
   "a secret's editor opens empty, and typing replaces the secret": rotatesSecret,
+  "a save in one application leaves out the edits of another": keepsEditsApart,
 };
 
 test("an application in the browser", async (t) => {

@@ -5,15 +5,7 @@ import { call } from "../api.ts";
 import { mayDiscardDraft } from "../draft.ts";
 import { encodingHints } from "../editor/value-editor.tsx";
 import { mayWrite } from "../rights.ts";
-import {
-  closeAllRows,
-  closeRow,
-  editedRows,
-  isEdited,
-  type OpenRow,
-  openRows,
-  setRow,
-} from "../row-edits.ts";
+import { closeRow, editedRows, isEdited, type OpenRow, openRows, setRow } from "../row-edits.ts";
 import { Action } from "./action-dialog.tsx";
 import type { Respell } from "./action-preview.tsx";
 import { counted, Icon } from "./basics.tsx";
@@ -164,14 +156,18 @@ function focusPencil(key: string): void {
   );
 }
 
-/** Stays at the bottom of the screen while any row is edited, also one of another page or folder. */
-export function UnsavedRows() {
-  const edits = editedRows.value;
+/** Stays at the bottom of the screen while a row below the prefixes is edited, also one that is not shown. */
+export function UnsavedRows({ prefixes }: { prefixes: readonly string[] }) {
+  const isCovered = ({ key }: RowEdit): boolean => prefixes.some((each) => key.startsWith(each));
+  const replaceRows = (rows: readonly RowEdit[]): void => {
+    openRows.value = [...openRows.value.filter((row) => !isCovered(row)), ...rows];
+  };
+  const edits = editedRows.value.filter(isCovered);
   if (edits.length === 0) return null;
   return (
     <div class="unsaved row">
       <b class="grow">{counted(edits.length, "unsaved change")}</b>
-      <button onClick={() => mayDiscardDraft({ includesRows: true }) && closeAllRows()}>
+      <button onClick={() => mayDiscardDraft({ includesRows: true }) && replaceRows([])}>
         Discard
       </button>
       <Action
@@ -180,9 +176,9 @@ export function UnsavedRows() {
         title="Save the edited values"
         class="primary"
         respell={respellRow}
-        onChange={(values) => (openRows.value = editsOf(values))}
+        onChange={(values) => replaceRows(editsOf(values))}
         onDone={() => {
-          closeAllRows();
+          replaceRows([]);
           focusPencil(edits.at(-1)!.key);
         }}
       >

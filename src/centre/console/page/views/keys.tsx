@@ -58,7 +58,7 @@ export function Keys() {
           ) : (
             <KeyPanel key={key} name={key} />
           )}
-          <UnsavedRows />
+          <UnsavedRows prefixes={[""]} />
         </div>
       </div>
     </>

@@ -24,6 +24,10 @@ const prefixesOf = ({ environments }: ShownTable): string[] => [
   ...new Set(environments.flatMap(({ prefixes }) => prefixes)),
 ];
 
+/** A cell writes to its environment's own prefix, or to that of its secrets. */
+const editedPrefixesOf = ({ environments }: ShownTable): string[] =>
+  environments.flatMap(({ prefixes, secrets }) => [prefixes.at(-1)!, secrets ?? []].flat());
+
 const isWithin = (target: string, table: ShownTable): boolean =>
   prefixesOf(table).some((prefix) => target.startsWith(prefix));
 
@@ -111,7 +115,7 @@ function Tabs({ application, isLoading }: { application: Application; isLoading:
       {tab === "Machines" && machines.data !== undefined && (
         <MachineList summaries={machines.data} />
       )}
-      <UnsavedRows />
+      <UnsavedRows prefixes={editedPrefixesOf(table)} />
     </>
   );
 }
