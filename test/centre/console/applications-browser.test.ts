@@ -211,6 +211,18 @@ async function keepsEditsApart({ releaser, url, write, state }: Scene): Promise<
   await press(button(releaser, "Discard the change to prod/shop/db/host"));
 }
 
+async function keepsFileNames({ releaser, url, state }: Scene): Promise<void> {
+  await releaser.goto(`${url}#applications?name=mail`);
+  await releaser.getByRole("heading", { name: "mail" }).waitFor();
+  await press(button(releaser, "Edit definition"));
+  await sees(dialog(releaser), "There is nothing to change.");
+  await field(releaser, "Whole file 2").fill("c.json");
+  await inspect(releaser);
+  await confirm(releaser, "Save");
+  const stored = JSON.parse((await state())[definitionKeyOf("mail")]!) as { files: string[] };
+  assert.deepEqual(stored.files, ["a,b.json", "c.json"]);
+}
+
 const steps = {
   "an application is declared from suggested prefixes, and the console then opens on it": declares,
   "a wrong value needs an override, which the history shows": overrides,
@@ -220,6 +232,7 @@ const steps = {
   "a change whose effect is no longer the previewed one needs a new review": reviewsEffectsAgain,
   "a secret's editor opens empty, and typing replaces the secret": rotatesSecret,
   "a save in one application leaves out the edits of another": keepsEditsApart,
+  "the form keeps a whole file's name that has a comma": keepsFileNames,
 };
 
 test("an application in the browser", async (t) => {

@@ -11,7 +11,7 @@ import type { Waiting } from "./preview.ts";
 
 const subject = { name: arg.text, at: arg.optionalNumber };
 
-const listOf = (text = ""): string[] =>
+const listOf = (text: string): string[] =>
   text
     .split(",")
     .map((each) => each.trim())
@@ -26,8 +26,8 @@ const declareApplication = checked(
     /** The form always has an empty prefix to type into, and may have an empty environment. */
     environments: arg.list(v.object({ name: arg.text, prefixes: arg.list(arg.text) })),
     format: v.picklist(renderFormats),
-    /** The keys that hold a whole file, separated by commas. */
-    files: arg.optionalText,
+    /** The keys that hold a whole file. Some may be empty too. */
+    files: v.optional(arg.list(arg.text)),
     /** The revision of the definition that was edited; 0 for a new application. */
     modRevision: arg.number,
   }),
@@ -42,7 +42,10 @@ const declareApplication = checked(
       .map((each) => ({ ...each, prefixes: each.prefixes.filter((prefix) => prefix !== "") }))
       .filter((each) => each.name !== "" || each.prefixes.length > 0);
     if (listed.length === 0) return unfinished("it needs an environment");
-    const fields = { format, ...(files !== undefined && { files: listOf(files) }) };
+    const fields = {
+      format,
+      ...(files !== undefined && { files: files.filter((file) => file !== "") }),
+    };
     const wanted = { kind: "fields", environments: () => listed, ...fields } as const;
     const define = modRevision === 0 ? operations.createApplication : operations.editApplication;
     try {

@@ -60,6 +60,9 @@ function suggestionsFor(
     .slice(0, suggestedMax);
 }
 
+const withoutEmptyEnd = (texts: readonly string[]): string[] =>
+  texts.slice(0, texts.findLastIndex((text) => text !== "") + 1);
+
 interface RowProps {
   readonly environment: Environment;
   readonly position: number;
@@ -102,10 +105,7 @@ function EnvironmentRow({
   const { name, prefixes } = environment;
   const title = `environment ${position}`;
   const setPrefixes = (changed: readonly string[]): void =>
-    onChange({
-      ...environment,
-      prefixes: changed.slice(0, changed.findLastIndex((prefix) => prefix !== "") + 1),
-    });
+    onChange({ ...environment, prefixes: withoutEmptyEnd(changed) });
   // A folder that is named after the environment overrides one that all environments share.
   const add = (folder: string): void =>
     setPrefixes(isNamed(folder, name) ? [...prefixes, folder] : [folder, ...prefixes]);
@@ -204,6 +204,32 @@ function EnvironmentsInput({ values, onChange }: InputProps) {
   );
 }
 
+/** A key may contain any separator, so each has an input of its own. */
+function FilesInput({ values, onChange }: InputProps) {
+  const files = values["files"] as readonly string[];
+  return (
+    <fieldset class="wide edits">
+      <legend>Keys that hold a whole file</legend>
+      <div class="row">
+        {[...files, ""].map((file, at) => (
+          <input
+            key={at}
+            aria-label={`Whole file ${at + 1}`}
+            placeholder="such as settings.json"
+            spellcheck={false}
+            autocapitalize="off"
+            autocomplete="off"
+            value={file}
+            onInput={({ currentTarget }) =>
+              onChange({ files: withoutEmptyEnd(files.toSpliced(at, 1, currentTarget.value)) })
+            }
+          />
+        ))}
+      </div>
+    </fieldset>
+  );
+}
+
 const fields: readonly Field[] = [
   {
     name: "format",
@@ -211,12 +237,7 @@ const fields: readonly Field[] = [
     input: ["json", "yaml", "properties", "env", "plain-env", "raw"],
   },
   { name: "environments", label: "Environments", Input: EnvironmentsInput },
-  {
-    name: "files",
-    label: "Keys that hold a whole file",
-    placeholder: "such as settings.json",
-    isOptional: true,
-  },
+  { name: "files", label: "Whole files", Input: FilesInput },
 ];
 
 export function DeclareButton({ class: style }: { class?: string }) {
@@ -225,7 +246,7 @@ export function DeclareButton({ class: style }: { class?: string }) {
   return (
     <Action
       action="declareApplication"
-      args={{ name: "", environments, format: "json", files: "", modRevision: 0 }}
+      args={{ name: "", environments, format: "json", files: [], modRevision: 0 }}
       title="Declare an application"
       fields={[{ name: "name", label: "Name", placeholder: "such as shop" }, ...fields]}
       needsPreview
@@ -249,7 +270,7 @@ export function EditDefinitionButton(props: {
         name,
         environments: definition.environments.map((each) => ({ ...each, isStored: true })),
         format: definition.format,
-        files: definition.files.join(", "),
+        files: definition.files,
         modRevision,
       }}
       writes={[definitionKey]}
