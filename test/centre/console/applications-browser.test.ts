@@ -223,6 +223,26 @@ async function keepsFileNames({ releaser, url, state }: Scene): Promise<void> {
   assert.deepEqual(stored.files, ["a,b.json", "c.json"]);
 }
 
+async function promotesLaterPages({ releaser, url, write, state }: Scene): Promise<void> {
+  for (const part of ["a", "b"]) {
+    const keys = Array.from({ length: 65 }, (_, at) => `staging/mail/${part}${at}`);
+    await write(Object.fromEntries(keys.map((key) => [key, "1"])));
+  }
+  await write({ "staging/mail/token": "hush" });
+  await releaser.goto(`${url}#applications?name=mail&tab=Promote`);
+  await press(button(releaser, "Select new and changed"));
+  await button(releaser, "Promote 128 keys").waitFor();
+  await press(button(releaser, "Show more: 4 keys left"));
+  await button(releaser, "Promote 130 keys").waitFor();
+  await button(releaser, "Add 1 secret").waitFor();
+  assert.equal(await releaser.getByText("covers only the first").count(), 0);
+  await press(button(releaser, "Select none"));
+  await press(button(releaser, "Select new and changed"));
+  await press(button(releaser, "Promote 130 keys"));
+  await confirm(releaser, "Promote");
+  assert.equal((await state())["prod/mail/b9"], "1");
+}
+
 const steps = {
   "an application is declared from suggested prefixes, and the console then opens on it": declares,
   "a wrong value needs an override, which the history shows": overrides,
@@ -233,6 +253,7 @@ const steps = {
   "a secret's editor opens empty, and typing replaces the secret": rotatesSecret,
   "a save in one application leaves out the edits of another": keepsEditsApart,
   "the form keeps a whole file's name that has a comma": keepsFileNames,
+  "the differences of a later page are selected with the others": promotesLaterPages,
 };
 
 test("an application in the browser", async (t) => {

@@ -1,6 +1,6 @@
 // Two prefixes side by side, and the promotion of chosen keys.
 import type { FunctionComponent } from "preact";
-import { useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import type { Answer } from "../api.ts";
 import { refresh, useCall, useSettled } from "../loading.ts";
 import { Action } from "../components/action-dialog.tsx";
@@ -108,7 +108,7 @@ function MissingPermission({
 }
 
 /** What "Select new and changed" has left out. */
-function BulkRemarks(props: Omit<ListProps, "start"> & { copied: readonly Item[] }) {
+function BulkRemarks(props: Omit<ListProps, "start" | "onPage"> & { copied: readonly Item[] }) {
   const { page, copied, chosen, onChoice } = props;
   const { items } = page;
   const names = chosen.map(({ key }) => key);
@@ -146,22 +146,33 @@ function BulkRemarks(props: Omit<ListProps, "start"> & { copied: readonly Item[]
   );
 }
 
+/** A deletion, or a setting that differs on purpose, is promoted only if somebody ticks that very key. */
+const isCopied = ({ kind, targetKey, obstacle }: Item): boolean =>
+  kind !== "deleted" && obstacle !== "on-purpose" && mayWriteOrRequest(targetKey);
+
+const selectedInBulk = (items: readonly Item[]): Item[] =>
+  items.filter((item) => isCopied(item) && item.obstacle === undefined);
+
 /** `ItemAction` adds a button to each difference. */
 export function Comparison({ page, ItemAction }: Pick<ListProps, "page" | "ItemAction">) {
-  const { application, source, target, items, at } = page;
+  const { application, source, target, at } = page;
+  const [later, setLater] = useState({ at, items: [] as readonly Item[] });
+  const laterItems = later.at === at ? later.items : [];
+  const items = [...page.items, ...laterItems];
   const [chosen, choose] = useChoice(page);
   const names = chosen.map(({ key }) => key);
   const [promoted, setPromoted] = useState<number>();
   const mayPromote = chosen.every(({ targetKey }) => mayWrite({ key: targetKey }));
-  // A deletion, or a setting that differs on purpose, is promoted only if somebody ticks that very key.
-  const copied = items.filter(
-    ({ kind, targetKey, obstacle }) =>
-      kind !== "deleted" && obstacle !== "on-purpose" && mayWriteOrRequest(targetKey),
-  );
+  const copied = items.filter(isCopied);
   const [hasSelectedAll, setSelectedAll] = useState(false);
   const toggleAll = (): void => {
     setSelectedAll(names.length === 0);
-    choose(names.length > 0 ? [] : copied.filter(({ obstacle }) => obstacle === undefined));
+    choose(names.length > 0 ? [] : selectedInBulk(items));
+  };
+  const addPage = (loaded: readonly Item[]): void => {
+    const added = loaded.filter(({ key }) => !items.some((item) => item.key === key));
+    setLater({ at, items: [...laterItems, ...added] });
+    if (hasSelectedAll) choose([...chosen, ...selectedInBulk(added)]);
   };
   return (
     <>
@@ -193,7 +204,7 @@ export function Comparison({ page, ItemAction }: Pick<ListProps, "page" | "ItemA
         <MissingPermission page={page} />
       </div>
       {hasSelectedAll && (
-        <BulkRemarks page={page} copied={copied} chosen={chosen} onChoice={choose} />
+        <BulkRemarks page={{ ...page, items }} copied={copied} chosen={chosen} onChoice={choose} />
       )}
       {items.length > 0 && (
         <div class="halves sides wide-only">
@@ -206,6 +217,7 @@ export function Comparison({ page, ItemAction }: Pick<ListProps, "page" | "ItemA
         start={0}
         chosen={chosen}
         onChoice={choose}
+        onPage={addPage}
         ItemAction={ItemAction}
       />
     </>
@@ -218,6 +230,8 @@ interface ListProps {
   readonly ItemAction?: FunctionComponent<{ item: Item }> | undefined;
   readonly chosen: readonly Item[];
   readonly onChoice: (chosen: readonly Item[]) => void;
+  /** Gets the items of each later page, when it is shown. */
+  readonly onPage: (items: readonly Item[]) => void;
 }
 
 function LastChanges(props: { page: Page; edit: Item; showLastChange: ShowLastChange }) {
@@ -315,5 +329,6 @@ function Differences(props: ListProps) {
 function NextPage(props: ListProps) {
   const { application, source, target, at } = props.page;
   const next = useCall("environments", { application, source, target, at, start: props.start });
+  useLayoutEffect(() => next.data && props.onPage(next.data.items), [next.data]);
   return next.data ? <Differences {...props} page={next.data} /> : <Pending {...next} />;
 }
