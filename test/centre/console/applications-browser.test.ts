@@ -241,6 +241,10 @@ async function promotesLaterPages({ releaser, url, write, state }: Scene): Promi
   await press(button(releaser, "Promote 130 keys"));
   await confirm(releaser, "Promote");
   assert.equal((await state())["prod/mail/b9"], "1");
+  await press(link(releaser, "History"));
+  const promotion = releaser.getByRole("article").filter({ hasText: "and 129 more keys" });
+  await press(link(promotion, "Details"));
+  await card(releaser, "prod/mail/a1").waitFor();
 }
 
 const steps = {

@@ -152,16 +152,19 @@ function History({ application: { name, table } }: { application: Application })
         feed={feed}
         empty="The history contains no changes to these settings."
         buttons={({ revision, edits }) => (
-          <Action
-            action="undo"
-            args={{ ...filter, revision }}
-            writes={edits.map(({ key }) => key)}
-            title={`Undo revision ${revision}`}
-            isKeyboardStop
-          >
-            <Icon name="undo" />
-            Undo
-          </Action>
+          <>
+            <Action
+              action="undo"
+              args={{ ...filter, revision }}
+              writes={edits.map(({ key }) => key)}
+              title={`Undo revision ${revision}`}
+              isKeyboardStop
+            >
+              <Icon name="undo" />
+              Undo
+            </Action>
+            <a href={linkTo("compare", { from: revision - 1, to: revision })}>Details</a>
+          </>
         )}
       />
     </>
