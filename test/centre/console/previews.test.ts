@@ -155,3 +155,15 @@ test("every change that stops hiding a value names its key", async () => {
   assert.deepEqual(await shownWith(schemaOf("merchant")), ["pay/prod/id"]);
   assert.deepEqual(await shownWith(schemaOf("merchant", "id", "other")), []);
 });
+
+test("the preview of a deleted application or environment says where to undo it", async () => {
+  const form = await declared("gone", { "dev/a": "1", "prod/a": "1" });
+  const withoutDev = { ...form, environments: form.environments.slice(1) };
+  for (const plan of [
+    await preview("deleteApplication", { name: "gone" }),
+    await preview("declareApplication", withoutDev),
+  ])
+    assert.match(plan.prompt!, /history stays under Changes, where you can also undo this\.$/);
+  const created = await preview("declareApplication", { ...form, name: "new", modRevision: 0 });
+  assert.equal(created.prompt, undefined);
+});

@@ -20,6 +20,17 @@ const listOf = (text: string): string[] =>
 const unfinished = (problem: string): Waiting =>
   waitingFor(`This cannot be saved yet: ${problem}.`);
 
+/** An application's own History has only its present prefixes, and goes away with it. */
+function withUndoPrompt(plan: operations.DefinitionPlan): PlanAction {
+  if (!plan.isDestructive) return { kind: "plan", plan };
+  const sentences = [
+    "No setting and no secret is deleted. Their history stays under Changes, where you can also undo this.",
+    plan.roleSteps.length > 0 && "After an undo, update the roles on the Access tab.",
+    plan.deletesHeldRole && "The holders of a deleted role must be given it again.",
+  ];
+  return { kind: "plan", plan, prompt: sentences.filter(Boolean).join(" ") };
+}
+
 const declareApplication = checked(
   v.object({
     ...subject,
@@ -49,10 +60,7 @@ const declareApplication = checked(
     const wanted = { kind: "fields", environments: () => listed, ...fields } as const;
     const define = modRevision === 0 ? operations.createApplication : operations.editApplication;
     try {
-      return {
-        kind: "plan",
-        plan: await define(centreOf(context), { name, at, wanted, modRevision }),
-      };
+      return withUndoPrompt(await define(centreOf(context), { name, at, wanted, modRevision }));
     } catch (error) {
       if (!(error instanceof operations.InvalidDefinition)) throw error;
       return unfinished(error.message);
@@ -60,13 +68,8 @@ const declareApplication = checked(
   },
 );
 
-const deleteApplication = checked(
-  v.object(subject),
-  async (context, args): Promise<PlanAction> => ({
-    kind: "plan",
-    plan: await operations.deleteApplication(centreOf(context), args),
-    prompt: "No setting and no secret is deleted.",
-  }),
+const deleteApplication = checked(v.object(subject), async (context, args): Promise<PlanAction> =>
+  withUndoPrompt(await operations.deleteApplication(centreOf(context), args)),
 );
 
 const moveSecrets = checked(
