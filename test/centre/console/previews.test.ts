@@ -167,3 +167,18 @@ test("the preview of a deleted application or environment says where to undo it"
   const created = await preview("declareApplication", { ...form, name: "new", modRevision: 0 });
   assert.equal(created.prompt, undefined);
 });
+
+test("another format renames the settings, and only a real loss is listed as one", async () => {
+  const form = await declared("vars", { "dev/a": "1", "prod/db/host": "h", "prod/db/port": "1" });
+  await etcd.put("vars/next/b", "2");
+  const environments = form.environments.with(0, { name: "dev", prefixes: ["vars/next/"] });
+  const { steps } = await preview("declareApplication", { ...form, environments, format: "env" });
+  assert.deepEqual(
+    steps.filter((line) => /^(?:dev|prod):/.test(line)),
+    [
+      "dev: B  2  (now not set)",
+      "dev: a  not set  (now 1)",
+      "prod: another name for 2 settings, such as DB_HOST  (now db.host)",
+    ],
+  );
+});

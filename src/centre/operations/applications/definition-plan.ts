@@ -1,5 +1,10 @@
 // The plan of every change of a definition, with what each environment gets from it, and the roles that follow.
-import { escapeForTerminal, OperationError } from "../../../base/index.ts";
+import {
+  counted,
+  escapeForTerminal,
+  latin1FromBytes,
+  OperationError,
+} from "../../../base/index.ts";
 import type { Pair } from "../../../client/index.ts";
 import {
   applicationsPrefix,
@@ -61,6 +66,22 @@ export async function readStoredDefinition(
   return { ...subject, stored: page.pairs[0], options };
 }
 
+type Altered = DefinitionEffect["altered"][number];
+
+/** With another format or separator, a stored key gives the same value under another name. */
+function renamesAmong(altered: readonly Altered[]): (readonly [from: Altered, to: Altered])[] {
+  const keyOnlyIn = (cell: Cell, other: Cell): string[] =>
+    cell.state === "set" && other.state !== "set" ? [latin1FromBytes(cell.key)] : [];
+  const lost = new Map(
+    altered.flatMap((each) => keyOnlyIn(each.before, each.after).map((key) => [key, each])),
+  );
+  return altered.flatMap((to) =>
+    keyOnlyIn(to.after, to.before)
+      .filter((key) => lost.has(key))
+      .map((key) => [lost.get(key)!, to] as const),
+  );
+}
+
 function alteredLines(show: Show, { name, altered }: DefinitionEffect, isFull: boolean): string[] {
   const describe = isFull ? describeValue : summarizeValue;
   const textOf = (
@@ -71,11 +92,19 @@ function alteredLines(show: Show, { name, altered }: DefinitionEffect, isFull: b
     if (value !== undefined) return describe(value, other);
     return cell.state === "absent" ? "not set" : "not readable";
   };
-  return altered.map((setting) => {
-    const { before, after } = showAlteration(show, { ...setting, isSideEffect: true }).values;
-    const subject = escapeForTerminal(`${name}: ${setting.name}`);
-    return `${subject}  ${textOf(setting.after, after, before)}  (now ${textOf(setting.before, before, after)})`;
-  });
+  const renames = renamesAmong(altered);
+  const renamed = new Set(renames.flat());
+  const lines = altered
+    .filter((setting) => !renamed.has(setting))
+    .map((setting) => {
+      const { before, after } = showAlteration(show, { ...setting, isSideEffect: true }).values;
+      const subject = escapeForTerminal(`${name}: ${setting.name}`);
+      return `${subject}  ${textOf(setting.after, after, before)}  (now ${textOf(setting.before, before, after)})`;
+    });
+  if (renames[0] === undefined) return lines;
+  const [from, to] = renames[0];
+  const summary = `${name}: another name for ${counted(renames.length, "setting")}, such as ${to.name}  (now ${from.name})`;
+  return [...lines, escapeForTerminal(summary)];
 }
 
 /** The stored definition does not know a new prefix for secrets, whose values must be hidden all the same. */
