@@ -7,7 +7,7 @@ import { assertAccessible, launchBrowser, openPage, screenshot } from "../../sup
 import { type Office, startOffice } from "./office.ts";
 import { schemaKey, schemaWith, settings, shopTeam } from "./shop.ts";
 import { passwordOf } from "./team.ts";
-import { button, card, confirm, dialog, field, link, press, sees } from "./test-console.ts";
+import { button, card, confirm, dialog, field, link, press, retype, sees } from "./test-console.ts";
 
 interface Scene extends Office {
   readonly developer: Page;
@@ -247,6 +247,22 @@ async function promotesLaterPages({ releaser, url, write, state }: Scene): Promi
   await card(releaser, "prod/mail/a1").waitFor();
 }
 
+async function warnsOfHiddenSpace({ releaser, url, state }: Scene): Promise<void> {
+  await releaser.goto(`${url}#keys`);
+  await press(button(releaser, "New key"));
+  await field(dialog(releaser), "Key").fill("prod/password");
+  await sees(dialog(releaser), "This will change 1 key");
+  const confirmed = Promise.withResolvers<void>();
+  await releaser.route("**/api/preview", (route) => confirmed.promise.then(() => route.continue()));
+  await retype(releaser, "hush ");
+  await releaser.keyboard.press("Control+Enter");
+  confirmed.resolve();
+  await sees(dialog(releaser), "The hidden value ends with white space");
+  await retype(releaser, "hush");
+  await confirm(releaser, "Create");
+  assert.equal((await state())["prod/password"], "hush");
+}
+
 const steps = {
   "an application is declared from suggested prefixes, and the console then opens on it": declares,
   "a wrong value needs an override, which the history shows": overrides,
@@ -258,6 +274,7 @@ const steps = {
   "a save in one application leaves out the edits of another": keepsEditsApart,
   "the form keeps a whole file's name that has a comma": keepsFileNames,
   "the differences of a later page are selected with the others": promotesLaterPages,
+  "a secret that ends in a space is not saved before its warning is shown": warnsOfHiddenSpace,
 };
 
 test("an application in the browser", async (t) => {

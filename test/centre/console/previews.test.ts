@@ -182,3 +182,20 @@ test("another format renames the settings, and only a real loss is listed as one
     ],
   );
 });
+
+test("white space around a hidden value is warned of, unless the value is a file", async () => {
+  await declared("keys", { "dev/a": "1" });
+  await etcd.put(schemaKeyOf("keys"), '{"properties":{"merchant":{"writeOnly":true}}}');
+  for (const [key, text, expected] of [
+    ["db/password", "hush ", /ends with white space/],
+    ["db/password", "\thush", /begins with white space/],
+    ["keys/prod/merchant", "hush\n", /ends with a line break/],
+    ["db/password", "hush hush", /^$/],
+    ["db/password", "first\nsecond\n", /^$/],
+    ["db/greeting", "hello ", /^$/],
+  ] as const) {
+    const { warnings } = await preview("put", await edited(key, "old", text));
+    assert.match(warnings.join(), expected);
+    assert.doesNotMatch(warnings.join(), /hush/);
+  }
+});

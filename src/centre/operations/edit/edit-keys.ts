@@ -11,6 +11,7 @@ import {
 import { type Change, currentOf, isSameState, type StoredKeyState } from "../../changes/index.ts";
 import { changesMax, withPairs } from "../../ranges/index.ts";
 import type { ChangeReview, Unseen } from "../../review/index.ts";
+import { secrecyAmong } from "../../secrets/index.ts";
 import { escapeBytes, keyCount, textOf } from "../../values/index.ts";
 import type { Centre } from "../centre.ts";
 import type { Plan, Refusal } from "../plan.ts";
@@ -22,7 +23,7 @@ import { planExpiring } from "./expiring.ts";
 import type { KeyEdit, ReadEdit } from "./key-edit.ts";
 import { hasConflictMarkers } from "./merge.ts";
 import { readTyping, type TypeChoice, type TypedEdit } from "./types.ts";
-import { type ValueWarning, valueWarningsOf } from "./warnings.ts";
+import { hiddenSpaceWarnings, type ValueWarning, valueWarningsOf } from "./warnings.ts";
 
 /** It has no `at`, because each edit names the version that it replaces. */
 interface Editing extends Omit<Choices, "at"> {
@@ -163,11 +164,18 @@ export async function editKeys(centre: Centre, asked: Editing): Promise<EditPlan
     : planExpiring(centre, { revision, review, refusal, ttlSeconds }, asked));
   const [first] = stale;
   const show = first && (await readShow(centre, { alsoHides: review.isWriteOnly }));
+  const { applications } = review.snapshot.known;
+  const spaces = review.changes.flatMap((change) =>
+    hiddenSpaceWarnings(
+      change,
+      (value) => secrecyAmong(applications, [change.key], [value], review.isWriteOnly) !== "none",
+    ),
+  );
   return {
     ...plan,
     conflict: first && conflictOf(show!, first),
     typeChoices,
-    warnings: read.map(changeOf).flatMap(valueWarningsOf),
+    warnings: [...read.map(changeOf).flatMap(valueWarningsOf), ...spaces],
   };
 }
 

@@ -7,11 +7,11 @@ import {
   schemaKeyOf,
 } from "../../applications/index.ts";
 import type { Change } from "../../changes/index.ts";
-import { escapeBytes, isJson } from "../../values/index.ts";
+import { escapeBytes, isJson, textOf } from "../../values/index.ts";
 
 export interface ValueWarning {
   readonly key: Uint8Array;
-  readonly kind: "not-json" | "indented" | "unusable";
+  readonly kind: "not-json" | "indented" | "unusable" | "white-space";
   readonly text: string;
 }
 
@@ -44,6 +44,20 @@ function ownKeyWarnings({ key, wanted }: Change): ValueWarning[] {
       text: `Nothing will be checked for ${name}, because ${parsed.problem}.`,
     },
   ];
+}
+
+/** A pasted secret often brings white space along, and its mask cannot show that. A file may end in any way. */
+export function hiddenSpaceWarnings(
+  { key, wanted }: Change,
+  isHidden: (value: Uint8Array) => boolean,
+): ValueWarning[] {
+  const value = (wanted && textOf(wanted.value)) ?? "";
+  if (wanted === undefined || value === value.trim()) return [];
+  if (!isOneLine(wanted.value) || !isHidden(wanted.value)) return [];
+  const ending = /[\r\n]$/.test(value) ? "a line break" : "white space";
+  const fault = value === value.trimEnd() ? "begins with white space" : `ends with ${ending}`;
+  const text = `The hidden value ${fault}, which programs get as a part of it.`;
+  return [{ key, kind: "white-space", text }];
 }
 
 export const valueWarningsOf = (change: Change): ValueWarning[] => [

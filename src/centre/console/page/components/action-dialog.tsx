@@ -164,7 +164,7 @@ function useDraft(isEdited: boolean): void {
 
 /**
  * Someone who confirms right after typing has not seen the preview of that text. So the action waits for the
- * preview, and runs then unless the preview has a warning about a type or about a refusal of `render`.
+ * preview, and runs then unless the preview has a warning or a finding.
  */
 function useTypeCheck(preview: Loaded<Preview>, isCurrent: boolean, run: () => void) {
   const [isWaiting, setWaiting] = useState(false);
@@ -186,7 +186,8 @@ const losesType = (plan: PlanPreview | undefined): boolean =>
 const hasFindings = (plan: PlanPreview): boolean =>
   plan.effects?.findings.some(({ kind }) => kind !== "unchecked") === true;
 
-const isRisky = (plan: PlanPreview): boolean => losesType(plan) || hasFindings(plan);
+const isRisky = (plan: PlanPreview): boolean =>
+  losesType(plan) || hasFindings(plan) || plan.warnings.length > 0;
 
 const isBlocked = (plan: PlanPreview | undefined): boolean =>
   plan?.isRefused === true || (plan?.editor?.conflict ?? whyForbidden(plan)) !== undefined;

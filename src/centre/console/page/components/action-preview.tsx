@@ -256,7 +256,9 @@ const Warnings = (props: {
 }) => (
   <>
     {props.warnings.map((warning) => (
-      <p class={props.minor?.includes(warning) === true ? "muted" : "notice warn"}>{warning}</p>
+      <p class={props.minor?.includes(warning) === true ? "muted" : "notice warn needs-review"}>
+        {warning}
+      </p>
     ))}
   </>
 );
