@@ -65,13 +65,17 @@ export interface Decision {
   readonly separated: readonly ChangedKey[];
 }
 
-/** With the schema's type, a value may turn out to be stored already. A refused secret is not stored. */
-function aboutChanges({ changes, findings }: ReviewDraft): Finding[] {
+/**
+ * With the schema's type, a value may turn out to be stored already. Only a promotion must explain that, because
+ * its comparison still has the difference. A refused secret is not stored.
+ */
+function aboutChanges({ changes, findings }: ReviewDraft, { proposal }: Intent): Finding[] {
   const refusals = findings.filter(({ kind }) => kind === "secret-conflict");
   const changed = new Set(changes.map(({ key }) => latin1FromBytes(key)));
   const refused = new Set(refusals.map(({ key }) => latin1FromBytes(key!)));
   return findings.filter(({ kind, key }) => {
     if (kind === "stored-as-secret") return !refused.has(latin1FromBytes(key!));
+    if (kind === "retyped" && proposal.kind === "promotion") return true;
     return (kind !== "retyped" && kind !== "newer-target") || changed.has(latin1FromBytes(key!));
   });
 }
@@ -145,7 +149,7 @@ export function decide(snapshot: Snapshot, intent: Intent, run: RunTasks): Decis
     ...(intent.requiresSchema
       ? missingSchemaFindings(snapshot, { changes, check }, intent.targets)
       : []),
-    ...aboutChanges({ changes, findings: applied?.findings ?? found }),
+    ...aboutChanges({ changes, findings: applied?.findings ?? found }, intent),
     ...slipFindings(snapshot, intent, effects),
     ...(isRequest ? requestedSecrets(changes, known) : []),
     ...damagedListFindings(snapshot),

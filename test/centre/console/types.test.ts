@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { outputOf } from "../../support/quorate.ts";
 import { startFileConsole } from "./file-console.ts";
+import { findingsOf } from "./office.ts";
 import { ask } from "./test-console.ts";
 import { definitionKeyOf, schemaKeyOf } from "../../../src/settings/index.ts";
 
@@ -316,4 +317,18 @@ test("a new setting conflicts with the secret of its name, and is not told its v
   }
   await run("put", { ...edit, ...(await preview("put", edit)).editor!.conflict!.override });
   assert.equal((await etcd.get("vault/taken/mail"))!.text, "mine");
+});
+
+test("a promotion that the schema's type leaves without effect says so", async () => {
+  const environments = ["dev", "prod"].map((name) => ({ name, prefixes: [`same/${name}/`] }));
+  await etcd.put(definitionKeyOf("same"), JSON.stringify({ version: 1, environments }));
+  for (const name of ["dev", "prod"]) await etcd.put(`same/${name}/beta`, "false");
+  await run("setType", { key: "same/dev/beta", type: "string" });
+  await etcd.put(schemaKeyOf("same"), '{"properties":{"beta":{"type":"boolean"}}}');
+  const route = { application: "same", source: "dev", target: "prod" };
+  const plan = await preview("promoteKeys", { ...route, names: ["beta"] });
+  assert.equal(plan.count, 0);
+  assert.deepEqual(findingsOf(plan, "retyped"), [
+    "same/prod/beta is stored as a boolean and not as text, as the schema says.",
+  ]);
 });
