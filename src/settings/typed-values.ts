@@ -105,4 +105,6 @@ export function typeForSchema(typed: TypedText, allowed: readonly ValueType[]): 
 export type AllowedTypes = (
   key: Uint8Array,
   inner: readonly (string | number)[],
+  /** The value, if it is known. An enumeration may list it with only one of its types. */
+  text?: string,
 ) => readonly ValueType[] | undefined;

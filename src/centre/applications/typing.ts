@@ -27,12 +27,12 @@ function allowedTypesBy(
   applications: readonly Application[],
   schemaOf: (application: Application, environment: Environment) => Schema | undefined,
 ): AllowedTypes {
-  return (key, inner) => {
+  return (key, inner, text) => {
     const readers = readersOf(applications, key);
     const lists = readers.flatMap(({ application, environment, prefix }) => {
       const keyName = textOf(key.subarray(Buffer.byteLength(prefix))) ?? "";
       const schema = schemaOf(application, environment);
-      const allowed = allowedTypesAt({ ...application, schema }, keyName, inner);
+      const allowed = allowedTypesAt({ ...application, schema }, keyName, inner, text);
       return allowed === undefined ? [] : [allowed];
     });
     if (readers.length > 0 && lists.length === 0) return undefined;
@@ -80,7 +80,7 @@ export function withSchemaTypes<Write extends TypedWrite>(
   const retyped: Retyped[] = [];
   const typed = writes.map((write) => {
     const text = write.value && textOf(write.value);
-    const allowed = text === undefined ? undefined : allowedTypes(write.key, []);
+    const allowed = text === undefined ? undefined : allowedTypes(write.key, [], text);
     if (text === undefined || allowed === undefined) return write;
     const from = typeOf({ text, type: write.type });
     const to = typeForSchema({ text, type: write.type }, allowed);

@@ -332,3 +332,20 @@ test("a promotion that the schema's type leaves without effect says so", async (
     "same/prod/beta is stored as a boolean and not as text, as the schema says.",
   ]);
 });
+
+test("a value of a mixed enumeration gets the type with which it is listed", async () => {
+  await declare("mixed", "json", { a: { enum: ["1", "2", 3, 4, "4"] } });
+  for (const [text, expected] of [
+    ["1", "1"],
+    ["3", 3],
+    ["4", 4],
+    ["2", "2"],
+  ] as const) {
+    await run("put", await editOf("mixed/a", text));
+    assert.deepEqual(await rendered("mixed/"), { a: expected });
+  }
+  assert.ok((await preview("put", await editOf("mixed/a", "5"))).isRefused);
+  await etcd.put("loose/a", "1");
+  await run("promoteKeys", { source: "loose/", target: "mixed/", names: ["a"] });
+  assert.deepEqual(await rendered("mixed/"), { a: "1" });
+});

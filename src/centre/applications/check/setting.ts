@@ -73,7 +73,7 @@ function checkTyped(place: Place, typed: TypedText): Verdict {
   const type = typeOf(typed);
   const verdict = judgeAs(type, text, place);
   if (verdict.outcome !== "failed") return verdict;
-  const fittingType = typeForSchema({ text }, allowedTypesOf(place.rules));
+  const fittingType = typeForSchema({ text }, allowedTypesOf(place.rules, text));
   if (fittingType === type || judgeAs(fittingType, text, place).outcome !== "passed")
     return verdict;
   return { ...verdict, reason: `is ${typeNames[type]}, but ${verdict.reason}`, fittingType };

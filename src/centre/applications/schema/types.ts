@@ -1,12 +1,15 @@
 // Finds the types that a schema allows for a setting, so that a writer can store the right one.
+import { isDeepStrictEqual } from "node:util";
 import {
   type Definition,
   type Fields,
   pathOf,
+  readAs,
   type ValueType,
   valueTypes,
 } from "../../../settings/index.ts";
 import { isWholeFile } from "../naming.ts";
+import { listedValuesOf, storedTextOf } from "./expectation.ts";
 import { isFlat, locate } from "./locate.ts";
 import type { Schema } from "./parse.ts";
 import type { Subschema } from "./references.ts";
@@ -26,9 +29,19 @@ function ownRulesAllow(part: Fields, type: ValueType): boolean {
   return !("enum" in part) || listIn(part, "enum").some((value) => typeOfValue(value) === type);
 }
 
-/** A type is left out only if no value of it can fit. */
-export function allowedTypesOf(rules: Rules): ValueType[] {
+/** If the text spells a listed value, only the types that make it a listed one are of use. */
+function typesAsListed(rules: Rules, text: string): readonly ValueType[] {
+  const listed = listedValuesOf(rules) ?? [];
+  if (!listed.some((value) => storedTextOf(value) === text)) return valueTypes;
   return valueTypes.filter((type) => {
+    const json = readAs(text, type);
+    return json !== undefined && listed.some((value) => isDeepStrictEqual(value, JSON.parse(json)));
+  });
+}
+
+/** A type is left out only if no value of it can fit, or if `text` cannot. */
+export function allowedTypesOf(rules: Rules, text?: string): ValueType[] {
+  return (text === undefined ? valueTypes : typesAsListed(rules, text)).filter((type) => {
     let visitsLeft = visitsMax;
     const allowsOne = (choices: readonly unknown[]): boolean =>
       choices.length === 0 ||
@@ -55,6 +68,7 @@ export function allowedTypesAt(
   application: { readonly definition: Definition; readonly schema: Schema | undefined },
   keyName: string,
   inner: readonly (string | number)[] = [],
+  text?: string,
 ): readonly ValueType[] | undefined {
   const { definition, schema } = application;
   if (isFlat(definition) || isWholeFile(definition, keyName)) return undefined;
@@ -64,5 +78,5 @@ export function allowedTypesAt(
     if (typeof step === "string") break;
     step = typeof part === "number" ? itemOf(step, part) : memberOf(step, part);
   }
-  return typeof step === "string" ? valueTypes : allowedTypesOf(step);
+  return typeof step === "string" ? valueTypes : allowedTypesOf(step, text);
 }

@@ -105,7 +105,7 @@ async function typed(typing: Typing, change: Change, picked?: ValueType): Promis
     return { changes: [{ ...change, current }, ...marks.changesOf({ key, value: undefined })] };
   // A key with a lease gets no type, because its mark would outlive it.
   const text = wanted.lease === 0n ? textOf(wanted.value) : undefined;
-  const allowed = typing.allowedTypes(key, []);
+  const allowed = typing.allowedTypes(key, [], text);
   if (text === undefined || allowed === undefined) return { changes: [change] };
   const options = valueTypes.filter((each) => readAs(text, each) !== undefined);
   const chosen = options.find((each) => each === picked);
