@@ -40,14 +40,15 @@ export function quoteText(text: string): string {
 export const quoteCharacter = (character: string): string =>
   character === "'" ? String.raw`'\''` : character === '"' ? `'"'` : `'${escaped(character)}'`;
 
-// Matches one UTF-8 sequence or one invalid byte, in text that has one character for each byte.
-const sequence = new RegExp(
-  "[\\x00-\\x7f]|[\\xc2-\\xdf][\\x80-\\xbf]|\\xe0[\\xa0-\\xbf][\\x80-\\xbf]|" +
-    "\\xed[\\x80-\\x9f][\\x80-\\xbf]|[\\xe1-\\xec\\xee\\xef][\\x80-\\xbf]{2}|" +
-    "\\xf0[\\x90-\\xbf][\\x80-\\xbf]{2}|[\\xf1-\\xf3][\\x80-\\xbf]{3}|" +
-    "\\xf4[\\x80-\\x8f][\\x80-\\xbf]{2}|([\\x80-\\xff])",
-  "g",
-);
+/** A pattern for one valid UTF-8 sequence outside ASCII, in text that has one character for each byte. */
+export const multibyteSequence =
+  "[\\xc2-\\xdf][\\x80-\\xbf]|\\xe0[\\xa0-\\xbf][\\x80-\\xbf]|" +
+  "\\xed[\\x80-\\x9f][\\x80-\\xbf]|[\\xe1-\\xec\\xee\\xef][\\x80-\\xbf]{2}|" +
+  "\\xf0[\\x90-\\xbf][\\x80-\\xbf]{2}|[\\xf1-\\xf3][\\x80-\\xbf]{3}|" +
+  "\\xf4[\\x80-\\x8f][\\x80-\\xbf]{2}";
+
+// Matches one UTF-8 sequence or one invalid byte.
+const sequence = new RegExp(`[\\x00-\\x7f]|${multibyteSequence}|([\\x80-\\xff])`, "g");
 
 /** Quotes bytes. Each byte that is not valid UTF-8 prints as `\xNN`. */
 export function quoteBytes(bytes: Uint8Array): string {

@@ -30,7 +30,15 @@ export {
   zeroId,
 } from "./id64.ts";
 export { parseInteger } from "./go-integer.ts";
-export { escapeHtml, goList, goString, quoteBytes, quoteCharacter, quoteText } from "./go-quote.ts";
+export {
+  escapeHtml,
+  goList,
+  goString,
+  multibyteSequence,
+  quoteBytes,
+  quoteCharacter,
+  quoteText,
+} from "./go-quote.ts";
 export { groupBy } from "./group-by.ts";
 export { exponentialBounds, Histogram } from "./histogram.ts";
 export type { Immutable } from "./immutable.ts";

@@ -160,6 +160,14 @@ test("managedFields are folded, and shown where nothing else differs", () => {
   );
 });
 
+test("a key that is not UTF-8 keeps its readable parts", () => {
+  const key = Buffer.concat([
+    bytes("配置/a\\b\u202e"),
+    Buffer.from("\xff\0\xed\xa0\x80/c", "latin1"),
+  ]);
+  assert.equal(escapeBytes(key), String.raw`配置/a\\b\u{202e}\xff\x00\xed\xa0\x80/c`);
+});
+
 test("what is readable in a value stays readable", () => {
   assert.equal(
     summarizeValue(Buffer.from("\xff\x01name=web\0", "latin1")),

@@ -1,6 +1,12 @@
 // Escapes stored bytes as one line of text. It cannot move the cursor, hide anything or pass for our own
 // output.
-import { encodeUtf8, escapeForTerminal, hexOf } from "../../base/index.ts";
+import {
+  bytesFromLatin1,
+  encodeUtf8,
+  escapeForTerminal,
+  latin1FromBytes,
+  multibyteSequence,
+} from "../../base/index.ts";
 
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
@@ -13,10 +19,18 @@ export function textOf(bytes: Uint8Array): string | undefined {
   }
 }
 
-/** Bytes that are not text are shown in hexadecimal, like etcdctl's `--hex`. */
+/** Matches printable ASCII, a valid longer UTF-8 sequence, or else one byte, in text with a character for each byte. */
+const part = new RegExp(`([ -~]+|${multibyteSequence})|[^]`, "g");
+
+/** If the bytes are not UTF-8, each invalid byte and each ASCII control character is shown in hexadecimal. */
 export function escapeBytes(bytes: Uint8Array): string {
   const text = textOf(bytes);
-  return text === undefined ? hexOf(bytes).replaceAll(/../g, "\\x$&") : escapeForTerminal(text);
+  if (text !== undefined) return escapeForTerminal(text);
+  return latin1FromBytes(bytes).replaceAll(part, (byte, valid?: string) =>
+    valid === undefined
+      ? `\\x${byte.charCodeAt(0).toString(16).padStart(2, "0")}`
+      : escapeForTerminal(decoder.decode(bytesFromLatin1(valid))),
+  );
 }
 
 /** Shows a text as `escapeBytes` shows its UTF-8 form, so that it matches the name of a key. */

@@ -19,9 +19,8 @@ const nameOf = (selection: Selection): string =>
 
 function covers(outer: Selection, inner: Selection): boolean {
   if ("key" in outer) return "key" in inner && inner.key === outer.key;
-  // A binary key is written in hexadecimal from its first byte on, so its prefix cannot be checked
-  // here.
-  return nameOf(inner).startsWith(outer.prefix) || nameOf(inner).startsWith(String.raw`\x`);
+  // A binary key may escape its prefix differently, so that cannot be checked here.
+  return nameOf(inner).startsWith(outer.prefix) || nameOf(inner).includes(String.raw`\x`);
 }
 
 export const mayWrite = (selection: Selection): boolean =>
