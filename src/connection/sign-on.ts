@@ -1,5 +1,5 @@
 // What a person's sign-in asks of the cluster, in a terminal and in the console.
-import { isPrivateEndpoint, OperationError, parseEndpoint } from "../base/index.ts";
+import { errorText, isPrivateEndpoint, OperationError, parseEndpoint } from "../base/index.ts";
 import { type ClusterAccess, connectWith } from "./cluster-access.ts";
 import type { ProviderClient, Tokens } from "./tokens/index.ts";
 
@@ -30,7 +30,15 @@ export async function loginClientsOf(access: ClusterAccess): Promise<ProviderCli
 /** @throws with the member's reason, if it refuses the token. */
 export async function userOfTokens(access: ClusterAccess, { idToken }: Tokens): Promise<string> {
   await using etcd = withToken(access, () => Promise.resolve(idToken));
-  const user = await etcd.auth.whoAmI();
+  const user = await etcd.auth.whoAmI().catch((cause: unknown) => {
+    const missing = /: there is no user (".*")$/.exec(errorText(cause))?.[1];
+    if (missing === undefined) throw cause;
+    throw new OperationError(
+      `the provider has signed you in, but the cluster has no user ${missing}. ` +
+        "Ask an administrator to add that user, for example with `quorate app grant`",
+      { cause },
+    );
+  });
   if (user === "") throw new OperationError("authentication is off, so nobody needs to sign in");
   return user;
 }

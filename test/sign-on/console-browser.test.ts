@@ -43,7 +43,7 @@ test("on loopback, a person signs in and returns to their view, and root keeps a
   await providerButton(page).waitFor();
   await assertAccessible(page);
   await signIn(page, "eve@example.com");
-  await sees(page, 'there is no user "sso/eve@example.com"');
+  await sees(page, /the cluster has no user "sso\/eve@example.com". Ask an administrator/);
   await page.context().clearCookies();
   await signIn(page, ann);
   await sees(page, `sso/${ann}`);
@@ -57,7 +57,10 @@ test("on loopback, a person signs in and returns to their view, and root keeps a
   provider.isDown = true;
   await press(providerButton(page));
   await sees(page, "responded with status 503");
-  await confirm(page, "Sign in", { User: "root", Password: passwordOf("root") });
+  await field(page, "User").fill("root");
+  await field(page, "Password").fill(passwordOf("root"));
+  await field(page, "Password").press("Control+Enter");
+  await sees(page, "Signed in as root");
   assert.deepEqual(problems, []);
 });
 

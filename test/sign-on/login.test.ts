@@ -159,8 +159,11 @@ test("a sign-in that fails says why, and keeps the earlier login", async (t) => 
   });
   const stored = storedOf(company);
   const as = (address: string) => async (url: string) => fetch(await callbackOf(url, address));
-  assert.match(await fails(company, ["login"], as("eve@example.com")), /no user "sso\/eve@/);
-  assert.match(await fails(company, ["login"], as("")), /refused: access_denied/);
+  assert.match(
+    await fails(company, ["login"], as("eve@example.com")),
+    /no user "sso\/eve@.* Ask an admin/,
+  );
+  assert.match(await fails(company, ["login"], as("")), /was cancelled, or .* Try again/);
   assert.match(await fails(company, ["login", "--user=root:x"]), /a user or a token is already/);
   assert.match(await fails(company, ["login", "--listen=0.0.0.0:0"]), /loopback/);
   assert.match(await fails(company, ["login", "--provider=x"]), /one of these:\n.*quorate-prod/);

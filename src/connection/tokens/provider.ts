@@ -119,6 +119,11 @@ const isRefusal = (error: unknown): boolean =>
 function reasonOf(issuer: string, error: unknown): string {
   if (error instanceof oidc.ResponseBodyError || error instanceof oidc.AuthorizationResponseError) {
     const description = error.error_description ? ` (${error.error_description})` : "";
+    if (error instanceof oidc.AuthorizationResponseError && error.error === "access_denied")
+      return (
+        `the sign-in was cancelled, or ${issuer} did not allow it${description.slice(0, 300)}. ` +
+        "Try again, or ask the provider's administrator for access"
+      );
     return `${issuer} refused: ${error.error}${description}`.slice(0, 500);
   }
   const { cause } = error as Error;

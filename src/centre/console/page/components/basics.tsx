@@ -143,7 +143,7 @@ export function Dialog({
         }}
         onKeyDown={({ key, ctrlKey, metaKey, currentTarget }) => {
           if (key === "Enter" && (ctrlKey || metaKey))
-            currentTarget.querySelector<HTMLElement>(".primary")?.click();
+            currentTarget.querySelector<HTMLElement>(".primary:not([type=button])")?.click();
         }}
       >
         <h2 id={titleId}>{title}</h2>
