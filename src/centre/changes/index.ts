@@ -8,6 +8,7 @@ export {
   type PlanNote,
   planNotes,
   reportNotes,
+  revisionsText,
   splitText,
   unreadHistory,
 } from "./notes.ts";

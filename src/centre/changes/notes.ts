@@ -101,7 +101,8 @@ export function planNotes(plan: KeyPlan): PlanNote[] {
   if (transactions > 1)
     add(
       "transactions",
-      `this requires ${transactions} transactions, and clients may see the intermediate states`,
+      `this requires ${transactions} transactions, and clients may see the intermediate states. ` +
+        "An undo takes back only one of them",
     );
   return notes;
 }
@@ -138,4 +139,14 @@ export function reportNotes(report: Report): string[] {
       `${keyCount(uncertain.length)} may or may not have been changed: ${keyList(uncertain)}`,
     remaining.length > 0 && `${keyCount(remaining.length)} not yet changed: ${keyList(remaining)}`,
   ].filter((line) => line !== false);
+}
+
+/** How to take back a change that took several transactions. Undefined if it took at most one. */
+export function revisionsText({ revisions }: Pick<Report, "revisions">): string | undefined {
+  const [first = 0, ...later] = revisions;
+  if (later.length === 0) return undefined;
+  return (
+    `this created ${revisions.length} revisions, from ${first} to ${later.at(-1)}. ` +
+    `To undo all of them, revert the keys to revision ${first - 1}`
+  );
 }

@@ -211,12 +211,7 @@ export async function runPlan(
     onProgress: isQuiet || isJson(call) ? undefined : (done) => call.out(linesOf(call, done)),
   });
   if (isJson(call)) call.out(jsonLine({ ...planJson(plan, report), ...options.json }));
-  const [first = 0, ...later] = report.revisions;
-  if (later.length > 0)
-    call.err(
-      `this created ${later.length + 1} revisions, from ${first} to ${later.at(-1)}. ` +
-        `To undo all of them, revert the keys to revision ${first - 1}\n`,
-    );
+  if (report.revisionsText !== undefined) call.err(`${report.revisionsText}\n`);
   for (const remark of report.remarks) call.err(`${remark}\n`);
   if (summary !== undefined) call.err(`${summary(report)}\n`);
   else if (plan.changes.length > 0) call.err(`${keyCount(report.done.length)} changed\n`);

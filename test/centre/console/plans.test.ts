@@ -263,3 +263,15 @@ for (const action of ["rename", "copy", "undo"]) {
     assert.equal(await etcd.count(source), action === "copy" ? 1 : 0);
   });
 }
+
+test("a rename in several transactions says how to take all of it back", async () => {
+  const before = await putMany("wide/", 200, "x".repeat(10_000));
+  const args = { selection: { prefix: "wide/" }, target: "wider/" };
+  assert.match((await preview("rename", args)).warnings.join(), /An undo takes back only one/);
+  const { stepResult } = await ask<{ stepResult: string }>(url, "run", { action: "rename", args });
+  assert.match(stepResult, new RegExp(`2 revisions.*revert the keys to revision ${before}\\b`));
+  for (const prefix of ["wide/", "wider/"])
+    await run("revert", { selection: { prefix }, to: before });
+  const counts = ["wide/", "wider/"].map((prefix) => etcd.count({ prefix }));
+  assert.deepEqual(await Promise.all(counts), [200, 0]);
+});

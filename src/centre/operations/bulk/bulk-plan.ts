@@ -11,6 +11,7 @@ import {
   type PlanOptions,
   type Report,
   reportNotes,
+  revisionsText,
   splitText,
 } from "../../changes/index.ts";
 import type { Narrowing } from "../../definitions/index.ts";
@@ -66,6 +67,8 @@ export interface BulkReport
   extends Omit<Report, Outcomes>, Readonly<Record<Outcomes, readonly ShownChange[]>> {
   /** Why it is not complete, and which keys that concerns. */
   readonly failures: readonly string[];
+  /** How to undo it, if it took several transactions. */
+  readonly revisionsText: string | undefined;
   /** What the operation has to say about the keys that it wrote. */
   readonly remarks: readonly string[];
 }
@@ -155,6 +158,7 @@ const showReport = (report: Report, listed: ReturnType<typeof finderOf>) => ({
   uncertain: listed(report.uncertain),
   remaining: listed(report.remaining),
   failures: reportNotes(report),
+  revisionsText: revisionsText(report),
 });
 
 /** Returns the plan with the review's changes, and the first reason why it cannot run. */

@@ -146,8 +146,10 @@ async function* runWithProgress(
   );
   const pause = () => new Promise<void>((resolve) => void clock.after(progressMs, resolve));
   while ((await Promise.race([running, pause()])) === undefined) yield { doneCount };
-  const { isComplete, revisions, done, failures } = await running;
+  const { isComplete, revisions, done, failures, revisionsText } = await running;
   if (isComplete && revisions.length === 1) yield { revision: revisions[0]! };
+  if (isComplete && revisionsText !== undefined)
+    yield { stepResult: sentenceOf({ kind: "transactions", text: revisionsText }) };
   if (isComplete) return;
   const summary = `${done.length} of ${keyCount(plan.changes.length)} changed.`;
   yield { report: { summary, notes: failures } };
