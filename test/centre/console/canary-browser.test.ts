@@ -154,6 +154,12 @@ test("a machine that cannot go back stays visible after an edit, a rejection or 
   await sees(page, "This request was withdrawn");
   await sees(row("stuck"), "Its check command rejects");
   assert.equal(space.read("stuck.env"), "A=4\nB=1\n");
+
+  // A pointer that cannot be followed, like one to a request that the user may not read, may be a leftover.
+  await fleet.etcd.put("_quorate/canaries/first", "{}");
+  await fleet.request("prod/3", { "prod/a": "5" });
+  await page.goto(`${url}#requests?id=prod/3`);
+  await sees(page, "first may have a canary that you cannot see.");
   assert.deepEqual(problems, []);
 });
 

@@ -82,10 +82,9 @@ export async function showCanaries(centre: Centre, id: Uint8Array) {
       canaries.verdicts.some(({ slot, outcome }) => slot === run.slot && outcome === "failed"),
     unreadKeys: run.unreadKeys.slice(0, namedKeysMax).map(escapeBytes),
   });
-  const offerOf = ({ processes, occupant, ...offer }: Offer) => ({
+  const offerOf = ({ processes, ...offer }: Offer) => ({
     ...offer,
     ...grantsOf(offer.slot),
-    isOccupied: occupant !== undefined,
     // A denial of another request, whose pointer may be a leftover, says nothing about this one.
     isDenied: processes.some(
       ({ status: { canary } }) =>

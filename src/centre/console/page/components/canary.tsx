@@ -160,9 +160,9 @@ function OfferRow({ offer, reviewed }: { offer: Offer; reviewed: Reviewed }) {
     <>
       <div class="row">
         <b class="key grow">{label}</b>
-        {offer.isOccupied && <span class="badge warn">has another canary</span>}
         {offer.isDenied && <span class="badge warn">a machine lacks permission</span>}
       </div>
+      {offer.occupant && <p class="muted">{offer.occupant}</p>}
       {offer.isDenied && <MachineGrants grants={offer.machineGrants} />}
       {missingGrants ? (
         <p class="muted">To start a canary here, you need {missingGrants}.</p>
