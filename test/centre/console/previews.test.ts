@@ -199,3 +199,21 @@ test("white space around a hidden value is warned of, unless the value is a file
     assert.doesNotMatch(warnings.join(), /hush/);
   }
 });
+
+test("an import outside every application explains the type marks that it counts", async () => {
+  const file = { name: "a.json", base64: btoa('{"port":"8080","debug":"true","name":"web"}') };
+  const args = { file, prefix: "plain/", format: "automatic" };
+  const { prompt, count, warnings } = await preview("importFile", args);
+  assert.match(prompt!, /3 keys/);
+  assert.equal(count, 5);
+  assert.match(warnings.join(), /also writes 2 type marks.*plain\/port~string\//);
+});
+
+test("an empty separator and an impossible lease time are asked for again", async () => {
+  const file = { name: "a.json", base64: btoa('{"a":1}') };
+  const args = { file, prefix: "", format: "automatic", separator: "" };
+  assert.equal((await preview("importFile", args)).prompt, "Enter a separator.");
+  for (const seconds of ["9".repeat(20), "9000000001", "", "-1"])
+    assert.match((await preview("grantLease", { seconds })).prompt!, /^Enter a whole number/);
+  await ask(url, "run", { action: "grantLease", args: { seconds: "9000000000" } });
+});

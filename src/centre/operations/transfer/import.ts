@@ -1,8 +1,8 @@
 // Writes the keys of files. All files are read and checked before the first key is put.
-import { OperationError } from "../../../base/index.ts";
+import { counted, OperationError } from "../../../base/index.ts";
 import type { AllowedTypes } from "../../../settings/index.ts";
 import { readAllowedTypes, retypedNotes, withSchemaTypes } from "../../applications/index.ts";
-import type { KeyPlan } from "../../changes/index.ts";
+import type { KeyPlan, PlanNote } from "../../changes/index.ts";
 import { planState, planWrites } from "../../history/index.ts";
 import { currentRevision } from "../../ranges/index.ts";
 import { type ChangeReview, whyWrongSeparator } from "../../review/index.ts";
@@ -16,7 +16,7 @@ import {
   settingsOnly,
 } from "../../transfer/index.ts";
 import { foldMarkChanges } from "../../type-marks/index.ts";
-import { escapeBytes } from "../../values/index.ts";
+import { escapeBytes, keyList } from "../../values/index.ts";
 import type { ApplyOptions } from "../../writes/index.ts";
 import {
   type BulkChoices,
@@ -80,6 +80,15 @@ function obstacleOfMove(
   return { reason, remedy: "fixExclusion" };
 }
 
+function markNotes({ plainMarks }: BulkPlan): PlanNote[] {
+  const marks = plainMarks.filter(({ kind }) => kind === "created");
+  if (marks.length === 0) return [];
+  const text =
+    `this also writes ${counted(marks.length, "type mark")}, because etcd stores only text: ${keyList(marks)}. ` +
+    "A program that lists the prefix sees each mark as an empty key";
+  return [{ kind: "warning", text }];
+}
+
 export async function importFiles(centre: Centre, asked: Importing): Promise<ImportPlan> {
   const { etcd, known, permissions, signal } = await centre.knowledge();
   const { prefix, separator, profiles, asWritten = false, ifAbsent, isShownFirst } = asked;
@@ -138,6 +147,7 @@ export async function importFiles(centre: Centre, asked: Importing): Promise<Imp
   const ofEach = files.flatMap(({ notes }) => notes);
   return {
     ...plan,
+    notes: [...plan.notes, ...markNotes(plan)],
     keyCount: writes.length,
     fileNotes: { ofEach, ofAll: combined.notes, ofStored },
     retyped: retypedNotes(retyped),

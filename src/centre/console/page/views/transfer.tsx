@@ -84,14 +84,14 @@ export const ImportButton = ({ prefix, separator, prefixes }: ImportProps) => (
         placeholder: "none",
         isOptional: true,
       },
-      { name: "separator", label: "Separator of nested names" },
-      { name: "format", label: "Read as", input: Object.keys(importFormats) },
+      { name: "separator", label: "Separator of nested names (--separator)" },
+      { name: "format", label: "Read as (--format)", input: Object.keys(importFormats) },
       {
         name: "yamlVersion",
         label: "YAML version (--yaml-version)",
         input: ["not chosen", "1.1", "1.2"],
       },
-      { name: "encoding", label: "Encoding", placeholder: "UTF-8", isOptional: true },
+      { name: "encoding", label: "Encoding (--encoding)", placeholder: "UTF-8", isOptional: true },
       {
         name: "profile",
         label: "Spring profiles (--profile)",

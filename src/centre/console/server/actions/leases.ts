@@ -5,14 +5,22 @@ import * as operations from "../../../operations/index.ts";
 import { arg, checked } from "../arguments.ts";
 import { centreOf } from "../centre.ts";
 import type { PlanAction } from "./present-plan.ts";
-import type { Task } from "./task.ts";
+import type { Waiting } from "./preview.ts";
+import { type Task, waitingFor } from "./task.ts";
 
 const leaseShape = v.object({ id: arg.text });
 
+/** etcd's limit. */
+const ttlSecondsMax = 9_000_000_000;
+
 const grantLeaseShape = v.object({ seconds: arg.text });
 
-const grantLease = checked(grantLeaseShape, ({ etcd }, { seconds }): Task => {
+const grantLease = checked(grantLeaseShape, ({ etcd }, { seconds }): Task | Waiting => {
   const ttlSeconds = Number(seconds);
+  if (!/^\d+$/.test(seconds) || ttlSeconds > ttlSecondsMax)
+    return waitingFor(
+      `Enter a whole number of seconds, up to ${ttlSecondsMax.toLocaleString("en")}.`,
+    );
   return {
     kind: "task",
     recipe: {

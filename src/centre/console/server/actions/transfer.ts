@@ -86,7 +86,7 @@ const importShape = v.looseObject({
   /** One of `yamlVersions`. With anything else, a value on which they disagree is refused. */
   yamlVersion: arg.optionalText,
   /** Joins nested names into a key. */
-  separator: v.optional(v.pipe(arg.text, v.nonEmpty()), "/"),
+  separator: v.optional(arg.text, "/"),
   ifAbsent: arg.flag,
 });
 type Import = Parsed<typeof importShape>;
@@ -154,6 +154,7 @@ const importFile = checked(importShape, async (context, args) => {
     return waitingFor(
       "Choose an export from Quorate, etcdctl or Consul, or a JSON, YAML, TOML, CSV, .env or .properties file.",
     );
+  if (separator === "") return waitingFor("Enter a separator.");
   const encoding = args.encoding?.trim() || undefined;
   const profiles = args.profile?.match(/[^\s,]+/g) ?? [];
   const parse = (prefix: Uint8Array | undefined, allowedTypes: AllowedTypes): Imported =>
