@@ -1,4 +1,4 @@
-import { Code, type Etcd, EtcdError } from "../../client/index.ts";
+import { Code, type Etcd, EtcdError, isOutcomeUnknown } from "../../client/index.ts";
 import { OperationError } from "../../connection/index.ts";
 import {
   type Change,
@@ -44,7 +44,7 @@ export interface ApplyOptions {
 /** After so many conflicts, a plan that skips changed keys continues in smaller transactions. */
 const wholeAttemptsMax = 3;
 
-/** After an error with one of these codes, the transaction was certainly not applied. */
+/** After an error with one of these codes, the transaction was not applied, unless the client says otherwise. */
 const refusalCodes = new Set<number>([
   Code.InvalidArgument,
   Code.NotFound,
@@ -55,7 +55,8 @@ const refusalCodes = new Set<number>([
 ]);
 
 const isRefusal = (error: unknown): boolean =>
-  error instanceof EtcdError && (error.isRetryable || refusalCodes.has(error.code));
+  error instanceof EtcdError &&
+  (error.isRetryable || (refusalCodes.has(error.code) && !isOutcomeUnknown(error)));
 
 /**
  * Checks the server's limits, then writes the plan in as few transactions as the server accepts. It

@@ -7,6 +7,7 @@ import {
   type Condition,
   type Etcd,
   EtcdError,
+  isOutcomeUnknown,
   isPermissionDenied,
   op,
   type Operation,
@@ -17,6 +18,7 @@ import type { Change } from "../changes/index.ts";
 import {
   flatOperationsMax,
   groupLengthMax,
+  isOutOfSpace,
   isTooLarge,
   isTooManyOperations,
   withPairs,
@@ -192,6 +194,13 @@ async function sendNested(etcd: Etcd, request: Request): Promise<Outcome> {
   return { changed: await readChanged(etcd, guards) };
 }
 
+/** A full database gives the same error for a write that it refuses and for the one that crosses its quota. */
+async function settled(etcd: Etcd, { writes }: Request, error: unknown): Promise<unknown> {
+  if (!isOutOfSpace(error) || !isOutcomeUnknown(error)) return error;
+  const changed = await readChanged(etcd, writes).catch(() => undefined);
+  return changed?.length === 0 ? error.with({ isOutcomeUnknown: false }) : error;
+}
+
 async function send(
   etcd: Etcd,
   { writes: own, records = [], guards: others = [], unchanged, padding }: Transaction,
@@ -210,7 +219,11 @@ async function send(
     : [];
   const isFlat = Math.max(writes.length, conditions.length + ofPrefix.length) <= flatOperationsMax;
   const request = { writes, padding, guards, conditions, ofPrefix };
-  const outcome = await (isFlat ? sendFlat : sendNested)(etcd, request);
+  const outcome = await (isFlat ? sendFlat : sendNested)(etcd, request).catch(
+    async (error: unknown) => {
+      throw await settled(etcd, request, error);
+    },
+  );
   // A caller that retries without the changed keys would loop forever if there were none.
   return "changed" in outcome && outcome.changed.length === 0 ? { changed: guards } : outcome;
 }

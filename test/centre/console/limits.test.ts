@@ -2,8 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Etcd, op } from "../../../src/client/index.ts";
+import { Txn } from "../../../src/client/txn.ts";
+import { CallError } from "../../../src/client/wire/index.ts";
+import { errors } from "../../../src/core/errors/index.ts";
 import type { ChangeSet } from "../../../src/centre/console/server/index.ts";
-import { bothKinds, ServerProcess } from "../../e2e/server-process.ts";
+import { bothKinds, freePorts, ServerProcess } from "../../e2e/server-process.ts";
 import { addTeam, passwordOf } from "./team.ts";
 import { ask, startTestConsole } from "./test-console.ts";
 
@@ -127,4 +130,63 @@ test("a write that the cluster does not confirm is unknown, and its ticket never
   await assert.rejects(run(), { cause: "outcomeUnknown" });
   await assert.rejects(run(), { cause: "outcomeUnknown" });
   assert.equal(sent.mock.callCount(), 1);
+});
+
+for (const kind of bothKinds)
+  test(`a write to a full database is unknown only if its key has changed, on ${kind}`, async (t) => {
+    const quota = "--quota-backend-bytes=1000000";
+    await using server = await ServerProcess.start({ kind, flags: [...flags, quota] });
+    using testConsole = await startTestConsole([server.endpoint]);
+    const { url, etcd } = testConsole;
+    const create = (key: string, text: string) =>
+      ask(url, "run", {
+        action: "put",
+        args: { key, text, encoding: "text", lease: "", modRevision: 0 },
+      });
+    // A write that crosses the quota while it is applied gets the same error.
+    const commit = Reflect.get(Txn.prototype, "commit") as Txn["commit"];
+    const { code, message } = errors.noSpace();
+    let isSent = false;
+    const crossing = t.mock.method(Txn.prototype, "commit", async function (this: Txn) {
+      const response = await commit.call(this);
+      if ((await etcd.get("crossing"))?.modRevision !== response.revision || isSent)
+        return response;
+      isSent = true;
+      throw new CallError(code, message, { isOutcomeUnknown: true });
+    });
+    const file = { name: "a.env", base64: btoa("crossing=1") };
+    const args = { file, prefix: "", format: "automatic" };
+    const report = await ask(url, "run", { action: "importFile", args });
+    assert.match(JSON.stringify(report), /1 key may or may not have been changed/);
+    crossing.mock.restore();
+
+    await assert.rejects(create("large", "x".repeat(1_200_000)), /database is full/);
+    await assert.rejects(create("small", "1"), { message: /database is full/, cause: "other" });
+    assert.equal(await etcd.get("small"), undefined);
+  });
+
+test("an action on a member does not wait for its whole timeout while another is down", async () => {
+  await using server = await ServerProcess.start({ kind: "quorate", flags });
+  const timeoutMs = 30_000;
+  const down = `127.0.0.1:${(await freePorts(1))[0]}`;
+  using testConsole = await startTestConsole([server.endpoint, down], {}, timeoutMs);
+  const startMs = performance.now();
+  await ask(testConsole.url, "preview", { action: "moveLeader", args: { id: "1" } });
+  assert.ok(performance.now() - startMs < timeoutMs);
+});
+
+test("a console on loopback shows charts only to a user who may read every key", async () => {
+  await using server = await ServerProcess.start({ kind: "quorate", flags });
+  await using _root = await addTeam(
+    { endpoints: server.endpoint },
+    { narrow: { "a/": "read" }, wide: { "": "read" } },
+  );
+  using testConsole = await startTestConsole([server.endpoint]);
+  const { url } = testConsole;
+  async function metricsFor(name: string): Promise<{ members: object[] }> {
+    const login = await ask<string>(url, "signIn", { name, password: passwordOf(name) });
+    return ask(url, "metrics", {}, { login });
+  }
+  await assert.rejects(metricsFor("narrow"), /permission to read all keys/);
+  assert.equal((await metricsFor("wide")).members.length, 1);
 });

@@ -133,8 +133,8 @@ async function signIn({ page, etcd, go }: StepContext): Promise<void> {
   await press(button(page, "Sign in"));
   await confirm(page, "Save");
   assert.equal((await root.get("/mail/sender"))!.text, "draft");
-  await press(link(page, "Access"));
-  await sees(page, "Your roles do not allow this");
+  for (const view of ["Access", "Charts", "Leases", "Traffic"])
+    assert.equal(await link(page, view).count(), 0, view);
   await page.reload();
   await sees(page, "Signed in as mailer");
   assert.match(

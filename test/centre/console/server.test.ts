@@ -221,7 +221,6 @@ test("quorate serve offers the console, and etcd only with its flag", async () =
       showsAuthors: false,
       readsEverything: true,
       isSignedIn: false,
-      isShared: false,
     });
   }
 });

@@ -61,7 +61,6 @@ const linkedViews = [
 const views = [...teamViews, ...clusterViews, ...linkedViews];
 
 function isOfferedView(name: string): boolean {
-  if (identity.value?.isShared !== true) return true;
   // etcd lists leases only for a user who may read the keys of all of them.
   if (name === "charts" || name === "leases") return readsEverything.value;
   return isRoot() || (name !== "access" && name !== "traffic");

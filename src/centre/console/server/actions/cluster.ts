@@ -15,14 +15,14 @@ export type MemberArguments = Parsed<typeof memberShape>;
 
 /**
  * The page sends member ids, never addresses. So the console connects only to URLs that the cluster
- * lists.
+ * lists. It waits for a member that is down only as long as the Cluster page does.
  */
 async function endpointOf(
-  { etcd, access }: Context,
+  { etcd }: Context,
   what: string,
   matches: (seen: SeenMember) => boolean,
 ): Promise<string> {
-  const endpoint = (await seenMembers(etcd, access.commandTimeoutMs)).find(
+  const endpoint = (await seenMembers(etcd)).find(
     (seen) => seen.status !== undefined && matches(seen),
   )?.endpoint;
   if (endpoint === undefined) throw new Error(`The ${what} is not responding.`);

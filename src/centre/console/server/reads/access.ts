@@ -29,7 +29,8 @@ function scopeOf({ range }: Grant): Scope {
 
 /**
  * etcd serves `/metrics` without authentication, although they describe all keys. So a shared
- * console shows them only to users who may read every key.
+ * console uses them only for users who may read every key. On loopback, they must explain a cluster
+ * that cannot check permissions.
  */
 export const maySeeMetrics = async ({ etcd, sharing }: Context): Promise<boolean> =>
   sharing === undefined || mayReadEverything(etcd);
@@ -91,7 +92,6 @@ export async function identity(context: Context) {
     areRolesUnknown: roles === undefined || undefined,
     readsEverything,
     isSignedIn: context.login !== undefined,
-    isShared: context.sharing !== undefined,
   };
 }
 

@@ -2,8 +2,8 @@
 import { errorText } from "../../../../base/index.ts";
 import { fetchMetrics, type Metrics } from "../../../../admin/metrics/index.ts";
 import { nameOf, seenMembers } from "../../../../admin/members/index.ts";
+import { mayReadEverything } from "../../../operations/index.ts";
 import type { Context } from "../context.ts";
-import { checkMaySeeMetrics } from "./access.ts";
 
 const families = {
   puts: "etcd_mvcc_put_total",
@@ -28,9 +28,9 @@ function sampleOf(page: Metrics, timeMs: number): Sample {
   } as Sample;
 }
 
-export async function metrics(context: Context) {
-  const { etcd, access, clock } = context;
-  await checkMaySeeMetrics(context);
+export async function metrics({ etcd, access, clock }: Context) {
+  if (!(await mayReadEverything(etcd)))
+    throw new Error("You need permission to read all keys to see the charts.");
   const readings = (await seenMembers(etcd)).map(
     async ({
       member,
