@@ -34,6 +34,7 @@ async function promotes({ developer, releaser, url, state, isQuorate }: Scene): 
   await confirm(developer, "Request", { Reason: reason });
   await button(developer, "Withdraw").waitFor();
   assert.equal(await button(developer, "Approve").count(), 0);
+  await sees(developer, "Send its link to somebody who may approve it.");
   await press(link(releaser, "Requests"));
   await press(link(releaser, "Review"));
   await button(releaser, "Approve").waitFor();
@@ -49,6 +50,9 @@ async function promotes({ developer, releaser, url, state, isQuorate }: Scene): 
   await confirm(releaser, "Approve");
   await sees(releaser, "Applied in revision");
   assert.equal((await state())["prod/db/pool"], "20");
+  await press(button(developer, "Refresh"));
+  await sees(developer, "Applied in revision");
+  assert.equal(await button(developer, "Undo").count(), 0);
   await press(link(developer, "Changes"));
   await sees(developer.getByRole("article").first(), "Approved by releaser");
   await sees(developer, reason);

@@ -1,4 +1,4 @@
-// The details that only the page adds: a change of type, a field's hint, a lock's user, and a dialog that waits.
+// The details that only the page adds: a change of type, a field's hint, a lock's user, a dialog that waits, and a long list.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ServerProcess } from "../../e2e/server-process.ts";
@@ -30,6 +30,8 @@ test("the views say what a user needs to decide", async () => {
 
   await page.goto(`${url}#services`);
   await sees(card(page, "jobs/nightly"), "by root");
+  // The key was created when its client began to wait, which may be long before it got the lock.
+  await sees(card(page, "jobs/nightly"), /^requested /);
 
   await page.goto(`${url}#cluster`);
   await press(button(page, "Recover space"));
@@ -46,4 +48,17 @@ test("the views say what a user needs to decide", async () => {
   await name.fill("auditors");
   await confirm(page, "Add");
   assert.ok((await root.auth.roles()).includes("auditors"));
+  await press(button(page, "Add user"));
+  await confirm(page, "Add", { Name: "bob ", Password: "secret" });
+  await card(page, "User bob").locator("h3 .space").waitFor();
+
+  const decide = (name: number) => root.put(`_quorate/decisions/prod/${name}`, "{}");
+  for (let name = 0; name < 21; name++) await decide(name);
+  await page.clock.install();
+  await page.goto(`${url}#requests`);
+  await press(button(page, "Show older ones"));
+  await card(page, "prod/0").waitFor();
+  await decide(21);
+  await page.clock.fastForward(10_000);
+  for (const name of ["prod/21", "prod/1", "prod/0"]) await card(page, name).waitFor();
 });

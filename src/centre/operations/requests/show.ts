@@ -1,5 +1,5 @@
 // One request with the review of its approval, or else its decision.
-import { mayHideKeys } from "../../permissions/index.ts";
+import { mayHideKeys, unwritable } from "../../permissions/index.ts";
 import { decisionKeyOf, isUndone, requestKeyOf } from "../../requests/index.ts";
 import type { Centre } from "../centre.ts";
 import { planApprovalOf } from "./approve.ts";
@@ -16,17 +16,24 @@ type ShownRequest =
       /** As it was typed, for a renewal. */
       readonly reason: string;
     }
-  | { readonly state: "decided"; readonly summary: RequestSummary }
+  | {
+      readonly state: "decided";
+      readonly summary: RequestSummary;
+      /** The user may write some of its keys. The plan of an undo names the others. */
+      readonly mayUndo: boolean;
+    }
   /** Without these grants, a decision cannot be told from a withdrawal. */
   | { readonly state: "absent"; readonly missingGrants: string | undefined };
 
 async function showClosed(centre: Centre, id: Uint8Array): Promise<ShownRequest> {
   const { decided, missingGrants } = await readClosed(centre, id);
   if (decided === undefined) return { state: "absent", missingGrants };
-  const summary = decisionSummaryOf(decided, (await centre.identify()).permissions);
+  const { permissions } = await centre.identify();
+  const summary = decisionSummaryOf(decided, permissions);
   return {
     state: "decided",
     summary: { ...summary, isUndone: await isUndone(centre.etcd, decided, centre) },
+    mayUndo: unwritable(summary.keys, permissions).length < summary.keys.length,
   };
 }
 

@@ -2,7 +2,7 @@
 import type { Answer } from "../api.ts";
 import { useCall, useSettled } from "../loading.ts";
 import { Action } from "../components/action-dialog.tsx";
-import { Heading, Pending } from "../components/basics.tsx";
+import { Heading, KeyName, Pending } from "../components/basics.tsx";
 import type { Field } from "../components/fields.tsx";
 import { bound, setting } from "../route.ts";
 
@@ -79,7 +79,10 @@ function WhoMay({ isEnabled }: { isEnabled: boolean }) {
             {answer.data?.length === 0 && <li>Nobody.</li>}
             {answer.data?.map(({ name, reasons }) => (
               <li>
-                <b>{name}</b> <span class="muted">through {reasons.join(", ")}</span>
+                <b>
+                  <KeyName name={name} />
+                </b>{" "}
+                <span class="muted">through {reasons.join(", ")}</span>
               </li>
             ))}
           </ul>
@@ -105,7 +108,9 @@ function Users({ users, roles }: Accounts) {
       {users.length === 0 && <p class="empty">No users yet.</p>}
       {users.map(({ name: user, roles: held }) => (
         <article class="account" aria-label={`User ${user}`}>
-          <h3>{user}</h3>
+          <h3>
+            <KeyName name={user} />
+          </h3>
           <Action
             action="grantRole"
             args={{ user, role: roleNames[0]! }}
@@ -136,7 +141,7 @@ function Users({ users, roles }: Accounts) {
           <div class="row">
             {held.map((role) => (
               <span class="chip accent">
-                {role}
+                <KeyName name={role} />
                 <Action
                   action="revokeRole"
                   args={{ user, role }}
@@ -170,7 +175,9 @@ const Roles = ({ roles }: Accounts) => (
     {roles.length === 0 && <p class="empty">No roles yet.</p>}
     {roles.map(({ name: role, grants }) => (
       <article class="account" aria-label={`Role ${role}`}>
-        <h3>{role}</h3>
+        <h3>
+          <KeyName name={role} />
+        </h3>
         <Action
           action="allow"
           args={{ role, access: "read", covers: "prefix", key: "" }}

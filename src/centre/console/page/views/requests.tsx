@@ -54,7 +54,7 @@ function ListPage({ list, cursor }: Arguments<"requests">) {
   const loaded = useCall(
     "requests",
     { list, cursor },
-    { everyMs: 10_000, pollsWhile: ({ next }) => (cursor ?? next) === undefined },
+    { everyMs: 10_000, pollsWhile: () => cursor === undefined },
   );
   if (loaded.data === undefined) return <Pending {...loaded} />;
   const { items, next, advice } = loaded.data;
@@ -70,7 +70,7 @@ function ListPage({ list, cursor }: Arguments<"requests">) {
         </SummaryCard>
       ))}
       {next && (
-        <More key={next.key} label="Show older ones">
+        <More label="Show older ones">
           <ListPage list={list} cursor={next} />
         </More>
       )}
@@ -174,7 +174,7 @@ function OneRequest({ id }: { id: string }) {
   if (hasChanged) return <ChangedNotice onReview={reviewAgain} />;
   if (loaded.data === undefined) return <Pending {...loaded} />;
   if (loaded.data?.summary === undefined) return <Closed id={id} missing={loaded.data?.missing} />;
-  const { summary, open, revision, uncheckedRevision } = loaded.data;
+  const { summary, open, revision, uncheckedRevision, mayUndo } = loaded.data;
   const isUndone = hasUndone || summary.isUndone === true;
   return (
     <div class="stack" aria-busy={loaded.isLoading}>
@@ -182,7 +182,11 @@ function OneRequest({ id }: { id: string }) {
       <SummaryCard summary={summary} />
       <Findings effects={open?.effects} />
       {revision !== undefined && !isUndone && (
-        <Released verb="Applied" revision={revision} onUndone={() => setUndone(true)} />
+        <Released
+          verb="Applied"
+          revision={revision}
+          onUndone={mayUndo ? () => setUndone(true) : undefined}
+        />
       )}
       {uncheckedRevision !== undefined && (
         <p class="notice accent row">
@@ -196,7 +200,11 @@ function OneRequest({ id }: { id: string }) {
       {summary.state === "rejected" && <Lingering id={id} />}
       {isUndone && <p class="notice accent">This change was undone. Its decision is kept.</p>}
       {open?.forbidden.approve && summary.problem === undefined && (
-        <p class={open.isRefused ? "notice bad" : "muted"}>{open.forbidden.approve}</p>
+        <p class={open.isRefused ? "notice bad" : "muted"}>
+          {!open.isRefused &&
+            "This request is waiting for approval. Send its link to somebody who may approve it. "}
+          {open.forbidden.approve}
+        </p>
       )}
       {open && (
         <div class="row">

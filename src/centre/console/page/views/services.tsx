@@ -21,6 +21,9 @@ type Group = Overview["services"]["groups"][number];
 
 const retryMs = 3000;
 
+/** The time is that of a key's creation. A client may have waited long since then, and no key records when its turn came. */
+const timeLabels = { services: "since", elections: "candidate since", locks: "requested" };
+
 const sections = {
   services: { title: "Instances", noun: "instance", empty: "No instances are registered." },
   elections: { title: "Elections", noun: "candidate", empty: "No elections have candidates." },
@@ -145,7 +148,7 @@ const GroupCard = ({
           {position === 0 && <RecordedAuthor author={authorOf(keys[0] as Claim)} />}
           {time && (
             <small>
-              since <DateAndTime {...time} />
+              {timeLabels[kind]} <DateAndTime {...time} />
             </small>
           )}
         </li>

@@ -73,6 +73,7 @@ export const changeRequest = checked(changeRequestShape, async (context, asked) 
     // Undo must not be offered for a revision that only imported or edited the record.
     return {
       summary: cardOf(shown.summary),
+      mayUndo: shown.mayUndo,
       revision: state === "applied" && evidence === "confirmed" ? revision : undefined,
       uncheckedRevision: state === "applied" && evidence === "unknown" ? revision : undefined,
     };
