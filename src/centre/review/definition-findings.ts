@@ -211,9 +211,7 @@ function* shapeFindings({ versions: { before, after }, effects }: Facts): Genera
     yield blocking(`${escapeForTerminal(text)}, whose settings it would get and show`);
   const hasSettings = effects.some((each) => (each.before?.settings.size ?? 0) > 0);
   if (hasSettings && before?.format !== "raw" && after?.format === "raw")
-    yield blocking(
-      "with the format raw, a machine does not start unless its command names a key",
-    );
+    yield blocking("with the format raw, a machine does not start unless its command names a key");
 }
 
 function* environmentFindings(facts: Facts, effect: DefinitionEffect): Generator<Finding> {
