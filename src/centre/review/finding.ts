@@ -81,6 +81,8 @@ export interface Finding {
   readonly isGuess?: boolean;
   /** The key is a whole file. Excluding it would skip all of its later changes too. */
   readonly isAboutWholeFile?: boolean;
+  /** The secret has had this value before. Overwriting does not help. */
+  readonly isEarlierValue?: boolean;
   /** It passes if the user overwrites these names. None of them is a secret. */
   readonly names?: readonly string[];
   readonly conflict?: Conflict;

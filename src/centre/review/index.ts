@@ -46,3 +46,4 @@ export { type ChangeReview, openReader, reviewChanges } from "./review-changes.t
 export { listWritesOf } from "./secret-lists.ts";
 export { whyWrongSeparator } from "./separator.ts";
 export type { Snapshot } from "./snapshot.ts";
+export { revealsNothing } from "./secret-verdict.ts";

@@ -49,10 +49,17 @@ function conflictsIn(snapshot: Snapshot, intent: Intent, effect: EnvironmentEffe
     // Any item changes a list that contains a secret.
     const mayBeSecret =
       cell.keyName.includes("[") || snapshot.secrets.isSecret(reader, cell.key, cell.value);
-    return mayBeSecret ? [{ ...cell, reader, isDeleted: after.state !== "set" }] : [];
+    const [isAdded, isDeleted] = [before.state !== "set", after.state !== "set"];
+    return mayBeSecret ? [{ ...cell, reader, isAdded, isDeleted }] : [];
   });
   const stored = new StoredNames(snapshot, altered);
-  const secrets = altered.filter(({ keyName }) => stored.secretIn(effect, keyName).length > 0);
+  const isStored = (keyName: string): boolean => stored.secretIn(effect, keyName).length > 0;
+  // A listed name that the file adds to the prefix for secrets was deleted.
+  const secrets = altered.filter(
+    ({ keyName, key, reader, isAdded }) =>
+      isStored(keyName) ||
+      (isAdded && isOfSecrets(reader) && snapshot.secrets.isListed(reader, key)),
+  );
   if (secrets.length === 0) return [];
   const given = givenKeysIn(snapshot, intent, effect);
   const byName = groupBy(secrets, ({ keyName }) => stemNameOf(application.definition, keyName));
@@ -66,7 +73,9 @@ function conflictsIn(snapshot: Snapshot, intent: Intent, effect: EnvironmentEffe
         isOfSecrets(reader) || choiceFor(intent.overwrites, reader, keyName) === "overwrite",
     );
     const verb = items.every(({ isDeleted }) => isDeleted) ? "shorten" : "change";
-    const rest = `is a stored secret, which the file would ${verb}`;
+    const rest = isStored(items[0]!.keyName)
+      ? `is a stored secret, which the file would ${verb}`
+      : "is a deleted secret, which the file would bring back";
     return isNamed ? [] : [secretConflictOf(keys[0]!.reader, keys[0]!.key, rest)];
   });
 }

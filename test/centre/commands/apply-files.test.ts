@@ -168,6 +168,36 @@ test("a deleted secret stays deleted, also after a run of another piped file", a
   await outputOf(etcd, ...secretsFile("a: 1\nb: 2"));
 });
 
+test("a file does not bring back a deleted secret that no file has had", async (t) => {
+  const etcd = await shopOn(t, { "shop/prod/pool": "5" });
+  await outputOf(etcd, "set", ...prod, "--secret=b", "b=old");
+  await outputOf(etcd, "set", ...prod, "--delete=b");
+  const importing = ["import", fileOf("old.yaml", "b: old"), "--prefix=shop/prod/"];
+  for (const command of [secretsFile("b: old"), applying("b: old"), importing])
+    assert.match(await refusalOf(etcd, command), /secret, which the file would bring back/);
+  await outputOf(etcd, ...importing, "--overwrite=b");
+  await outputOf(etcd, ...secretsFile("b: old\nc: new"));
+  assert.deepEqual(await keysBelow(etcd, "secrets/shop/prod/"), { b: "old", c: "new" });
+});
+
+for (const kind of kinds) {
+  test(`the revert of a commit does not bring a replaced secret back (${kind})`, async (t) => {
+    const { run, passes } = await teamOn(t, kind);
+    const file = (pw: string, flag = true) => secretsFile(`pw: ${pw}\nother: second\non: ${flag}`);
+    await passes("rel", ...file("leaked"));
+    await passes("ann", "set", ...prod, "--delete=pw");
+    await passes("ann", "set", ...prod, "pw=first");
+    for (const pw of ["first", "second"]) await passes("rel", ...file(pw));
+    for (const pw of ["leaked", "first"]) {
+      const { status, err } = await run("rel", ...file(pw));
+      assert.equal(status, 1);
+      assert.match(err, /pw is a stored secret, .* that it had in revision \d+[^]*quorate set/);
+    }
+    await passes("ann", "set", ...prod, "pw=first");
+    for (const flag of [true, false, true]) await passes("rel", ...file("first", flag));
+  });
+}
+
 test("a brace in a comment, or an export without keys, does not say that a file has no settings", async (t) => {
   const etcd = await shopOn(t);
   for (const [name, text] of Object.entries({ "a.properties": "! a=${A}", "a.yaml": '{"kvs":[]}' }))

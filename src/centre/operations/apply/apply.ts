@@ -16,6 +16,7 @@ import type { Outcome, Plan, Refusal } from "../plan.ts";
 import { type Choices, reviewChange } from "../reviewed-change.ts";
 import { planTransaction, unwritableOf } from "../transaction.ts";
 import { withOrigins } from "./conflicts.ts";
+import { earlierSecretFindings } from "./earlier-secrets.ts";
 import { type GivenFile, settingsOfFiles, sourceOf } from "./given-files.ts";
 import { appliedOf, supersede } from "./superseded.ts";
 import type { ApplyTarget } from "./target.ts";
@@ -102,7 +103,10 @@ export async function apply(centre: Centre, asked: Applying): Promise<ApplyPlan>
   const review = {
     ...found,
     changes: found.changes.filter((each) => !areSecrets || !target.schemaChanges.includes(each)),
-    findings: await withOrigins(knowledge, target, found.findings),
+    findings: [
+      ...(await earlierSecretFindings(knowledge, target, found)),
+      ...(await withOrigins(knowledge, target, found.findings)),
+    ],
   };
   const { changes, recording } = review;
   const applied = await appliedOf(centre, { ...asked, files, review });

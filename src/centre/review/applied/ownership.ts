@@ -1,7 +1,7 @@
 // A run changes only the names that its files own: those that one of them has written or matched, and that
 // nobody has changed since. The user may overwrite any other setting by name, but no other secret.
 import { latin1FromBytes } from "../../../base/index.ts";
-import { isWholeFile, type PrefixKey, settingNameOf } from "../../applications/index.ts";
+import { isWholeFile, type PrefixKey, readersOf, settingNameOf } from "../../applications/index.ts";
 import { escapeText, textOf } from "../../values/index.ts";
 import type { Conflict, Finding } from "../finding.ts";
 import { isBlank, nameLooksSecret } from "../secret-verdict.ts";
@@ -92,9 +92,13 @@ function secretConflictOf(
   name: string,
   { stored, shown }: { readonly stored: Keys | undefined; readonly shown: Keys },
 ): Finding | undefined {
-  const cause = causeOf(run, name, stored);
-  if (cause === undefined) return undefined;
   const first = shown[0]!;
+  // The list also knows the secrets that no file has had, and moves with the application.
+  const isListed = readersOf(run.known.applications, first.key).some((reader) =>
+    run.secrets.isListed(reader, first.key),
+  );
+  const cause = stored === undefined && isListed ? "deleted" : causeOf(run, name, stored);
+  if (cause === undefined) return undefined;
   const keyName = keyNameOf(first);
   const prefix = Buffer.from(first.key.subarray(0, -first.name.length)).toString();
   const kind = secretIn(run, run.before, name) ? "a stored secret" : "a secret";
