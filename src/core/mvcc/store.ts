@@ -54,6 +54,8 @@ export class Store {
   readonly #view = new KeyValueView();
   /** Revision of the checkpoint that the index was restored from, or 0. */
   checkpointRevision = 0;
+  /** The compaction that a stored checkpoint had finished, even if it could not be used. */
+  checkpointCompacted: number | undefined;
   #current = firstRevision;
   #compacted = neverCompacted;
   /** The compacted revision at each call of `keepHistory` that is still in force, oldest first. */
@@ -396,6 +398,7 @@ export class Store {
       this.index.dropCompacted(finishedCompaction(this.backend));
     }
     this.checkpointRevision = known?.revision ?? 0;
+    this.checkpointCompacted = checkpoint?.compacted;
     const rest = new IndexRestore(this.backend, this.index);
     runToEnd(rest.reading(new Budget(), known?.revision));
     return Math.max(rest.newest, known?.revision ?? 0);

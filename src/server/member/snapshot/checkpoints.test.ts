@@ -72,4 +72,10 @@ test("a database that has shrunk replaces its checkpoint, and a small one gets n
   assert.deepEqual(saved.splice(0), [[5, 4]]);
   new Checkpoints(state).stop();
   assert.deepEqual(saved, []);
+  // A start has found one from before the compaction, which it could or could not use.
+  for (const checkpointRevision of [5, 0]) {
+    Object.assign(state.store, { checkpointRevision, checkpointCompacted: -1 });
+    new Checkpoints(state).stop();
+    assert.deepEqual(saved.splice(0), [[5, 4]]);
+  }
 });

@@ -62,7 +62,8 @@ export class Checkpoints {
   #cancel: Cancel = () => {};
   #lastPutBytes: number;
   #lastRevision: number;
-  #lastCompacted: number;
+  /** Undefined if there is no checkpoint. */
+  #lastCompacted: number | undefined;
   #lastMs: number;
   #seenRevision = 0;
 
@@ -75,7 +76,7 @@ export class Checkpoints {
     this.#revisionsBehindMax = thresholds?.checkpointRevisionsBehindMax ?? revisionsBehindMax;
     this.#keysPerStep = thresholds?.checkpointStepKeys ?? keysPerStep;
     this.#lastRevision = deps.store.checkpointRevision;
-    this.#lastCompacted = deps.store.compactedRevision;
+    this.#lastCompacted = deps.store.checkpointCompacted;
     this.#lastPutBytes = deps.store.counts.putBytes;
     this.#lastMs = previous === undefined ? deps.clock.nowMs() : previous.#lastMs;
     if (this.#lastRevision === 0) return;
@@ -122,10 +123,11 @@ export class Checkpoints {
     const { store, backend } = this.#deps;
     // During a compaction, the index is partly updated.
     if (backend.checkpoints === undefined || store.pendingCompactions > 0) return false;
-    if (this.#lastRevision === 0)
+    if (this.#lastCompacted === undefined)
       return store.index.size >= this.#keysMin || backend.sizeBytes() >= databaseBytesMin;
     // Even if the database has shrunk, or each start would load the keys that were deleted.
     return (
+      this.#lastRevision === 0 ||
       store.currentRevision - this.#lastRevision > this.#revisionsBehindMax ||
       store.counts.putBytes - this.#lastPutBytes > bytesBehindMax ||
       store.compactedRevision !== this.#lastCompacted
