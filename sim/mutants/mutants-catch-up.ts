@@ -127,6 +127,13 @@ const clusterMutants = byTest("test/sim/catch-up.test.ts", [
     "",
   ],
   [
+    "catch-up-keeps-space",
+    "the space that missed entries have taken raises NOSPACE for everybody",
+    "server/member/etcd-member.ts",
+    "this.#replayedSpace.poll(nowMs);",
+    "",
+  ],
+  [
     "catch-up-keeps-damaged-file",
     "Go's etcd cannot start on the directory",
     catchUp,

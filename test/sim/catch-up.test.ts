@@ -52,6 +52,10 @@ const setQuota = ({ server }: SimMember, quotaBackendBytes: number): unknown =>
 async function swell(cluster: AwayCluster): Promise<void> {
   await cluster.write("large", 20, 50_000);
   await cluster.run(1500);
+  await shrink(cluster);
+}
+
+async function shrink(cluster: AwayCluster): Promise<void> {
   const keys = { key: Buffer.from("large"), rangeEnd: Buffer.from("largf"), prevKv: false };
   await cluster.propose("deleteRange", proto.encodeDeleteRangeRequest(keys));
   await cluster.write("after", 1);
@@ -166,6 +170,28 @@ test("a member raises no alarm for missed entries that exceed its quota, but for
   const { alarms } = cluster.leader.server!;
   assert.equal(alarms.isRaised(proto.AlarmType.NOSPACE), false);
   await cluster.write("current", 1);
+  await cluster.run(2000);
+  assert.equal(alarms.isRaised(proto.AlarmType.NOSPACE), true);
+});
+
+test("a member that missed entries have filled defragments, and raises no alarm", async () => {
+  const { cluster, away } = await afterAbsence({ segmentBytes: 1 << 20 }, async (running) => {
+    await running.write("large", 80, 50_000);
+    await running.run(1500);
+    await shrink(running);
+  });
+  away.start();
+  await cluster.run(1000, () => away.isUp);
+  setQuota(away, 3_000_000);
+  assert.equal(await cluster.bringBack(away), "log");
+  for (const name of ["at once", "later"]) {
+    await cluster.write(name, 5);
+    await cluster.run(11_000);
+  }
+  const { alarms } = cluster.leader.server!;
+  assert.equal(alarms.isRaised(proto.AlarmType.NOSPACE), false);
+  assert.ok(away.server!.backend.sizeBytes() < 500_000);
+  await cluster.write("current", 80, 50_000).catch(() => {});
   await cluster.run(2000);
   assert.equal(alarms.isRaised(proto.AlarmType.NOSPACE), true);
 });

@@ -26,6 +26,7 @@ import type { CompactionRunner } from "./upkeep/compaction.ts";
 import { compactByRetention, compactionRunnerOf } from "./upkeep/compaction-setup.ts";
 import { CatchUp } from "./catch-up/catch-up.ts";
 import { MissedEntries } from "./catch-up/missed-entries.ts";
+import { ReplayedSpace } from "./catch-up/replayed-space.ts";
 import { ClusterDuties } from "./cluster-duties.ts";
 import { type Credentials, noCredentials } from "./credentials.ts";
 import { FullDiskPolicy } from "./upkeep/full-disk.ts";
@@ -82,6 +83,7 @@ export class EtcdMember implements MemberState {
   readonly #applier: Applier;
   readonly #commitSteps: CommitSteps;
   readonly #snapshots: SnapshotService;
+  readonly #replayedSpace = new ReplayedSpace(this);
   /** Proposes the writes that need space. */
   readonly writes = new GuardedWrites(this);
   readonly fullDisk: FullDiskPolicy;
@@ -372,6 +374,7 @@ export class EtcdMember implements MemberState {
     const nowMs = this.clock.nowMs();
     this.hub.tick(nowMs);
     this.fullDisk.poll();
+    this.#replayedSpace.poll(nowMs);
     this.#deps.endTurn();
     this.#snapshots.applied(this.loop.appliedIndex);
     this.#commitSteps.endTurn(this.backend.durable, nowMs);
@@ -396,7 +399,7 @@ export class EtcdMember implements MemberState {
     const quota = this.options.quotaBackendBytes;
     const isOver = quota > 0 && this.backend.durable.chargedBytes + bytes >= quota;
     if (isOver) this.options.thresholds?.crossed("a write exceeds the quota");
-    return isOver;
+    return isOver && !this.#replayedSpace.isOwed;
   }
 
   /** The current alarms, as Status reports them, in protobuf's text format. */

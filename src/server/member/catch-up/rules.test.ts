@@ -18,7 +18,7 @@ const leader: LeaderFacts = {
   clusterVersion: "3.7.0",
   publishedIndex: 50,
   peakBytes: 100_000,
-  quotaBytes: 101_001,
+  quotaBytes: 102_001,
   costMax: 100_000,
 };
 

@@ -76,7 +76,8 @@ export function refusalOf(range: MissedRange, leader: LeaderFacts): string | und
   if (publishedIndex === Infinity || isFirstPublication)
     return "the member is not known to have run in this cluster before";
   if (replayCost(bytes, entries) > costMax) return costsMore;
-  if (quotaBytes > 0 && peakBytes + bytes >= quotaBytes)
+  // Values can leave half of each page empty.
+  if (quotaBytes > 0 && peakBytes + 2 * bytes >= quotaBytes)
     return "the entries could take the member beyond the quota";
   return refusalToContinue(range, leader);
 }
