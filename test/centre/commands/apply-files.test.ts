@@ -117,6 +117,7 @@ test("requests change a secret of an environment that has no prefix for them", a
     const revision = `--revision=${opened.requestRevision}`;
     await outputOf(etcd, "request", "approve", opened.request, revision);
   }
+  assert.match(await refusalOf(etcd, file("a")), /would bring back the value that it had/);
   await etcd.put("p/licence", "rotated");
   assert.match((await quorate(etcd, ...file("c"))).err, /does not own/);
 });
@@ -191,12 +192,23 @@ for (const kind of kinds) {
     for (const pw of ["leaked", "first"]) {
       const { status, err } = await run("rel", ...file(pw));
       assert.equal(status, 1);
-      assert.match(err, /pw is a stored secret, .* that it had in revision \d+[^]*quorate set/);
+      assert.match(err, /pw is a secret, .* that it had in revision \d+[^]*quorate set/);
     }
     await passes("ann", "set", ...prod, "pw=first");
     for (const flag of [true, false, true]) await passes("rel", ...file("first", flag));
   });
 }
+
+test("an earlier value of a secret is known in any spelling, and at any place in a list", async (t) => {
+  const etcd = await shopOn(t);
+  const file = (...lines: string[]): string[] => secretsFile(lines.join("\n"));
+  await outputOf(etcd, ...file("db: { pw: leaked }", "keys[0]: revoked", "keys[1]: good"));
+  await outputOf(etcd, ...file("db.pw: new", "keys[0]: good"));
+  await outputOf(etcd, ...file("db: { pw: new }", "keys[0]: next", "keys[1]: good"));
+  const reverted = file("db.pw: leaked", "keys[0]: next", "keys[1]: good", "keys[2]: revoked");
+  const named = (await refusalOf(etcd, reverted)).match(/[^/]+(?= is a secret, .* it had in)/g);
+  assert.deepEqual(named?.sort(), ["db.pw", "keys[2]"]);
+});
 
 test("a brace in a comment, or an export without keys, does not say that a file has no settings", async (t) => {
   const etcd = await shopOn(t);

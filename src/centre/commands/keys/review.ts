@@ -97,7 +97,7 @@ function remedyOf(finding: Finding, { mayMove }: Reviewed, verb: string): string
     return "if that value is meant, add --override-check, or --overwrite NAME to apply or import";
   if (finding.kind === "emptying") return undefined;
   if (finding.isEarlierValue === true)
-    return "an earlier value may have leaked, so put the stored one into the file. If you do want the earlier one, first store it with `quorate set`";
+    return "an earlier value may have leaked, so put the stored one into the file. If you do want the earlier one, first store it with `quorate set`, in one command with any secret that must change with it";
   if (finding.kind === "secret-conflict" && finding.conflict?.cause === "deleted")
     return "to leave the secret deleted, remove it from the file. To have it again, first store its new value with `quorate set`";
   if (finding.kind === "secret-conflict" && finding.conflict !== undefined)
