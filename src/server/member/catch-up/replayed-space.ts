@@ -4,12 +4,11 @@
 import { AlarmType } from "../../../core/proto/index.ts";
 import { logDefragmenting } from "../../../io/backend/index.ts";
 import type { MemberState } from "../member-state.ts";
-import type { CompactionRunner } from "../upkeep/compaction.ts";
 import type { MissedEntries } from "./missed-entries.ts";
 
 type Owner = Pick<MemberState, "options" | "clock" | "log" | "backend" | "loop" | "alarms"> & {
   readonly missed: MissedEntries;
-  readonly compactions: CompactionRunner;
+  readonly compactions: { whenDone(done: () => void): void };
 };
 
 /** The file grows only when the entries are committed, so it is watched for this long after the last. */
