@@ -68,6 +68,11 @@ function commandOf(verb: string, { environment }: WaitQuestion): string {
   return escapeForTerminal(shellLine(["quorate", "app", verb, ...names]));
 }
 
+function historyCommandOf({ environment }: WaitQuestion): string {
+  const { app, env } = environment ?? { app: "APP", env: "ENV" };
+  return escapeForTerminal(shellLine(["quorate", "history", "--app", app, "--env", env]));
+}
+
 /** A machine that refuses may still recover by itself, but these do not. */
 function lastingFailureOf(verdict: Verdict, question: WaitQuestion): Failure | undefined {
   const wentBack = namesIn(verdict, "went-back", "still-down");
@@ -78,19 +83,15 @@ function lastingFailureOf(verdict: Verdict, question: WaitQuestion): Failure | u
         cause: `the program on ${wentBack} has failed with them, and with its last good settings too`,
         advice: `look at its log, because the settings may not be the cause. To try them again, run: ${retry}`,
       };
-    const revision = question.kind === "change" ? question.revision : question.change?.revision;
-    const undo =
-      revision === undefined
-        ? "undo the change that quorate history shows"
-        : `run: quorate undo ${revision} --readable`;
+    // The awaited change need not be the cause, because an earlier one may have been held back already.
     return {
       cause:
         wentBack === ""
           ? "a machine has failed with them"
           : `the program on ${wentBack} has failed with them`,
       advice:
-        `new machines still get these settings, so fix them, or ${undo}\n` +
-        "If an earlier change was held back already, that one may be the cause instead.\n" +
+        "new machines still get these settings, so fix them, or undo the change that caused it\n" +
+        `It may be any change since the last good settings. To list the changes, run: ${historyCommandOf(question)}\n` +
         `If the settings are not the cause, run: ${retry}`,
     };
   }

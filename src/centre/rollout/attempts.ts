@@ -31,10 +31,6 @@ export function sourcesOfRead({ layout, version, modRevisions }: SettingsRead): 
   };
 }
 
-/** The revision of the last write among these sources. */
-export const lastWriteOf = ({ sources }: Pick<Attempt, "sources">): number =>
-  Math.max(1, ...Object.values(sources).map((version) => Number.parseInt(version, 10) || 0));
-
 export function targetOfRead(
   read: SettingsRead,
   { content, origin }: { readonly content: Uint8Array; readonly origin: "stored" | "canary" },

@@ -20,10 +20,8 @@ async function goesBack(t: TestContext, kind: Kind): Promise<void> {
   const { revision } = await shop.release("bad");
   const failed = await app("status", "--wait", `--revision=${revision}`);
   assert.equal(failed.status, 1);
-  assert.match(
-    failed.err,
-    new RegExp(`web\\d has failed.*new machines.*quorate undo ${revision} --readable`, "s"),
-  );
+  assert.match(failed.err, /web\d has failed.*new machines.*history --app shop --env prod/s);
+  assert.doesNotMatch(failed.err, /quorate undo/);
   await shop.shows(/Went back: web\d.*held back/s);
   for (const port of ports) await serves(port, "one");
   assert.equal(shop.startsWith("bad").length, 1);
@@ -31,7 +29,7 @@ async function goesBack(t: TestContext, kind: Kind): Promise<void> {
   assert.match((await app("retry")).err, /tried again/);
   const again = await app("status", "--wait");
   assert.equal(again.status, 1);
-  assert.match(again.err, /undo the change that quorate history/);
+  assert.match(again.err, /quorate history --app shop --env prod/);
   assert.equal(shop.startsWith("bad").length, 2);
 
   await shop.release("two");

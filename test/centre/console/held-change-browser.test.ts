@@ -7,9 +7,9 @@ import { healthFlags, Renderer } from "../../released/renderer.ts";
 import { assertAccessible, launchBrowser } from "../../support/browser.ts";
 import { projectRoot } from "../../support/project-root.ts";
 import { outputOf, refusalOf } from "../../support/quorate.ts";
-import { button, confirm, inTab, press, sees, startTestConsole } from "./test-console.ts";
+import { button, confirm, inTab, link, press, sees, startTestConsole } from "./test-console.ts";
 
-test("the Machines tab names the change that has failed, and undoes it", async (t) => {
+test("the Machines tab names and undoes a failed change, unless another may be the cause", async (t) => {
   await using server = await ServerProcess.start({ kind: "quorate" });
   using testConsole = await startTestConsole([server.endpoint]);
   const { url, etcd } = testConsole;
@@ -38,4 +38,16 @@ test("the Machines tab names the change that has failed, and undoes it", async (
   });
   assert.equal((await etcd.get("shop/prod/greeting"))?.text, "hello");
   await outputOf(etcd, ...wait);
+
+  // The last change is not the cause, and undoing it would bring back the old password.
+  await etcd.put("shop/prod/greeting", "bad");
+  await etcd.put("secrets/shop/prod/password", "rotated");
+  await refusalOf(etcd, ...wait);
+  await inTab(browser, `${url}#applications?name=shop&tab=Machines`, async (page) => {
+    page.setDefaultTimeout(15000);
+    await sees(page, "The current settings are held back");
+    assert.equal(await page.getByRole("button", { name: /^Undo/ }).count(), 0);
+    await press(link(page, "the history of prod"));
+    await sees(page, "secrets/shop/prod/password");
+  });
 });

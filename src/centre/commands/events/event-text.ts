@@ -34,7 +34,7 @@ const phrases: Readonly<Record<string, string>> = {
   "rollout resumed": "No failed or interrupted attempt holds the settings back any more",
 };
 
-const failureAdvice = "New machines still get them, so fix or undo the last change";
+const failureAdvice = "New machines still get them, so fix them, or undo the change that caused it";
 
 /** Slack acts on `<!channel>`, and Mattermost on `@channel` and `[text](address)`. */
 const chatText = (text: string): string =>

@@ -1,42 +1,57 @@
 // The change that an environment's machines hold back.
-import { isCompacted } from "../../../client/index.ts";
-import { definitionKeyOf, type EnvironmentName } from "../../../settings/index.ts";
-import { readableParts } from "../../permissions/index.ts";
-import { historyOf, unionOf } from "../../ranges/index.ts";
-import { lastWriteOf, readAttempts } from "../../rollout/index.ts";
+import { isCompacted, isPermissionDenied } from "../../../client/index.ts";
+import { definitionKeyOf } from "../../../settings/index.ts";
+import type { Verdict } from "../../delivery/index.ts";
+import { mayHideKeys } from "../../permissions/index.ts";
+import { currentRevision, eventsBetween, rangeOf, unionOf } from "../../ranges/index.ts";
+import { escapeText } from "../../values/index.ts";
 import type { Centre } from "../centre.ts";
 import { readEnvironment } from "../environment.ts";
+import type { EnvironmentStatus } from "./status.ts";
 
 export interface FailedChange {
   readonly revision: number;
-  /** Empty if the user may not read them, or if the history is compacted. */
   readonly keys: readonly Uint8Array[];
 }
 
-/** A later change ends a hold, so it is the environment's last one. Returns undefined if no attempt has ended badly. */
+/** Returns 0 unless every machine that holds the settings back knows its revision, and reads only these prefixes. */
+function lastGoodRevisionOf({ rows }: Verdict, layers: readonly string[]): number {
+  const holders = rows.filter(({ state }) => ["went-back", "held", "interrupted"].includes(state));
+  const shown = new Set(layers.map(escapeText));
+  const hasOwnPrefix = holders.some(({ prefixes }) => prefixes.some((each) => !shown.has(each)));
+  if (holders.length === 0 || hasOwnPrefix) return 0;
+  return Math.min(...holders.map(({ revision }) => revision));
+}
+
+/**
+ * Returns the only change since the machines' last good settings. Returns undefined if there are several, because
+ * any of them may be the cause, or if the user's roles or a compaction could hide one.
+ */
 export async function readFailedChange(
   centre: Centre,
-  environment: EnvironmentName,
+  status: EnvironmentStatus,
 ): Promise<FailedChange | undefined> {
-  const { etcd, signal } = centre;
   const { permissions } = await centre.identify();
-  const { layers, statusesPrefix } = await readEnvironment(centre, environment);
-  const attempts = await readAttempts(etcd, statusesPrefix);
-  const ended = attempts.filter(({ isLive, canary }) => !isLive && canary === undefined);
-  const [attempt] = ended.toSorted((a, b) => b.revision - a.revision);
-  if (attempt === undefined) return undefined;
-  const targets = [definitionKeyOf(environment.app), ...layers.map((prefix) => ({ prefix }))];
-  const ranges = unionOf(targets.flatMap((target) => readableParts(target, permissions)));
-  let last = { revision: lastWriteOf(attempt), keys: [] as Uint8Array[] };
+  const { layers } = await readEnvironment(centre, status);
+  const definitionKey = definitionKeyOf(status.app);
+  const targets = [definitionKey, ...layers.map((prefix) => ({ prefix }))];
+  const lastGood = lastGoodRevisionOf(status.verdict, layers);
+  if (lastGood === 0 || targets.some((target) => mayHideKeys(target, permissions)))
+    return undefined;
+  const ranges = unionOf(targets.map(rangeOf));
+  let revision: number | undefined;
+  const keys: Uint8Array[] = [];
   try {
-    // A deletion leaves no revision in the attempt.
-    for await (const event of historyOf(etcd, ranges, { revision: last.revision, signal })) {
-      if (event.modRevision > attempt.revision) break;
-      if (event.modRevision > last.revision) last = { revision: event.modRevision, keys: [] };
-      last.keys.push(event.keyBytes);
+    const newest = await currentRevision(centre.etcd, definitionKey);
+    for await (const event of eventsBetween(centre, ranges, lastGood + 1, newest)) {
+      revision ??= event.modRevision;
+      if (event.modRevision !== revision) return undefined;
+      keys.push(event.keyBytes);
     }
   } catch (error) {
-    if (!isCompacted(error)) throw error;
+    // The roles behind a token are not known in advance.
+    if (!isCompacted(error) && !isPermissionDenied(error)) throw error;
+    return undefined;
   }
-  return last;
+  return revision === undefined ? undefined : { revision, keys };
 }

@@ -76,8 +76,12 @@ export const machineSummaryOf = (status: EnvironmentStatus) => ({
 });
 
 export type MachineSummary = ReturnType<typeof machineSummaryOf> & {
-  /** Only on an application's own page. */
-  readonly failedChange?: { readonly revision: number; readonly keys: string };
+  /** Only on an application's own page, and only if no other change can be the cause. */
+  readonly failedChange?: {
+    readonly revision: number;
+    readonly keys: readonly string[];
+    readonly keysText: string;
+  };
 };
 
 /** Null if the user may read no statuses, or there is no such application. */
@@ -90,8 +94,12 @@ export const applicationMachines = checked(nameShape, async (context, { name }) 
   const summaries = status.environments.map(async (each): Promise<MachineSummary> => {
     const failed = each.isHeldBack ? await readFailedChange(centre, each) : undefined;
     if (failed === undefined) return machineSummaryOf(each);
-    const keys = keyList(failed.keys.map((key) => ({ key })));
-    return { ...machineSummaryOf(each), failedChange: { revision: failed.revision, keys } };
+    const failedChange = {
+      revision: failed.revision,
+      keys: failed.keys.map(escapeBytes),
+      keysText: keyList(failed.keys.map((key) => ({ key }))),
+    };
+    return { ...machineSummaryOf(each), failedChange };
   });
   return Promise.all(summaries);
 });

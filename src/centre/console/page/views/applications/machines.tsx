@@ -3,6 +3,7 @@ import type { MachineSummary } from "../../../server/index.ts";
 import { Action } from "../../components/action-dialog.tsx";
 import { EnvironmentName } from "../../components/effects.tsx";
 import { Count, CountNotes, MachineRows } from "../../components/machine-rows.tsx";
+import { linkTo } from "../../route.ts";
 
 const environmentOf = ({ application, environment }: MachineSummary) => ({
   app: application,
@@ -17,21 +18,31 @@ export const MachineCount = ({ summary }: { summary: MachineSummary | undefined 
   );
 
 function FailedChange({ summary }: { summary: MachineSummary }) {
-  if (summary.failedChange === undefined) return null;
-  const { revision, keys } = summary.failedChange;
+  const { application: name, environment, isHeldBack, failedChange } = summary;
+  if (!isHeldBack) return null;
+  if (failedChange === undefined)
+    return (
+      <p>
+        The current settings are held back, and new machines still get them. The cause may be any
+        change since the last good settings, so look at{" "}
+        <a href={linkTo("applications", { name, tab: "History", environment })}>
+          the history of {environment}
+        </a>
+        .
+      </p>
+    );
+  const { revision, keys, keysText } = failedChange;
   return (
     <div class="row">
       <p class="grow">
-        Revision {revision} is held back{keys && `, which changes ${keys}`}. New machines still get
-        it.
+        Revision {revision} is held back, which changes {keysText}. New machines still get it.
       </p>
-      {keys && (
-        <Action
-          action="undo"
-          args={{ selection: { prefix: "" }, within: environmentOf(summary), revision }}
-          title={`Undo revision ${revision}`}
-        />
-      )}
+      <Action
+        action="undo"
+        args={{ selection: { prefix: "" }, within: environmentOf(summary), revision }}
+        writes={keys}
+        title={`Undo revision ${revision}`}
+      />
     </div>
   );
 }
