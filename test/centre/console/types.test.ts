@@ -121,6 +121,13 @@ test("without a schema, an edit keeps the old type if it can, unless the user ch
   }
 });
 
+test("the editor offers types for a setting, but not for a schema, which no program gets", async () => {
+  const choicesFor = async (key: string) =>
+    (await preview("put", await editOf(key, '{"type":"object"}'))).editor!.typeChoices;
+  assert.equal((await choicesFor("app/shape")).length, 1);
+  assert.deepEqual(await choicesFor(schemaKeyOf("app")), []);
+});
+
 test("a new value follows the type that it inherits, or that the other environments have", async () => {
   const environments = ["dev", "staging", "prod"].map((name) => ({
     name,

@@ -24,6 +24,7 @@ import {
 } from "../../applications/index.ts";
 import type { Change } from "../../changes/index.ts";
 import { unwritable } from "../../permissions/index.ts";
+import { isOwnTarget } from "../../ranges/index.ts";
 import { readMarks, type StoredMarks } from "../../type-marks/index.ts";
 import { textOf } from "../../values/index.ts";
 import type { Knowledge } from "../knowledge.ts";
@@ -122,7 +123,8 @@ async function typed(typing: Typing, change: Change, picked?: ValueType): Promis
   if (mayWrite([change]) && !mayWrite(own)) return { changes: [change] };
   return {
     changes: [{ ...change, current, wanted: { ...wanted, type } }, ...own],
-    choice: options.length > 1 ? { key, type, options } : undefined,
+    // No program gets Quorate's own keys, such as a schema.
+    choice: options.length > 1 && !isOwnTarget(key) ? { key, type, options } : undefined,
     isNumberBySpelling:
       isOpen && type === "number" && earlier === undefined && allowed.length === valueTypes.length,
   };
