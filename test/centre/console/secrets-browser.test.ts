@@ -87,12 +87,12 @@ test("an export goes back to its own keys, and that of another environment is re
   assert.ok(await button(dialog(page), "Import").isDisabled());
 });
 
-test("a developer sees a masked row for each listed secret, and cannot edit it", async (t) => {
+test("a developer sees a row for each listed secret, and cannot edit it", async (t) => {
   const { page, problems } = await shopFor(t, "developer");
   await button(page, "Change pool in prod").waitFor();
   for (const name of ["licence", "pin"]) {
     const row = page.getByRole("row").filter({ has: button(page, name) });
-    await row.locator('[data-label="prod"]').getByRole("img", { name: "Hidden value" }).waitFor();
+    await sees(row.locator('[data-label="prod"]'), "secret, you cannot see whether it is set");
     assert.equal(await button(page, `Change ${name} in prod`).count(), 0);
   }
   await press(button(page, "pin"));

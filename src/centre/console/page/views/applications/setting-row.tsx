@@ -113,9 +113,7 @@ function Value({ cell, label }: { cell: Cell; label: string }) {
       {cell.state === "set" && <ShortValue value={cell.value} markedType={cell.markedType} />}
       {cell.state === "not-readable" && !cell.isSecret && <i class="muted">not readable</i>}
       {cell.state === "not-readable" && cell.isSecret && (
-        <span title="This name is a secret here. You may not read its value, if it has one.">
-          <ShortValue value={undefined} />
-        </span>
+        <i class="muted">secret, you cannot see whether it is set</i>
       )}
       {cell.state === "absent" && cell.isMissing && (
         <span class="badge warn">required, but not set</span>
