@@ -34,9 +34,11 @@ test("the Machines tab names and undoes a failed change, unless another may be t
     await sees(page, `Revision ${revision} is held back, which changes shop/prod/greeting`);
     await assertAccessible(page);
     await press(button(page, `Undo revision ${revision}`));
-    await confirm(page, "Undo");
+    await confirm(page, "Undo", { Reason: "It does not start" });
   });
   assert.equal((await etcd.get("shop/prod/greeting"))?.text, "hello");
+  const history = await outputOf(etcd, "history", "shop/prod/greeting", "--reasons");
+  assert.match(history, /It does not start/);
   await outputOf(etcd, ...wait);
 
   // The last change is not the cause, and undoing it would bring back the old password.
@@ -44,7 +46,6 @@ test("the Machines tab names and undoes a failed change, unless another may be t
   await etcd.put("secrets/shop/prod/password", "rotated");
   await refusalOf(etcd, ...wait);
   await inTab(browser, `${url}#applications?name=shop&tab=Machines`, async (page) => {
-    page.setDefaultTimeout(15000);
     await sees(page, "The current settings are held back");
     assert.equal(await page.getByRole("button", { name: /^Undo/ }).count(), 0);
     await press(link(page, "the history of prod"));

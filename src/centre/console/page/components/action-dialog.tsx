@@ -15,7 +15,12 @@ import { type Field, Fields, type Values } from "./fields.tsx";
 import { reveal, RunButtons, RunNotice } from "./run-status.tsx";
 import { announce, announceError } from "./toast.tsx";
 import { PreviewView, type Respell } from "./action-preview.tsx";
-import { mustRequest, RequestChoice, withReasonField } from "./reason-field.tsx";
+import {
+  mustRequest,
+  optionalReasonField,
+  RequestChoice,
+  withReasonField,
+} from "./reason-field.tsx";
 
 interface ActionRequest {
   readonly action: ActionName;
@@ -292,7 +297,8 @@ function useDialog(props: ActionRequest) {
 }
 
 function OpenDialog(props: ActionRequest) {
-  const { action, title, fields = [], isDangerous = false } = props;
+  const { action, title, isDangerous = false } = props;
+  const { fields = action === "undo" ? [optionalReasonField] : [] } = props;
   const dialog = useDialog(props);
   const { values, settled, preview, isCurrent, state, results, change, cancel } = dialog;
   const plan = planOf(preview);
