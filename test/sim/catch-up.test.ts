@@ -174,27 +174,33 @@ test("a member raises no alarm for missed entries that exceed its quota, but for
   assert.equal(alarms.isRaised(proto.AlarmType.NOSPACE), true);
 });
 
-test("a member that missed entries have filled defragments, and raises no alarm", async () => {
-  const { cluster, away } = await afterAbsence({ segmentBytes: 1 << 20 }, async (running) => {
-    await running.write("large", 80, 50_000);
-    await running.run(1500);
-    await shrink(running);
+for (const restarts of [false, true])
+  test(`a member that missed entries have filled defragments, and raises no alarm${restarts ? ", also after a restart" : ""}`, async () => {
+    const { cluster, away } = await afterAbsence({ segmentBytes: 1 << 20 }, async (running) => {
+      await running.write("large", 80, 50_000);
+      await running.run(1500);
+      await shrink(running);
+    });
+    if (restarts) {
+      await cluster.bringBack(away);
+      await cluster.run(2000);
+      away.kill({ power: false });
+    }
+    away.start();
+    await cluster.run(1000, () => away.isUp);
+    setQuota(away, 3_000_000);
+    assert.equal(await cluster.bringBack(away), "log");
+    for (const name of ["at once", "later"]) {
+      await cluster.write(name, 5);
+      await cluster.run(11_000);
+    }
+    const { alarms } = cluster.leader.server!;
+    assert.equal(alarms.isRaised(proto.AlarmType.NOSPACE), false);
+    assert.ok(away.server!.backend.sizeBytes() < 500_000);
+    await cluster.write("current", 80, 50_000).catch(() => {});
+    await cluster.run(2000);
+    assert.equal(alarms.isRaised(proto.AlarmType.NOSPACE), true);
   });
-  away.start();
-  await cluster.run(1000, () => away.isUp);
-  setQuota(away, 3_000_000);
-  assert.equal(await cluster.bringBack(away), "log");
-  for (const name of ["at once", "later"]) {
-    await cluster.write(name, 5);
-    await cluster.run(11_000);
-  }
-  const { alarms } = cluster.leader.server!;
-  assert.equal(alarms.isRaised(proto.AlarmType.NOSPACE), false);
-  assert.ok(away.server!.backend.sizeBytes() < 500_000);
-  await cluster.write("current", 80, 50_000).catch(() => {});
-  await cluster.run(2000);
-  assert.equal(alarms.isRaised(proto.AlarmType.NOSPACE), true);
-});
 
 test("a damaged file costs a snapshot, and is purged so that Go's etcd can read the rest", async () => {
   const { cluster, away } = await afterAbsence({ segmentBytes: 8192 });

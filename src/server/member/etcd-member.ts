@@ -124,6 +124,8 @@ export class EtcdMember implements MemberState {
     });
     this.compactions = compactionRunnerOf(this, deps.failpoint);
     checkLogReaches(booted, this.cluster.members(), consistentIndex);
+    if (consistentIndex > 0 && this.cluster.members().length > 1)
+      this.#replayedSpace.restarted(booted.storage.lastIndex());
     this.catchUp = new CatchUp(this, {
       ...booted,
       consistentIndex: () => this.#applier.consistentIndex,

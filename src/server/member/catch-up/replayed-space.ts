@@ -13,8 +13,6 @@ type Owner = Pick<MemberState, "options" | "clock" | "log" | "backend" | "loop" 
 
 /** The file grows only when the entries are committed, so it is watched for this long after the last. */
 const watchedMs = 10_000;
-/** A file counts as full with less room than the largest usual request needs. */
-const roomBytesMin = 1536 * 1024;
 
 export class ReplayedSpace {
   readonly #member: Owner;
@@ -22,26 +20,34 @@ export class ReplayedSpace {
   #bytesBefore: number | undefined;
   #untilMs = 0;
   #isFreeing = false;
+  /** The end of the log that the member has started with. */
+  #startIndex = -1;
 
   constructor(member: Owner) {
     this.#member = member;
   }
 
+  /** The last run may have ended before it had freed the space, or applied the entries up to `lastIndex`. */
+  restarted(lastIndex: number): void {
+    this.#bytesBefore = 0;
+    this.#startIndex = lastIndex;
+  }
+
   /** Whether the file has only become full through missed entries, so that its quota does not count. */
   get isOwed(): boolean {
-    if (this.#isFreeing) return true;
     if (this.#bytesBefore === undefined) return false;
     const { options, backend, alarms } = this.#member;
-    const fullBytes = options.quotaBackendBytes - roomBytesMin;
+    const fullBytes = options.quotaBackendBytes - options.maxRequestBytes;
     const hasFilled = this.#bytesBefore < fullBytes && backend.sizeBytes() >= fullBytes;
-    return hasFilled && !alarms.isRaised(AlarmType.NOSPACE);
+    return (hasFilled || this.#isFreeing) && !alarms.isRaised(AlarmType.NOSPACE);
   }
 
   /** Call it in each turn. */
   poll(nowMs: number): void {
     const { missed, loop, backend, compactions } = this.#member;
     if (this.#isFreeing) return;
-    if (missed.distanceOf(loop.appliedIndex) > 0) {
+    // A restarted member publishes its URLs, so it gets past its log's end in any case.
+    if (missed.distanceOf(loop.appliedIndex) > 0 || loop.appliedIndex <= this.#startIndex) {
       this.#bytesBefore ??= backend.sizeBytes();
       this.#untilMs = nowMs + watchedMs;
     } else if (this.isOwed) {
