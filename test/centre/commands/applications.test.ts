@@ -278,7 +278,7 @@ test("an edit shows what each environment would get, and is refused if machines 
     refused.err,
     /refused: the machines of shop in prod would refuse all settings: .* collides/,
   );
-  assert.match(refused.out, /prod: A {2}1 {2}\(now not set\)/);
+  assert.match(refused.out, /prod: another name for 2 settings, such as A {2}\(now a\)/);
   assert.doesNotMatch(refused.out + refused.err, /hunter2/);
   assert.match(await refusalOf(cluster, "root", ...edit, "--env=qa,prod"), /qa needs its prefixes/);
   await admin(...edit, "--format=env", "--override-check");

@@ -135,7 +135,7 @@ export function testLogins(name: string, server: Server): void {
       await admin("grant", "shop", user, "--env=prod", "--as=releaser", "--yes");
       const { certFile, keyFile } = await certificates.issue(`user${at}`, user);
       const login = [`--cacert=${ca.certFile}`, `--cert=${certFile}`, `--key=${keyFile}`];
-      await outputOf(secure, ...login, ...importOf({ salt: user }));
+      await outputOf(secure, ...login, ...importOf({ salt: user }), "--overwrite=salt");
       assert.equal((await root.get("secrets/shop/prod/salt"))?.text, user);
       await root.delete("secrets/shop/prod/salt");
     }

@@ -371,12 +371,15 @@ async function declares({ releaser, write, state }: Scene): Promise<void> {
   await write({ [definitionKey]: JSON.stringify(definition, undefined, 2) });
   const { modRevision } = await call(releaser, "application", { name: "shop" });
   const emptied = JSON.stringify(definition).replace("prod/shop/", "prod/shpo/");
-  for (const [text, kind] of [
-    [emptied, "undeliverable"],
-    ["{", "definition"],
+  for (const [text, kind, count] of [
+    [emptied, "undeliverable", 1],
+    ["{", "definition", 2],
   ] as const) {
     const edited = await preview(releaser, "put", { ...newKey(definitionKey, text), modRevision });
-    assert.deepEqual([edited.isRefused, found(edited, kind).length], [true, 1]);
+    const [, ...others] = found(edited, kind);
+    assert.deepEqual([edited.isRefused, found(edited, kind).length], [true, count]);
+    // A damaged definition also stops hiding what its schema marks.
+    for (const other of others) assert.match(other, /would show .*merchant in clear/);
   }
   const unchanged = { ...definition, name: "shop", format: "json", modRevision };
   assert.equal((await preview(releaser, "declareApplication", unchanged)).count, 0);
