@@ -7,7 +7,7 @@ import { bulkTest } from "../support/bulk.ts";
 import { run } from "./command.ts";
 import { underLoad } from "./restart-load.ts";
 import type { Kind } from "./server-process.ts";
-import { fill, megabyte, putBytes, smallDisk } from "./small-disk.ts";
+import { fill, megabyte, smallDisk, storeMegabyte } from "./small-disk.ts";
 import { steadyLeader, TestCluster } from "./test-cluster.ts";
 
 interface Accident {
@@ -54,7 +54,7 @@ async function check(t: TestContext, { role, freeMegabytes, others }: Accident):
     process.kill(full!.pid, "SIGSTOP");
     ballast = leaveFree(disk, freeMegabytes);
     process.kill(full!.pid, "SIGCONT");
-    assert.ok(await putBytes(other!, "large"));
+    await storeMegabyte(other!, "large");
     assert.equal((await full!.exited).code, 1);
   });
   t.diagnostic(`${filling.failedPuts} of ${filling.puts} puts failed`);
@@ -103,7 +103,7 @@ for (const freeMegabytes of [10, 0]) {
       if (site === undefined) return;
       const { cluster, disk } = site;
       const [full] = cluster.members;
-      for (let at = 0; at < 30; at++) assert.ok(await putBytes(full!, "large"));
+      for (let at = 0; at < 30; at++) await storeMegabyte(full!, "large");
       await cluster.ask(full!, "compact", "--physical", "31");
       await full!.end("SIGTERM");
       leaveFree(disk, freeMegabytes);

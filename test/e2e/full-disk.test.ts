@@ -8,7 +8,15 @@ import { test } from "node:test";
 import { etcdctl, run } from "./command.ts";
 import { databaseOf, inspectDatabase } from "./directory.ts";
 import { ServerProcess } from "./server-process.ts";
-import { enlarge, fill, megabyte, putBytes, sizeMegabytes, smallDisk } from "./small-disk.ts";
+import {
+  enlarge,
+  fill,
+  megabyte,
+  putBytes,
+  sizeMegabytes,
+  smallDisk,
+  storeMegabyte,
+} from "./small-disk.ts";
 import { connect } from "../../src/client/index.ts";
 import { fill as fillQuota, outputOf, refusalOf } from "../support/quorate.ts";
 import { projectRoot } from "../support/project-root.ts";
@@ -158,7 +166,7 @@ test("space recover gives up history for a full disk only if that can help", asy
     await outputOf(etcd, "space", "recover");
     assert.equal(await etcd.maintenance.oldestRevision(), 1);
 
-    for (let at = 0; at < 40; at++) assert.ok(await putBytes(server, "large"));
+    for (let at = 0; at < 40; at++) await storeMegabyte(server, "large");
     await crowd();
     assert.match(await outputOf(etcd, "space", "recover"), /forgot history/);
     const { revision } = await etcd.put("a", "4");

@@ -4,6 +4,7 @@ import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
+import { waitMsMax } from "../support/wait-limit.ts";
 import { run } from "./command.ts";
 import type { ServerProcess } from "./server-process.ts";
 
@@ -47,16 +48,21 @@ export function fill(directory: string): string {
   }
 }
 
-/** Stores a value through the JSON API. Returns false unless the write was acknowledged. */
-export function putBytes(
-  { endpoint }: ServerProcess,
-  key: string,
-  bytes = megabyte,
-): Promise<boolean> {
+function put({ endpoint }: ServerProcess, key: string, bytes: number, waitMs: number) {
   const body = JSON.stringify({ key: btoa(key), value: btoa("v".repeat(bytes)) });
-  const signal = AbortSignal.timeout(3000);
-  return fetch(`http://${endpoint}/v3/kv/put`, { method: "POST", body, signal }).then(
+  const signal = AbortSignal.timeout(waitMs);
+  return fetch(`http://${endpoint}/v3/kv/put`, { method: "POST", body, signal });
+}
+
+/** Tries to store a value through the JSON API. Returns false unless the write was acknowledged soon. */
+export const putBytes = (server: ServerProcess, key: string, bytes = megabyte): Promise<boolean> =>
+  put(server, key, bytes, 3000).then(
     ({ ok }) => ok,
     () => false,
   );
+
+/** For a write that must succeed, however busy the machine is. */
+export async function storeMegabyte(server: ServerProcess, key: string): Promise<void> {
+  const response = await put(server, key, megabyte, waitMsMax);
+  assert.equal(response.status, 200, await response.text());
 }
