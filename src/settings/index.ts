@@ -81,6 +81,7 @@ export {
   aliveKeysIn,
   aliveTtlSeconds,
   endedProcessesMax,
+  hasTried,
   holdsCanary,
   type Process,
   placeOf,

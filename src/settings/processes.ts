@@ -85,6 +85,12 @@ export function processesOf(keys: readonly StoredStatus[]): {
 
 export const holdsCanary = ({ status }: Process): boolean => (status.canary?.holds ?? 0) > 0;
 
+/** True if the program has been given the request of this revision, or the process has refused that. */
+export function hasTried({ status: { canary, rollout } }: Process, revision: number): boolean {
+  if (canary?.revision !== revision || ["none", "suspended"].includes(canary.state)) return false;
+  return canary.state !== "pending" || rollout === undefined || rollout.step === "trying";
+}
+
 /** A status says nothing about the file until its process has delivered or taken something. */
 const describesFile = (process: Process): boolean =>
   process.status.revision > 0 || holdsCanary(process);

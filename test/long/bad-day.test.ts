@@ -125,7 +125,8 @@ async function seededDay(seed: number): Promise<void> {
 
 describe("a bad day", { skip, concurrency: 2 }, () => {
   test("every release and every revert needs only the workflow", badDay);
-  for (const seed of seedsFrom(1, { count: 1 }))
+  // With this seed, the canary's machine is killed in its turn for a bad value, just before the fix.
+  for (const seed of new Set([53540089, ...seedsFrom(1, { count: 1 })]))
     test(`a fix gets through whatever is stopped or killed, with seed ${seed}`, () =>
       seededDay(seed));
 });

@@ -140,9 +140,3 @@ export async function downSlotsAmong(fleet: Fleet, slots: readonly string[]): Pr
   }
   return down;
 }
-
-/** True if the program has been given the request of this revision, or the process has refused that. */
-export function hasTried({ status: { canary, rollout } }: Process, revision: number): boolean {
-  if (canary?.revision !== revision || ["none", "suspended"].includes(canary.state)) return false;
-  return canary.state !== "pending" || rollout === undefined || rollout.step === "trying";
-}

@@ -4,6 +4,7 @@ import { type Etcd, isPermissionDenied } from "../../client/index.ts";
 import {
   canaryStatusOf,
   digestOfChanges,
+  hasTried,
   holdsCanary,
   nameOfCanary,
   type Process,
@@ -30,13 +31,7 @@ import {
   type StoredPointer,
   withFailures,
 } from "./read.ts";
-import {
-  type DoubtWait,
-  downSlotsAmong,
-  hasTried,
-  type Obstacle,
-  obstacleToCanary,
-} from "./readiness.ts";
+import { type DoubtWait, downSlotsAmong, type Obstacle, obstacleToCanary } from "./readiness.ts";
 
 export interface CanaryRun extends Canary {
   readonly verdict: Verdict;

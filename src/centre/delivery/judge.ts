@@ -3,7 +3,9 @@ import {
   type CanaryPointer,
   type CanaryStatus,
   type EnvironmentName,
+  hasTried,
   holdsCanary,
+  nameOfCanary,
   placeOf,
   type Process,
   type Reach,
@@ -29,7 +31,7 @@ import {
 import { type MachineRow, sortedRows, subjects, type Verdict, verdictOf } from "./verdict.ts";
 import { tones, words } from "./words.ts";
 
-/** The start of a canary. Each exit after it is a failure. */
+/** The start of a canary. An exit after it is a failure, unless the canary cannot be the cause. */
 export interface Baseline {
   readonly revision: number;
   /** The name of each process that was running, by its ID. Undefined if that is not known. */
@@ -189,6 +191,20 @@ function mayHaveProgram({ life, status }: Process, all: readonly Process[]): boo
   );
 }
 
+/** A machine that takes turns stores an attempt before its program gets a canary. Others may die before they report. */
+function mayHaveEndedBy(pointer: CanaryPointer, process: Process, { attempts }: Facts): boolean {
+  const { environment, status } = process;
+  // `run` ends with a crash only on the stored settings. From a canary it goes back, and stores that failure.
+  if (status.exited === true) return false;
+  const takesTurns =
+    environment !== undefined && (status.rollout !== undefined || status.isEnvironment === true);
+  if (!takesTurns || holdsCanary(process) || hasTried(process, pointer.revision)) return true;
+  const canary = nameOfCanary(pointer);
+  return [...attempts.values()].some(
+    (each) => each?.canary === canary && each.name === status.name,
+  );
+}
+
 export function judge(question: Question, selected: Selected, facts: Facts): Verdict {
   const { members, replaced, unknown, mayBeMore } = selected;
   const since = question.kind === "canary" ? question.since : undefined;
@@ -196,10 +212,11 @@ export function judge(question: Question, selected: Selected, facts: Facts): Ver
   const subject = subjectOf(question);
   const find = finderOf(question, facts);
   const hasExited = (process: Process): boolean => {
-    // `run` ends with a crash only on the stored settings. From a canary it goes back, and stores that failure.
-    if (since === undefined || process.status.exited === true) return false;
-    if (process.modRevision > since.revision) return true;
-    if (since.processes !== undefined) return Object.hasOwn(since.processes, process.id);
+    if (question.kind !== "canary" || !mayHaveEndedBy(question.pointer, process, facts))
+      return false;
+    const { revision, processes } = question.since;
+    if (process.modRevision > revision) return true;
+    if (processes !== undefined) return Object.hasOwn(processes, process.id);
     // Nothing tells when it went silent.
     return process.life === "silent" && !replaced.has(process.key);
   };

@@ -163,6 +163,39 @@ async function survivesCrashInQueue(t: TestContext): Promise<void> {
   assert.equal((await fix("approve")).status, 0);
 }
 
+async function countsOnlyKillsInTurn(t: TestContext): Promise<void> {
+  await using shop = await startShop(t, "quorate", 3);
+  // With the greeting "bad", the program freezes its `run` during the turn.
+  const program = `sh -c '[ $GREETING != bad ] || { kill -STOP $PPID; touch frozen; }; while kill -0 $PPID; do sleep 0.1; done'`;
+  const runs = [0, 1, 2].map((at) => shop.start(at, "--watch --min-healthy 200ms", program));
+  await shop.shows(/3 of 3/);
+  const statuses = await shop.root.list({ prefix: "_quorate/delivery/+shop/prod/~status/" }).all();
+  /** The machine's lease runs out, and none of its later reports has arrived. */
+  const expire = async (at: number): Promise<void> => {
+    const { key, bytes, lease } = statuses.find(({ text }) => text.includes(`"web${at}"`))!;
+    await shop.root.put(key, bytes, { lease });
+    await shop.root.delete(key.replace("~status/", "~alive/"));
+  };
+  const canaries = { prefix: "_quorate/canaries/+shop/prod/canary" };
+  runs[0]!.child.kill("SIGKILL");
+  const fix = await request(shop, 1, "two");
+  const lost = fix("canary", "--machine=web0", "--hold=1h");
+  await untilTrue("the canary has begun", async () => (await shop.root.count(canaries)) > 0);
+  await expire(0);
+  assert.match((await lost).err, /skipped, because the program on web0 is not healthy/);
+  assert.equal((await fix("approve")).status, 0);
+  await shop.shows(/2 of 2 running machines have the current settings/);
+
+  const change = await request(shop, 2, "bad");
+  const deadly = change("canary", "--machine=web1", "--hold=1h");
+  await untilTrue("the turn", () => shop.space.read("frozen") !== undefined);
+  runs[1]!.child.kill("SIGKILL");
+  await runs[1]!.status;
+  await expire(1);
+  assert.match((await deadly).err, /the canary has failed/);
+  assert.match((await change("approve")).err, /problem: the canary on shop\/prod has failed/);
+}
+
 async function skipsUnderProbe(t: TestContext): Promise<void> {
   await using shop = await startShop(t, "quorate", 2);
   const flags = "--watch --health false --health-timeout 1h";
@@ -389,6 +422,7 @@ describe("a bad day", { concurrency: 2 }, () => {
     "a crash with the stored settings does not fail the canary of their fix",
     survivesCrashInQueue,
   );
+  test("a killed machine fails a canary only if it has had its turn", countsOnlyKillsInTurn);
   test("a canary is skipped if an outage has begun just before it", skipsInNewOutage);
   test("a failed canary is remembered although nobody has recorded it", remembersCanary);
   test(
