@@ -31,7 +31,7 @@ import type { Choices } from "../reviewed-change.ts";
 import type { ShownChange, SourceOf } from "../shown-change.ts";
 import { outdatedBy, unwritableOf } from "../transaction.ts";
 import type { TypeWarning } from "../type-warnings.ts";
-import { checkExclusions, type Exclusion } from "./exclusions.ts";
+import { checkExclusions, type Exclusion, type NamePrefixes } from "./exclusions.ts";
 
 /** What a user can say about any change of many keys. */
 export interface BulkChoices
@@ -109,8 +109,7 @@ interface Parts extends Pick<ApplyOptions, "onConflict" | "acceptsWanted"> {
   readonly obstacle?: Obstacle | undefined;
   /** Says more than that the user may not write some of the changes. */
   readonly forbidden?: Refusal | undefined;
-  /** An exclusion may also be a name below one of these. */
-  readonly namePrefixes?: readonly string[];
+  readonly namePrefixes?: NamePrefixes;
   readonly roles?: Narrowing;
   readonly record?: BulkRecord | undefined;
   readonly remarksOn?: (report: Report) => readonly string[];

@@ -6,6 +6,9 @@ import { escapeBytes } from "../../values/index.ts";
 
 export type Exclusion = Uint8Array | { readonly prefix: Uint8Array };
 
+/** An exclusion may also be a setting's name below one of these prefixes. They are hidden with their definition. */
+export type NamePrefixes = readonly string[] | "may-be-hidden";
+
 async function namesKey(etcd: Etcd, plan: KeyPlan, forms: readonly Exclusion[]): Promise<boolean> {
   for (const range of forms.map((each) => rangeOf(each))) {
     if (plan.leftOut.some(({ key }) => contains(range, key))) return true;
@@ -31,11 +34,16 @@ export async function checkExclusions(
   etcd: Etcd,
   plan: KeyPlan,
   exclusions: readonly Exclusion[],
-  namePrefixes: readonly string[] = [],
+  namePrefixes: NamePrefixes = [],
 ): Promise<{ warnings: string[]; obstacle?: { reason: string; remedy: "fixExclusion" } }> {
   const warnings: string[] = [];
+  const prefixes = namePrefixes === "may-be-hidden" ? [] : namePrefixes;
+  const doubt =
+    namePrefixes === "may-be-hidden"
+      ? ". A setting's name works only for an application that you may read"
+      : "";
   for (const exclusion of plan.changes.length === 0 ? [] : exclusions) {
-    const forms = [exclusion, ...namePrefixes.map((prefix) => below(prefix, exclusion))];
+    const forms = [exclusion, ...prefixes.map((prefix) => below(prefix, exclusion))];
     if (await namesKey(etcd, plan, forms)) continue;
     const isPrefix = "prefix" in exclusion;
     const part = Buffer.from(isPrefix ? exclusion.prefix : exclusion);
@@ -43,8 +51,8 @@ export async function checkExclusions(
     const text = `--exclude ${escapeBytes(part)}${isPrefix ? "*" : ""} does not match any key`;
     const reason = similar ? `${text}. It does not cover ${escapeBytes(similar.key)}` : text;
     if (!isPrefix || similar !== undefined)
-      return { warnings, obstacle: { reason, remedy: "fixExclusion" } };
-    warnings.push(text);
+      return { warnings, obstacle: { reason: reason + doubt, remedy: "fixExclusion" } };
+    warnings.push(text + doubt);
   }
   return { warnings };
 }

@@ -138,7 +138,7 @@ export async function importFiles(centre: Centre, asked: Importing): Promise<Imp
       review,
       onConflict: onConflictOf(planned, asked),
       obstacle: obstacleOfMove(review, isExcluded),
-      namePrefixes,
+      namePrefixes: namePrefixes.length > 0 || known.isComplete ? namePrefixes : "may-be-hidden",
       acceptsWanted: !ifAbsent,
       remarksOn: (report) => overwriteNotes(planned, report),
     },
