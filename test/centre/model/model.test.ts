@@ -36,6 +36,10 @@ const movedAndDeleted: readonly Step[] = [
   { do: { kind: "set", env: "prod", values: {}, deleted: ["licence"] } },
 ];
 
+const piped = (value: string, overwrite: readonly string[] = ["licence"]): Step => ({
+  do: { kind: "apply", env: "prod", file: { licence: value }, secret: ["licence"], overwrite },
+});
+
 /** Few seeds reach these. */
 const rareScenarios: Record<string, readonly Step[]> = {
   "a setting moves to the secrets, and is deleted there": movedAndDeleted,
@@ -71,6 +75,27 @@ const rareScenarios: Record<string, readonly Step[]> = {
   ],
   "an import excludes a name in another spelling": [
     { do: { kind: "import", prefix: "shop/shared/", file: { "db.host": "1" }, exclude: ["db/*"] } },
+  ],
+  "a user who may not read the definition excludes a name": [
+    {
+      do: {
+        kind: "import",
+        prefix: "secrets/shop/prod/",
+        file: { "db/password": '"hush-2-x"' },
+        exclude: ["db/*"],
+      },
+      user: "outsider",
+    },
+  ],
+  "a pipeline's rotation of a secret is reverted": [
+    piped('"hush-1-x"'),
+    piped('"hush-2-x"'),
+    piped('"hush-1-x"'),
+  ],
+  "a pipeline runs again after its secret was deleted": [
+    piped('"hush-1-x"'),
+    { do: { kind: "set", env: "prod", values: {}, deleted: ["licence"] } },
+    piped('"hush-2-x"', []),
   ],
   "a developer sets a name that is a secret in another environment": [
     { do: { ...licence, secret: ["licence"] } },

@@ -4,6 +4,7 @@ import type { Outcome, Plan } from "./driver.ts";
 import {
   movedValuesStayHidden,
   secretsChangeByName,
+  secretsDoNotComeBack,
   secretsStayHidden,
   secretsStayWithTheirRoles,
   transactionsStayWhole,
@@ -408,6 +409,7 @@ export const properties = {
   secretsStayHidden,
   movedValuesStayHidden,
   secretsChangeByName,
+  secretsDoNotComeBack,
   transactionsStayWhole,
   secretsStayWithTheirRoles,
   delivery,

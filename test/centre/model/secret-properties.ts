@@ -71,6 +71,24 @@ export function* secretsChangeByName({ action, before, after }: Trial): Iterable
       yield ["a secret changed unnamed", key];
 }
 
+/** A pipeline gives no secret a value that it has had. It restores no deleted secret that it does not name. */
+export function* secretsDoNotComeBack({ action, state, before, after }: Trial): Iterable<Breach> {
+  const operation = action.do;
+  if (operation.kind !== "apply") return;
+  const [earlier, later] = [keysOf(before.stored), keysOf(after.stored)];
+  // A definition may take the list of secrets with it.
+  const defined = state.commits.findLast(({ keys }) => keys.includes(definitionKey));
+  const sinceRevision = Math.max(state.compactedAt, defined?.revision ?? 0);
+  const commits = state.commits.filter(({ revision }) => revision > sinceRevision);
+  for (const key of differingKeys(earlier, later)) {
+    const values = commits.flatMap((commit) => commit.before.get(key) ?? []);
+    if (!isSecretKey(key) || !later.has(key) || values.length === 0) continue;
+    if (values.includes(later.get(key)!)) yield ["a secret has an earlier value again", key];
+    else if (!earlier.has(key) && !namesSecret(operation, key))
+      yield ["a deleted secret is back", key];
+  }
+}
+
 /** Going back never gives machines a setting without the secret that changed with it. */
 export function* transactionsStayWhole(trial: Trial): Iterable<Breach> {
   const { action, state, subject, revisions } = trial;
