@@ -198,7 +198,7 @@ function mayHaveEndedBy(pointer: CanaryPointer, process: Process, { attempts }: 
   if (status.exited === true) return false;
   const takesTurns =
     environment !== undefined && (status.rollout !== undefined || status.isEnvironment === true);
-  if (!takesTurns || holdsCanary(process) || hasTried(process, pointer.revision)) return true;
+  if (!takesTurns || hasTried(process, pointer.revision)) return true;
   const canary = nameOfCanary(pointer);
   return [...attempts.values()].some(
     (each) => each?.canary === canary && each.name === status.name,
@@ -211,15 +211,20 @@ export function judge(question: Question, selected: Selected, facts: Facts): Ver
   const seen = question.kind === "canary" ? undefined : question.seen;
   const subject = subjectOf(question);
   const find = finderOf(question, facts);
-  const hasExited = (process: Process): boolean => {
-    if (question.kind !== "canary" || !mayHaveEndedBy(question.pointer, process, facts))
-      return false;
-    const { revision, processes } = question.since;
-    if (process.modRevision > revision) return true;
-    if (processes !== undefined) return Object.hasOwn(processes, process.id);
+  const hasEndedSince = (process: Process): boolean => {
+    if (since === undefined) return false;
+    if (process.modRevision > since.revision) return true;
+    if (since.processes !== undefined) return Object.hasOwn(since.processes, process.id);
     // Nothing tells when it went silent.
     return process.life === "silent" && !replaced.has(process.key);
   };
+  const hasExited = (process: Process): boolean =>
+    question.kind === "canary" &&
+    hasEndedSince(process) &&
+    mayHaveEndedBy(question.pointer, process, facts);
+  const runningPlaces = new Set(
+    members.filter(({ life }) => life === "running").map(({ status }) => placeOf(status)),
+  );
   const rows = unknown.map(unknownRowOf);
   const ended: MachineRow[] = [];
   const exited: string[] = [];
@@ -227,6 +232,9 @@ export function judge(question: Question, selected: Selected, facts: Facts): Ver
   for (const member of members) {
     const { life, status } = member;
     if (life === "running") rows.push(rowOf(shownOf(member), find(member)));
+    // An end that the canary has not caused is no failure, but the canary must wait for a successor.
+    else if (hasEndedSince(member) && !hasExited(member) && !runningPlaces.has(placeOf(status)))
+      missing.push(status.name);
     if (life === "running" || (replaced.has(member.key) && !hasExited(member))) continue;
     if (hasExited(member)) exited.push(status.name);
     const { state } = find(member);

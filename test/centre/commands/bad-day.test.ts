@@ -15,10 +15,10 @@ async function request(shop: Shop, number: number, greeting: string) {
     shop.run("ann", "request", verb, id, `--revision=${revision}`, ...words);
 }
 
-async function startCanary(shop: Shop) {
+async function startCanary(shop: Shop, machines = "web0") {
   const revision = await putRequest(shop.root, "shop/prod/1", { "shop/prod/greeting": "two" });
   return shop.space.start(
-    `exec quorate request canary shop/prod/1 --user ann:pw --revision ${revision} --machine web0 --hold 0s --timeout 1h`,
+    `exec quorate request canary shop/prod/1 --user ann:pw --revision ${revision} --machine ${machines} --hold 0s --timeout 1h`,
   );
 }
 
@@ -144,23 +144,24 @@ async function ignoresOldCrash(t: TestContext): Promise<void> {
   assert.match((await change("approve")).err, /problem: the canary on shop\/prod has failed/);
 }
 
-async function survivesCrashInQueue(t: TestContext): Promise<void> {
+async function survivesEndInQueue(t: TestContext, end: "crash" | "stop"): Promise<void> {
   await using shop = await startShop(t, "quorate", 2);
   const health = "--health '[ $GREETING = one ] || [ -e ready ]' --health-timeout 1h";
   const start = (at: number) => shop.start(at, `--watch ${health} --min-healthy 200ms`);
   const runs = [start(0), start(1)];
   await shop.shows(/2 of 2/);
-  const fix = await request(shop, 1, "two");
-  const canary = fix("canary", "--machine=web0,web1", "--hold=0s", "--timeout=1h");
+  const canary = await startCanary(shop, "web0,web1");
   await shop.shows(/It is the turn of web\d. 1 is waiting/);
   const queued = (await shop.app("status")).out.includes("turn of web0") ? 1 : 0;
   await serves(shop.ports[queued]!, "one");
-  await fetch(`http://127.0.0.1:${shop.ports[queued]}/exit`).catch(() => {});
-  assert.equal(await runs[queued]!.status, 7);
-  await start(queued).prints(/waiting for a turn/);
+  if (end === "stop") runs[queued]!.child.kill("SIGTERM");
+  else await fetch(`http://127.0.0.1:${shop.ports[queued]}/exit`).catch(() => {});
+  assert.equal((await runs[queued]!.status) === 7, end === "crash");
   shop.space.write("ready", "");
-  assert.match((await canary).err, /2 of 2 running machines have the canary.*has passed/s);
-  assert.equal((await fix("approve")).status, 0);
+  await canary.prints(/1 of 1 running machine has the canary/);
+  start(queued);
+  await canary.prints(/2 of 2 running machines have the canary.*has passed/s);
+  assert.equal((await (await request(shop, 1, "two"))("approve")).status, 0);
 }
 
 async function countsOnlyKillsInTurn(t: TestContext): Promise<void> {
@@ -418,10 +419,9 @@ describe("a bad day", { concurrency: 2 }, () => {
     "a canary is skipped for programs that are restarted before they are healthy",
     skipsUnderProbe,
   );
-  test(
-    "a crash with the stored settings does not fail the canary of their fix",
-    survivesCrashInQueue,
-  );
+  for (const end of ["crash", "stop"] as const)
+    test(`after a ${end} in the queue, a canary neither fails nor passes without that machine`, (t) =>
+      survivesEndInQueue(t, end));
   test("a killed machine fails a canary only if it has had its turn", countsOnlyKillsInTurn);
   test("a canary is skipped if an outage has begun just before it", skipsInNewOutage);
   test("a failed canary is remembered although nobody has recorded it", remembersCanary);
