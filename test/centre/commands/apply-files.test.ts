@@ -210,6 +210,19 @@ test("an earlier value of a secret is known in any spelling, and at any place in
   assert.deepEqual(named?.sort(), ["db.pw", "keys[2]"]);
 });
 
+test("a secret does not get a value that it had as a setting, except when it moves", async (t) => {
+  const etcd = await shopOn(t);
+  for (const name of ["dsn", "licence", "pool"]) await etcd.put(`shop/prod/${name}`, "exposed");
+  await etcd.delete("shop/prod/licence");
+  await outputOf(etcd, ...secretsFile("dsn: exposed\nlicence: exposed"));
+  await etcd.put("shop/prod/url", "exposed");
+  await outputOf(etcd, "set", ...prod, "url=new", "--secret=url");
+  const file = (url: string) => secretsFile(`dsn: exposed\nlicence: exposed\nurl: ${url}`);
+  await outputOf(etcd, ...file("new"));
+  assert.match(await refusalOf(etcd, file("exposed")), /url is a secret, .* it had in revision/);
+  await outputOf(etcd, ...file("newer"));
+});
+
 test("a brace in a comment, or an export without keys, does not say that a file has no settings", async (t) => {
   const etcd = await shopOn(t);
   for (const [name, text] of Object.entries({ "a.properties": "! a=${A}", "a.yaml": '{"kvs":[]}' }))

@@ -8,8 +8,36 @@ import { escapeBytes } from "../../values/index.ts";
 import type { Knowledge } from "../knowledge.ts";
 import type { ApplyTarget } from "./target.ts";
 
-export async function earlierSecretFindings(
+/** A value counts for its name, in any spelling and at any place in a list. */
+const idOf = (names: Names, key: Uint8Array, value: Uint8Array): string =>
+  JSON.stringify([names.ofKey(key), latin1FromBytes(value)]);
+
+/** What the history of one prefix says about the written values, which are given by their IDs. */
+async function historyOf(
   { etcd, signal }: Knowledge,
+  { target, prefix }: { readonly target: ApplyTarget; readonly prefix: string },
+  written: ReadonlyMap<string, unknown>,
+) {
+  const names = new Names(target, prefix);
+  const seenNames = new Set<string>();
+  const revisions = new Map<string, number>();
+  /** The keys whose latest version has one of the written values. */
+  const stored = new Map<string, string>();
+  const options = { signal, onCompacted: () => {} };
+  for await (const version of storedVersions(etcd, [rangeOf({ prefix })], options)) {
+    const key = latin1FromBytes(version.keyBytes);
+    const id = "bytes" in version ? idOf(names, version.keyBytes, version.bytes) : "";
+    seenNames.add(names.ofKey(version.keyBytes));
+    stored.delete(key);
+    if (!written.has(id)) continue;
+    stored.set(key, id);
+    revisions.set(id, version.modRevision);
+  }
+  return { seenNames, revisions, storedIds: [...stored.values()] };
+}
+
+export async function earlierSecretFindings(
+  knowledge: Knowledge,
   target: ApplyTarget,
   { changes, findings, isWriteOnly }: ChangeReview,
 ): Promise<Finding[]> {
@@ -18,28 +46,23 @@ export async function earlierSecretFindings(
   const prefix = target.environment?.secrets ?? target.prefix;
   const range = rangeOf({ prefix });
   const names = new Names(target, prefix);
-  // A value counts for its name, in any spelling and at any place in a list.
-  const idOf = (key: Uint8Array, value: Uint8Array): string =>
-    JSON.stringify([names.ofKey(key), latin1FromBytes(value)]);
   const written = new Map<string, Uint8Array>();
   for (const { key, wanted } of changes) {
     if (wanted === undefined || revealsNothing(wanted) || !contains(range, key)) continue;
     if (prefix !== target.prefix || isWriteOnly(key, wanted.value))
-      written.set(idOf(key, wanted.value), key);
+      written.set(idOf(names, key, wanted.value), key);
   }
   if (written.size === 0) return [];
-  const revisions = new Map<string, number>();
-  /** The keys whose latest version has one of the written values. */
-  const stored = new Map<string, string>();
-  for await (const version of storedVersions(etcd, [range], { signal, onCompacted: () => {} })) {
-    const key = latin1FromBytes(version.keyBytes);
-    const id = "bytes" in version ? idOf(version.keyBytes, version.bytes) : "";
-    stored.delete(key);
-    if (!written.has(id)) continue;
-    stored.set(key, id);
-    revisions.set(id, version.modRevision);
-  }
-  for (const id of stored.values()) revisions.delete(id);
+  const ofSecrets = await historyOf(knowledge, { target, prefix }, written);
+  // A name's values as a setting count once it is a secret. Until then, a file may move it with its value.
+  const replacing = new Map(
+    [...written].filter(([, key]) => ofSecrets.seenNames.has(names.ofKey(key))),
+  );
+  const histories = [ofSecrets];
+  if (prefix !== target.prefix && replacing.size > 0)
+    histories.unshift(await historyOf(knowledge, { target, prefix: target.prefix }, replacing));
+  const revisions = new Map(histories.flatMap((each) => [...each.revisions]));
+  for (const id of histories.flatMap(({ storedIds }) => storedIds)) revisions.delete(id);
   return Array.from(revisions, ([id, revision]): Finding => {
     const key = written.get(id)!;
     const text = `${escapeBytes(key)} is a secret, and the file would bring back the value that it had in revision ${revision}`;
