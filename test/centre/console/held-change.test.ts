@@ -26,3 +26,20 @@ test("every role sees a hold, but only who can see all changes is told its revis
   await shop.root.compact((await shop.root.put("other", "")).revision);
   assert.equal(await holdFor("ann"), undefined);
 });
+
+test("a machine that is only held back does not tell which change has failed", async (t) => {
+  await using shop = await startShop(t, "quorate", 2);
+  using certificates = await makeCertificates();
+  using shared = await startSharedConsole(shop.endpoint, certificates);
+  const runs = [0, 1].map((at) => shop.start(at, `--watch ${shop.healthOf(at)}`));
+  await shop.shows(/2 of 2/);
+  await shop.release("bad");
+  await shop.shows(/It went back.*It is held back/s);
+  const failed = runs[(await shop.app("status")).out.includes("Went back: web0") ? 0 : 1]!;
+  failed.child.kill("SIGTERM");
+  await failed.status;
+  const visitor = await new Visitor(shared.url, certificates).signIn("ann", "pw");
+  const [prod] = await visitor.ask<MachineSummary[]>("applicationMachines", { name: "shop" });
+  assert.equal(prod!.isHeldBack, true);
+  assert.equal(prod!.failedChange, undefined);
+});

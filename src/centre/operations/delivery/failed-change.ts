@@ -14,12 +14,15 @@ export interface FailedChange {
   readonly keys: readonly Uint8Array[];
 }
 
-/** Returns 0 unless every machine that holds the settings back knows its revision, and reads only these prefixes. */
+/**
+ * Returns 0 unless every machine that holds the settings back knows its revision, and reads only these prefixes.
+ * One of them must have failed itself, because the others may have got past a change that they do not use.
+ */
 function lastGoodRevisionOf({ rows }: Verdict, layers: readonly string[]): number {
   const holders = rows.filter(({ state }) => ["went-back", "held", "interrupted"].includes(state));
   const shown = new Set(layers.map(escapeText));
   const hasOwnPrefix = holders.some(({ prefixes }) => prefixes.some((each) => !shown.has(each)));
-  if (holders.length === 0 || hasOwnPrefix) return 0;
+  if (!holders.some(({ state }) => state === "went-back") || hasOwnPrefix) return 0;
   return Math.min(...holders.map(({ revision }) => revision));
 }
 
