@@ -55,6 +55,12 @@ async function swell(cluster: AwayCluster): Promise<void> {
   await shrink(cluster);
 }
 
+async function fillAndShrink(cluster: AwayCluster): Promise<void> {
+  await cluster.write("large", 80, 50_000);
+  await cluster.run(1500);
+  await shrink(cluster);
+}
+
 async function shrink(cluster: AwayCluster): Promise<void> {
   const keys = { key: Buffer.from("large"), rangeEnd: Buffer.from("largf"), prevKv: false };
   await cluster.propose("deleteRange", proto.encodeDeleteRangeRequest(keys));
@@ -176,11 +182,7 @@ test("a member raises no alarm for missed entries that exceed its quota, but for
 
 for (const restarts of [false, true])
   test(`a member that missed entries have filled defragments, and raises no alarm${restarts ? ", also after a restart" : ""}`, async () => {
-    const { cluster, away } = await afterAbsence({ segmentBytes: 1 << 20 }, async (running) => {
-      await running.write("large", 80, 50_000);
-      await running.run(1500);
-      await shrink(running);
-    });
+    const { cluster, away } = await afterAbsence({ segmentBytes: 1 << 20 }, fillAndShrink);
     if (restarts) {
       await cluster.bringBack(away);
       await cluster.run(2000);
@@ -201,6 +203,36 @@ for (const restarts of [false, true])
     await cluster.run(2000);
     assert.equal(alarms.isRaised(proto.AlarmType.NOSPACE), true);
   });
+
+test("a member that misses entries again while it defragments raises no alarm", async () => {
+  const { cluster, away } = await afterAbsence({ segmentBytes: 1 << 20 }, fillAndShrink);
+  away.start();
+  await cluster.run(1000, () => away.isUp);
+  setQuota(away, 3_000_000);
+  const { durable } = away.server!.backend;
+  const defragment = durable.defragment.bind(durable);
+  let finish: (() => void) | undefined;
+  durable.defragment = (done) => {
+    durable.defragment = defragment;
+    defragment((...result) => (finish = () => done(...result)));
+  };
+  await cluster.bringBack(away);
+  await cluster.run(10_000, () => finish !== undefined);
+  let isCut = true;
+  const { memberId } = away.server!;
+  intercept(cluster.leader, ({ to }) => !isCut || to !== memberId);
+  await fillAndShrink(cluster);
+  isCut = false;
+  await cluster.bringBack(away);
+  await cluster.run(2000);
+  finish!();
+  for (const name of ["at once", "later"]) {
+    await cluster.write(name, 5);
+    await cluster.run(11_000);
+  }
+  assert.equal(cluster.leader.server!.alarms.isRaised(proto.AlarmType.NOSPACE), false);
+  assert.ok(away.server!.backend.sizeBytes() < 500_000);
+});
 
 test("a damaged file costs a snapshot, and is purged so that Go's etcd can read the rest", async () => {
   const { cluster, away } = await afterAbsence({ segmentBytes: 8192 });

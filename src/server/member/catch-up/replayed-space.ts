@@ -1,6 +1,7 @@
 // Frees the space that missed entries have taken. A member applies their writes faster than their
 // compactions, and no defragmentation is in the log, so its file can pass a quota that the others are far from.
-// That must not raise NOSPACE for everybody. The other members enforce the quota meanwhile.
+// That must not raise NOSPACE for everybody. The other members enforce the quota meanwhile, unless all have
+// just restarted with full files. They then accept writes for the time of one defragmentation.
 import { AlarmType } from "../../../core/proto/index.ts";
 import { logDefragmenting } from "../../../io/backend/index.ts";
 import type { MemberState } from "../member-state.ts";
@@ -39,30 +40,35 @@ export class ReplayedSpace {
     const { options, backend, alarms } = this.#member;
     const fullBytes = options.quotaBackendBytes - options.maxRequestBytes;
     const hasFilled = this.#bytesBefore < fullBytes && backend.sizeBytes() >= fullBytes;
-    return (hasFilled || this.#isFreeing) && !alarms.isRaised(AlarmType.NOSPACE);
+    const hasAlarm = alarms.isRaised(AlarmType.NOSPACE) || alarms.isRaised(AlarmType.CORRUPT);
+    return (hasFilled || this.#isFreeing) && !hasAlarm;
   }
 
   /** Call it in each turn. */
   poll(nowMs: number): void {
     const { missed, loop, backend, compactions } = this.#member;
-    if (this.#isFreeing) return;
     // A restarted member publishes its URLs, so it gets past its log's end in any case.
     if (missed.distanceOf(loop.appliedIndex) > 0 || loop.appliedIndex <= this.#startIndex) {
       this.#bytesBefore ??= backend.sizeBytes();
       this.#untilMs = nowMs + watchedMs;
-    } else if (this.isOwed) {
+      return;
+    }
+    if (this.#isFreeing) return;
+    if (this.isOwed) {
       this.#isFreeing = true;
-      compactions.whenDone(() => this.#defragment());
+      const untilMs = this.#untilMs;
+      compactions.whenDone(() => this.#defragment(untilMs));
     } else if (nowMs >= this.#untilMs) this.#bytesBefore = undefined;
   }
 
-  #defragment(): void {
+  #defragment(untilMs: number): void {
     const { backend, log, clock } = this.#member;
-    log.info("missed entries have filled the database; defragmenting it");
+    log.info("the database is full after a catch-up or a restart; defragmenting it");
     const logFinished = logDefragmenting(backend, log, clock);
     backend.durable.defragment((error, shortfall) => {
       this.#isFreeing = false;
-      this.#bytesBefore = undefined;
+      // Entries that were missed meanwhile may have filled the file again.
+      if (untilMs === this.#untilMs) this.#bytesBefore = undefined;
       // A snapshot may have replaced the file.
       if (backend !== this.#member.backend) return;
       if (error === undefined) logFinished(shortfall);
