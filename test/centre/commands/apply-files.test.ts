@@ -221,6 +221,8 @@ test("a secret does not get a value that it had as a setting, except when it mov
   await outputOf(etcd, ...file("new"));
   assert.match(await refusalOf(etcd, file("exposed")), /url is a secret, .* it had in revision/);
   await outputOf(etcd, ...file("newer"));
+  await etcd.put("shop/prod/url", "exposed");
+  assert.match(await refusalOf(etcd, file("exposed")), /url is a secret, .* it had in revision/);
 });
 
 test("a brace in a comment, or an export without keys, does not say that a file has no settings", async (t) => {

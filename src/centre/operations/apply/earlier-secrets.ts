@@ -62,7 +62,7 @@ export async function earlierSecretFindings(
   if (prefix !== target.prefix && replacing.size > 0)
     histories.unshift(await historyOf(knowledge, { target, prefix: target.prefix }, replacing));
   const revisions = new Map(histories.flatMap((each) => [...each.revisions]));
-  for (const id of histories.flatMap(({ storedIds }) => storedIds)) revisions.delete(id);
+  for (const id of ofSecrets.storedIds) revisions.delete(id);
   return Array.from(revisions, ([id, revision]): Finding => {
     const key = written.get(id)!;
     const text = `${escapeBytes(key)} is a secret, and the file would bring back the value that it had in revision ${revision}`;
