@@ -41,7 +41,7 @@ const passShape = v.object({
   /** The modification revisions of the request and of the pointer. */
   request: v.number(),
   startedAt: v.number(),
-  /** The failures that machines have stored up to this revision no longer count. */
+  /** The failures that machines have stored up to this revision no longer count. With 0, it clears none. */
   revision: v.number(),
 });
 export type Pass = v.InferOutput<typeof passShape>;
@@ -66,8 +66,9 @@ export function withVerdict(
 ): StoredVerdict[] | undefined {
   const earlier = stored.find(({ digest }) => digest === verdict.digest);
   const others = stored.filter((each) => each !== earlier);
+  const clears = verdict.outcome === "passed" ? verdict.revision > 0 : verdict.outcome === "failed";
+  if (earlier?.outcome === "failed" && !clears) return undefined;
   if (verdict.outcome === "passed") return earlier && others;
-  if (verdict.outcome === "unconfirmed" && earlier?.outcome === "failed") return undefined;
   const all = [{ ...verdict, cause: verdict.cause.slice(0, causeLengthMax) }, ...others];
   if (all.length <= verdictsMax) return all;
   const dropped = others.findLast((each) => each.outcome !== "failed") ?? others.at(-1);

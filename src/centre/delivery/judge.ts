@@ -3,9 +3,7 @@ import {
   type CanaryPointer,
   type CanaryStatus,
   type EnvironmentName,
-  hasTried,
   holdsCanary,
-  nameOfCanary,
   placeOf,
   type Process,
   type Reach,
@@ -14,6 +12,7 @@ import {
   type UnknownProcess,
 } from "../../settings/index.ts";
 import { escapeBytes, escapeText, namedKeysMax } from "../values/index.ts";
+import { type Baseline, countsAgainst, unreplacedAmong } from "./canary-exits.ts";
 import {
   canaryStateOf,
   type DeliveredChange,
@@ -30,20 +29,6 @@ import {
 } from "./states.ts";
 import { type MachineRow, sortedRows, subjects, type Verdict, verdictOf } from "./verdict.ts";
 import { tones, words } from "./words.ts";
-
-/** The start of a canary. An exit after it is a failure, unless the canary cannot be the cause. */
-export interface Baseline {
-  readonly revision: number;
-  /** The name of each process that was running, by its ID. Undefined if that is not known. */
-  readonly processes: Readonly<Record<string, string>> | undefined;
-}
-
-export const baselineOf = (revision: number, processes: readonly Process[]): Baseline => ({
-  revision,
-  processes: Object.fromEntries(
-    processes.filter(({ life }) => life === "running").map(({ id, status }) => [id, status.name]),
-  ),
-});
 
 /** What a wait has last seen of each process while it ran, by its ID. */
 export type Sightings = ReadonlyMap<string, MachineRow>;
@@ -191,50 +176,21 @@ function mayHaveProgram({ life, status }: Process, all: readonly Process[]): boo
   );
 }
 
-/** A machine that takes turns stores an attempt before its program gets a canary. Others may die before they report. */
-function mayHaveEndedBy(pointer: CanaryPointer, process: Process, { attempts }: Facts): boolean {
-  const { environment, status } = process;
-  // `run` ends with a crash only on the stored settings. From a canary it goes back, and stores that failure.
-  if (status.exited === true) return false;
-  const takesTurns =
-    environment !== undefined && (status.rollout !== undefined || status.isEnvironment === true);
-  if (!takesTurns || hasTried(process, pointer.revision)) return true;
-  const canary = nameOfCanary(pointer);
-  return [...attempts.values()].some(
-    (each) => each?.canary === canary && each.name === status.name,
-  );
-}
-
 export function judge(question: Question, selected: Selected, facts: Facts): Verdict {
   const { members, replaced, unknown, mayBeMore } = selected;
   const since = question.kind === "canary" ? question.since : undefined;
   const seen = question.kind === "canary" ? undefined : question.seen;
   const subject = subjectOf(question);
   const find = finderOf(question, facts);
-  const hasEndedSince = (process: Process): boolean => {
-    if (since === undefined) return false;
-    if (process.modRevision > since.revision) return true;
-    if (since.processes !== undefined) return Object.hasOwn(since.processes, process.id);
-    // Nothing tells when it went silent.
-    return process.life === "silent" && !replaced.has(process.key);
-  };
   const hasExited = (process: Process): boolean =>
-    question.kind === "canary" &&
-    hasEndedSince(process) &&
-    mayHaveEndedBy(question.pointer, process, facts);
-  const runningPlaces = new Set(
-    members.filter(({ life }) => life === "running").map(({ status }) => placeOf(status)),
-  );
+    question.kind === "canary" && countsAgainst(question, process, selected, facts);
   const rows = unknown.map(unknownRowOf);
   const ended: MachineRow[] = [];
   const exited: string[] = [];
-  const missing: string[] = [];
+  const missing = question.kind === "canary" ? unreplacedAmong(question, members) : [];
   for (const member of members) {
     const { life, status } = member;
     if (life === "running") rows.push(rowOf(shownOf(member), find(member)));
-    // An end that the canary has not caused is no failure, but the canary must wait for a successor.
-    else if (hasEndedSince(member) && !hasExited(member) && !runningPlaces.has(placeOf(status)))
-      missing.push(status.name);
     if (life === "running" || (replaced.has(member.key) && !hasExited(member))) continue;
     if (hasExited(member)) exited.push(status.name);
     const { state } = find(member);

@@ -164,6 +164,44 @@ async function survivesEndInQueue(t: TestContext, end: "crash" | "stop"): Promis
   assert.equal((await (await request(shop, 1, "two"))("approve")).status, 0);
 }
 
+async function waitsForSibling(t: TestContext): Promise<void> {
+  await using shop = await startShop(t, "quorate", 2);
+  // Both have the same name and executable. With the new greeting, neither is healthy before the file exists.
+  const flags = "--watch --health '[ $GREETING = one ] || [ -e ready ]' --health-timeout 1h";
+  const start = (at: number) =>
+    shop.start(0, `${flags} --min-healthy 200ms`, `sh start.sh ${shop.ports[at]}`);
+  const runs = [start(0), start(1)];
+  await shop.shows(/web0: delivered.*web0: delivered/s);
+  const canary = await startCanary(shop);
+  await shop.shows(/It is the turn of web0. 1 is waiting/);
+  await untilTrue("the turn", () => shop.startsWith("two").length > 0);
+  const queued = shop.startsWith("two")[0] === `${shop.ports[0]} two` ? 1 : 0;
+  runs[queued]!.child.kill("SIGTERM");
+  await runs[queued]!.status;
+  shop.space.write("ready", "");
+  await canary.prints(/1 of 1 running machine has the canary/);
+  start(queued);
+  assert.equal(await canary.status, 0);
+  assert.equal(shop.startsWith("two").length, 2);
+}
+
+async function keepsFailureOfCrashed(t: TestContext): Promise<void> {
+  await using shop = await startShop(t, "quorate", 1);
+  const run = shop.start(0, `--watch ${shop.healthOf(0)}`);
+  shop.space.start(
+    "exec quorate render --user web:pw --app shop --env prod -o side.json --watch --report web0",
+  );
+  await shop.shows(/web0: delivered.*web0: delivered/s);
+  const change = await request(shop, 1, "bad");
+  assert.match((await change("canary", "--machine=web0")).err, /the canary has failed/);
+  await shop.shows(/1 of 1 running machine has the current settings.\n/);
+  await fetch(`http://127.0.0.1:${shop.ports[0]}/exit`).catch(() => {});
+  await run.status;
+  const pass = await change("canary", "--machine=web0", "--hold=0s", "--timeout=5s");
+  assert.match(pass.err, /this pass clears no earlier failure, because a program on web0/);
+  assert.match((await change("approve")).err, /problem: the canary on shop\/prod has failed/);
+}
+
 async function countsOnlyKillsInTurn(t: TestContext): Promise<void> {
   await using shop = await startShop(t, "quorate", 3);
   // With the greeting "bad", the program freezes its `run` during the turn.
@@ -422,6 +460,8 @@ describe("a bad day", { concurrency: 2 }, () => {
   for (const end of ["crash", "stop"] as const)
     test(`after a ${end} in the queue, a canary neither fails nor passes without that machine`, (t) =>
       survivesEndInQueue(t, end));
+  test("a program with the same name does not stand in for one that has ended", waitsForSibling);
+  test("a canary without the program that has crashed clears no failure", keepsFailureOfCrashed);
   test("a killed machine fails a canary only if it has had its turn", countsOnlyKillsInTurn);
   test("a canary is skipped if an outage has begun just before it", skipsInNewOutage);
   test("a failed canary is remembered although nobody has recorded it", remembersCanary);

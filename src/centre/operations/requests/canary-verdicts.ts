@@ -11,7 +11,7 @@ import {
   verdictsKeyOf,
   writeVerdict,
 } from "../../canaries/index.ts";
-import { verdictLines } from "../../delivery/index.ts";
+import { namesOf, verdictLines } from "../../delivery/index.ts";
 import { mayHideKeys, unwritable } from "../../permissions/index.ts";
 import type { RequestReview } from "../../requests/index.ts";
 import type { Finding } from "../../review/index.ts";
@@ -190,8 +190,15 @@ export async function recordPasses(
   runs: readonly CanaryRun[],
 ): Promise<Finding[]> {
   const warnings: Finding[] = [];
-  for (const { slot, digest, pointer, startedAt, seenAt } of runs) {
-    const pass = { digest, request: pointer.revision, startedAt, revision: seenAt };
+  for (const { slot, digest, pointer, startedAt, seenAt, verdict } of runs) {
+    const crashed = verdict.ended.filter(({ state }) => state === "exited").map(({ name }) => name);
+    // The program that is down may be the one that has failed.
+    const revision = crashed.length > 0 ? 0 : seenAt;
+    if (revision === 0) {
+      const text = `this pass clears no earlier failure, because a program on ${namesOf(crashed)} has crashed, and has not had the canary`;
+      warnings.push({ kind: "canary", blocks: false, text });
+    }
+    const pass = { digest, request: pointer.revision, startedAt, revision };
     const result = await writeVerdict(etcd, slot, { ...pass, outcome: "passed" });
     if (result !== "written") warnings.push(unrecorded({ slot }, result, "has passed"));
   }

@@ -1,0 +1,84 @@
+// What the end of a process means for a canary. It fails the canary unless that cannot be the cause. In any case,
+// a canary passes only while as many processes run as at its start.
+import { groupBy } from "../../base/index.ts";
+import {
+  type CanaryPointer,
+  hasTried,
+  nameOfCanary,
+  placeOf,
+  type Process,
+} from "../../settings/index.ts";
+import type { Facts } from "./states.ts";
+
+/** The start of a canary. */
+export interface Baseline {
+  readonly revision: number;
+  /** The name of each process that was running, by its ID. Undefined if that is not known. */
+  readonly processes: Readonly<Record<string, string>> | undefined;
+}
+
+export const baselineOf = (revision: number, processes: readonly Process[]): Baseline => ({
+  revision,
+  processes: Object.fromEntries(
+    processes.filter(({ life }) => life === "running").map(({ id, status }) => [id, status.name]),
+  ),
+});
+
+interface Started {
+  readonly pointer: CanaryPointer;
+  readonly since: Baseline;
+}
+
+interface Picked {
+  readonly members: readonly Process[];
+  /** The keys of the ended processes that have a successor. */
+  readonly replaced: ReadonlySet<string>;
+}
+
+function hasEndedSince(since: Baseline, process: Process, { replaced }: Picked): boolean {
+  if (process.modRevision > since.revision) return true;
+  if (since.processes !== undefined) return Object.hasOwn(since.processes, process.id);
+  // Nothing tells when it went silent.
+  return process.life === "silent" && !replaced.has(process.key);
+}
+
+/** Whether this process, which has ended, fails the canary. */
+export function countsAgainst(
+  { pointer, since }: Started,
+  process: Process,
+  picked: Picked,
+  { attempts }: Facts,
+): boolean {
+  const { environment, status, life } = process;
+  // `run` ends with a crash only on the stored settings. From a canary it goes back, and stores that failure.
+  if (status.exited === true || !hasEndedSince(since, process, picked)) return false;
+  const takesTurns =
+    environment !== undefined && (status.rollout !== undefined || status.isEnvironment === true);
+  if (!takesTurns || hasTried(process, pointer.revision)) return true;
+  // The last report of a silent process may be lost, but it stores an attempt before its program gets a canary.
+  if (life !== "silent") return false;
+  const canary = nameOfCanary(pointer);
+  const isOwn = (name: string): boolean => name === status.name;
+  const begun = [...attempts.values()].filter(
+    (each) => each?.canary === canary && isOwn(each.name),
+  );
+  const trying = picked.members.filter(
+    (each) =>
+      each.life === "running" && isOwn(each.status.name) && hasTried(each, pointer.revision),
+  );
+  return begun.length > trying.length;
+}
+
+/** The names of the processes that ran at the start, and have no successor. In a group, it may have any name. */
+export function unreplacedAmong(
+  { pointer, since: { processes = {} } }: Started,
+  members: readonly Process[],
+): string[] {
+  const places = groupBy(members, ({ status }) => (pointer.machines ? placeOf(status) : ""));
+  return [...places.values()].flatMap((same) => {
+    const first = same.filter(({ id }) => Object.hasOwn(processes, id));
+    const running = same.filter(({ life }) => life === "running");
+    if (running.length >= first.length) return [];
+    return first.filter((each) => !running.includes(each)).map(({ status }) => status.name);
+  });
+}
