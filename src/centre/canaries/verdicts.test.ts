@@ -5,7 +5,7 @@ import { type NewVerdict, type StoredVerdict, withVerdict } from "./verdicts.ts"
 
 function after(...steps: [string, NewVerdict["outcome"]][]): string[] {
   let stored: StoredVerdict[] = [];
-  const rest = { time: "", cause: "", request: 1, startedAt: 2, revision: 3 };
+  const rest = { time: "", cause: "", request: 1, startedAt: 2, revision: 3, processes: 1 };
   for (const [digest, outcome] of steps)
     stored = withVerdict(stored, { digest, outcome, ...rest }) ?? stored;
   return stored.map(({ digest, outcome }) => `${digest} ${outcome}`);

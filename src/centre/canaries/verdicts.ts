@@ -23,6 +23,8 @@ const verdictShape = v.object({
   outcome: v.picklist(["failed", "unconfirmed"]),
   /** It was not started, because no machine could take it. To 0.11.0, it is only unconfirmed. */
   isSkipped: v.optional(v.boolean()),
+  /** How many processes a failed canary had. With fewer, the one that has failed may be missing. */
+  processes: v.optional(v.number()),
   time: v.pipe(v.string(), v.maxLength(causeLengthMax)),
   cause: v.pipe(v.string(), v.maxLength(causeLengthMax)),
 });
@@ -41,7 +43,7 @@ const passShape = v.object({
   /** The modification revisions of the request and of the pointer. */
   request: v.number(),
   startedAt: v.number(),
-  /** The failures that machines have stored up to this revision no longer count. With 0, it clears none. */
+  /** The failures that machines have stored up to this revision no longer count. */
   revision: v.number(),
 });
 export type Pass = v.InferOutput<typeof passShape>;
@@ -57,18 +59,21 @@ export function parsePasses(bytes: Uint8Array | undefined): Pass[] {
   return Array.isArray(parsed) ? parsed : [];
 }
 
-export type NewVerdict = StoredVerdict | (Pass & { readonly outcome: "passed" });
+export type NewVerdict =
+  | StoredVerdict
+  | (Pass & { readonly outcome: "passed"; readonly processes: number });
 
-/** Returns the slot's next verdicts, newest first, or undefined if they stay. Only a pass ends a failure. */
+/** Returns the slot's next verdicts, newest first, or undefined if they stay. Only a pass with as many processes ends a failure. */
 export function withVerdict(
   stored: readonly StoredVerdict[],
   verdict: NewVerdict,
 ): StoredVerdict[] | undefined {
   const earlier = stored.find(({ digest }) => digest === verdict.digest);
   const others = stored.filter((each) => each !== earlier);
-  const clears = verdict.outcome === "passed" ? verdict.revision > 0 : verdict.outcome === "failed";
-  if (earlier?.outcome === "failed" && !clears) return undefined;
+  if (earlier?.outcome === "failed" && (verdict.processes ?? 0) < (earlier.processes ?? 0))
+    return undefined;
   if (verdict.outcome === "passed") return earlier && others;
+  if (verdict.outcome === "unconfirmed" && earlier?.outcome === "failed") return undefined;
   const all = [{ ...verdict, cause: verdict.cause.slice(0, causeLengthMax) }, ...others];
   if (all.length <= verdictsMax) return all;
   const dropped = others.findLast((each) => each.outcome !== "failed") ?? others.at(-1);
@@ -82,7 +87,7 @@ function nextRecord(bytes: Uint8Array | undefined, verdict: NewVerdict): Uint8Ar
   const verdicts = withVerdict(stored, verdict);
   let passes = parsePasses(bytes);
   if (verdict.outcome === "passed") {
-    const { outcome: _, ...pass } = verdict;
+    const { outcome: _, processes: __, ...pass } = verdict;
     passes = [pass, ...passes.filter(({ digest }) => digest !== pass.digest)].slice(0, verdictsMax);
   } else if (verdicts === undefined) return undefined;
   return encodeUtf8(JSON.stringify({ version: 1, verdicts: verdicts ?? stored, passes }));

@@ -76,9 +76,18 @@ export function unreplacedAmong(
 ): string[] {
   const places = groupBy(members, ({ status }) => (pointer.machines ? placeOf(status) : ""));
   return [...places.values()].flatMap((same) => {
-    const first = same.filter(({ id }) => Object.hasOwn(processes, id));
+    const listed = same.filter(({ id }) => Object.hasOwn(processes, id));
+    // A process reports again when a sibling starts. One that has not was dead already, and only seemed to run.
+    const first = listed.filter(
+      ({ life, modRevision, status }) =>
+        life !== "silent" ||
+        !listed.some(
+          (each) => each.createRevision > modRevision && placeOf(each.status) === placeOf(status),
+        ),
+    );
     const running = same.filter(({ life }) => life === "running");
-    if (running.length >= first.length) return [];
-    return first.filter((each) => !running.includes(each)).map(({ status }) => status.name);
+    const ended = first.filter((each) => !running.includes(each));
+    const count = Math.max(0, first.length - running.length);
+    return ended.slice(0, count).map(({ status }) => status.name);
   });
 }

@@ -44,7 +44,7 @@ export interface Verdict {
   readonly ended: readonly MachineRow[];
   /** The names of the machines on which a process has exited since the canary began. */
   readonly exited: readonly string[];
-  /** The names of the silent or stopped machines whose programs may still run without it. */
+  /** The names of the silent or stopped machines whose programs may still run without it. For a canary, one for each process that it lacks. */
   readonly missing: readonly string[];
   /** The user's roles or a limit hide some statuses. */
   readonly mayBeMore: boolean;
@@ -134,7 +134,11 @@ function countOf(counted: Counted, subject: string): string {
     "not checked": countIn("unchecked", "uncompared"),
   }).flatMap(([label, count]) => (count > 0 ? [`${label} on ${number(count)}`] : []));
   const limits = remarks.length > 0 ? ` (${remarks.join(", ")})` : "";
-  return `${number(having)} of ${number(running)} ${noun} ${verb} ${subject}${limits}.${exits}${turnsOf(counted)}`;
+  const lacks =
+    subject === subjects.canary && exits === "" && counted.missing.length > 0
+      ? ` It cannot pass until the process that has ended on ${namesOf(counted.missing)} is replaced.`
+      : "";
+  return `${number(having)} of ${number(running)} ${noun} ${verb} ${subject}${limits}.${exits}${lacks}${turnsOf(counted)}`;
 }
 
 function endedTextOf(ended: readonly MachineRow[]): string {

@@ -179,13 +179,13 @@ async function waitsForSibling(t: TestContext): Promise<void> {
   runs[queued]!.child.kill("SIGTERM");
   await runs[queued]!.status;
   shop.space.write("ready", "");
-  await canary.prints(/1 of 1 running machine has the canary/);
+  await canary.prints(/1 of 1 running machine has the canary. It cannot pass until/);
   start(queued);
   assert.equal(await canary.status, 0);
   assert.equal(shop.startsWith("two").length, 2);
 }
 
-async function keepsFailureOfCrashed(t: TestContext): Promise<void> {
+async function keepsFailureOfAbsent(t: TestContext): Promise<void> {
   await using shop = await startShop(t, "quorate", 1);
   const run = shop.start(0, `--watch ${shop.healthOf(0)}`);
   shop.space.start(
@@ -195,11 +195,17 @@ async function keepsFailureOfCrashed(t: TestContext): Promise<void> {
   const change = await request(shop, 1, "bad");
   assert.match((await change("canary", "--machine=web0")).err, /the canary has failed/);
   await shop.shows(/1 of 1 running machine has the current settings.\n/);
-  await fetch(`http://127.0.0.1:${shop.ports[0]}/exit`).catch(() => {});
+  run.child.kill("SIGTERM");
   await run.status;
-  const pass = await change("canary", "--machine=web0", "--hold=0s", "--timeout=5s");
-  assert.match(pass.err, /this pass clears no earlier failure, because a program on web0/);
-  assert.match((await change("approve")).err, /problem: the canary on shop\/prod has failed/);
+  const passes = async () =>
+    assert.match((await change("canary", "--machine=web0", "--hold=0s")).err, /has passed/);
+  await passes();
+  assert.match((await change("approve")).err, /problem: .* has failed.* It had 2 processes/);
+  await change("canary", "--stop");
+  shop.start(0, "--watch --min-healthy 200ms", "sleep 1000");
+  await shop.shows(/web0: delivered.*web0: delivered/s);
+  await passes();
+  assert.equal((await change("approve")).status, 0);
 }
 
 async function countsOnlyKillsInTurn(t: TestContext): Promise<void> {
@@ -461,7 +467,7 @@ describe("a bad day", { concurrency: 2 }, () => {
     test(`after a ${end} in the queue, a canary neither fails nor passes without that machine`, (t) =>
       survivesEndInQueue(t, end));
   test("a program with the same name does not stand in for one that has ended", waitsForSibling);
-  test("a canary without the program that has crashed clears no failure", keepsFailureOfCrashed);
+  test("a canary without the program that has failed clears no failure", keepsFailureOfAbsent);
   test("a killed machine fails a canary only if it has had its turn", countsOnlyKillsInTurn);
   test("a canary is skipped if an outage has begun just before it", skipsInNewOutage);
   test("a failed canary is remembered although nobody has recorded it", remembersCanary);

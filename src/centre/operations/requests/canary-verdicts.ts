@@ -11,7 +11,7 @@ import {
   verdictsKeyOf,
   writeVerdict,
 } from "../../canaries/index.ts";
-import { namesOf, verdictLines } from "../../delivery/index.ts";
+import { verdictLines } from "../../delivery/index.ts";
 import { mayHideKeys, unwritable } from "../../permissions/index.ts";
 import type { RequestReview } from "../../requests/index.ts";
 import type { Finding } from "../../review/index.ts";
@@ -34,6 +34,9 @@ const causeOf = ({ verdict }: CanaryRun): string =>
     .map((line) => line.trim())
     .join(" ")
     .replace(/\.$/, "");
+
+const processesOf = ({ verdict }: CanaryRun): number =>
+  verdict.rows.length + verdict.missing.length;
 
 /** The machines of a failing canary keep changing their states, which must not void an override. */
 function findingOf(slot: string, state: string, detail: string): Finding {
@@ -61,14 +64,16 @@ function stillCounts({ slot, outcome }: SlotVerdict, runs: readonly CanaryRun[])
 }
 
 function findingOfVerdict(
-  { slot, outcome, isSkipped, time, cause }: SlotVerdict,
+  { slot, outcome, isSkipped, time, cause, processes = 0 }: SlotVerdict,
   { downSlots }: RequestCanaries,
 ): Finding {
   const source = time === undefined ? "as its machine has recorded" : `as recorded at ${time}`;
   let state = isSkipped === true ? "was skipped" : stateOf(outcome);
   if (outcome === "failed" && downSlots.has(slot))
     state = "cannot be repeated while no machine is healthy. It has failed";
-  return findingOf(slot, state, escapeForTerminal(`, ${source}. ${cause}`));
+  const need =
+    processes > 1 ? ` It had ${processes} processes, so only a pass with as many clears it.` : "";
+  return findingOf(slot, state, escapeForTerminal(`, ${source}.${need} ${cause}`));
 }
 
 /** What a decision records: the worst ending in any slot. Undefined if the request has had no canary. */
@@ -177,7 +182,8 @@ export async function recordVerdicts(
     const outcome = judge(run);
     // Green at one moment is no pass.
     if (outcome === undefined || outcome === "passed") continue;
-    const verdict = { digest: run.digest, outcome, time, cause: causeOf(run) };
+    const count = outcome === "failed" && { processes: processesOf(run) };
+    const verdict = { digest: run.digest, outcome, time, cause: causeOf(run), ...count };
     const result = await writeVerdict(centre.etcd, run.slot, verdict);
     if (result !== "written") warnings.push(unrecorded(run, result));
   }
@@ -190,16 +196,11 @@ export async function recordPasses(
   runs: readonly CanaryRun[],
 ): Promise<Finding[]> {
   const warnings: Finding[] = [];
-  for (const { slot, digest, pointer, startedAt, seenAt, verdict } of runs) {
-    const crashed = verdict.ended.filter(({ state }) => state === "exited").map(({ name }) => name);
-    // The program that is down may be the one that has failed.
-    const revision = crashed.length > 0 ? 0 : seenAt;
-    if (revision === 0) {
-      const text = `this pass clears no earlier failure, because a program on ${namesOf(crashed)} has crashed, and has not had the canary`;
-      warnings.push({ kind: "canary", blocks: false, text });
-    }
-    const pass = { digest, request: pointer.revision, startedAt, revision };
-    const result = await writeVerdict(etcd, slot, { ...pass, outcome: "passed" });
+  for (const run of runs) {
+    const { slot, digest, pointer, startedAt, seenAt } = run;
+    const pass = { digest, request: pointer.revision, startedAt, revision: seenAt };
+    const verdict = { ...pass, outcome: "passed", processes: processesOf(run) } as const;
+    const result = await writeVerdict(etcd, slot, verdict);
     if (result !== "written") warnings.push(unrecorded({ slot }, result, "has passed"));
   }
   return warnings;
