@@ -59,7 +59,8 @@ async function check(t: TestContext, { role, freeMegabytes, others }: Accident):
   });
   t.diagnostic(`${filling.failedPuts} of ${filling.puts} puts failed`);
   assert.match(full!.log, exitText);
-  assert.deepEqual([filling.failedGets, filling.lost, filling.twice], [0, 0, 0]);
+  const seen = `${JSON.stringify(filling)}\n${full!.log.slice(-3000)}`;
+  assert.deepEqual([filling.failedGets, filling.lost, filling.twice], [0, 0, 0], seen);
   // Without any space, the writes in flight cannot be applied.
   const errors = Object.keys(filling.errors);
   const unexcused = errors.filter((text) => freeMegabytes > 0 || !/server stopped/.test(text));
