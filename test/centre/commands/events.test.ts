@@ -203,7 +203,15 @@ test("a canary, its verdicts and a forged decision are events", async (t) => {
   const { etcd, since } = await shop(t);
   const slot = "+shop/prod/canary";
   await etcd.put(canaryKeyOf(slot), encodePointer({ id: Buffer.from("shop/prod/1"), revision: 2 }));
-  const fields = { digest: "d", time: "", cause: "", request: 2, startedAt: 3, revision: 3 };
+  const fields = {
+    digest: "d",
+    time: "",
+    cause: "",
+    request: 2,
+    startedAt: 3,
+    revision: 3,
+    processes: 1,
+  };
   for (const outcome of ["unconfirmed", "failed", "passed"] as const)
     await writeVerdict(etcd, slot, { ...fields, outcome });
   await etcd.delete(canaryKeyOf(slot));
