@@ -113,7 +113,15 @@ async function seededDay(seed: number): Promise<void> {
     const supervisor = setInterval(restartAll, 2000);
     try {
       // A machine that is lost during its canary fails that job, and the next run succeeds.
-      if ((await fix).status !== 0) await releases(fleet, { greeting: `fix${round}` });
+      if ((await fix).status !== 0) {
+        // A named machine that was stopped is refused until its supervisor has started it.
+        await untilTrue("the canary's machine has started", async () =>
+          /web1: (?!ended)|Exited:.*web1/.test(
+            await fleet.space.run("quorate app status shop --env prod || true"),
+          ),
+        );
+        await releases(fleet, { greeting: `fix${round}` });
+      }
       await fleet.space.run("quorate app status shop --env prod --wait --machines 3");
     } finally {
       clearInterval(supervisor);
