@@ -86,7 +86,7 @@ export function unreplacedAmong(
         ),
     );
     const running = same.filter(({ life }) => life === "running");
-    const ended = first.filter((each) => !running.includes(each));
+    const ended = first.filter(({ life }) => life !== "running");
     const count = Math.max(0, first.length - running.length);
     return ended.slice(0, count).map(({ status }) => status.name);
   });
