@@ -3,7 +3,7 @@
 name: quorate
 
 x-member: &member
-  image: ${QUORATE_IMAGE:-localhost/quorate:0.11.0}
+  image: ${QUORATE_IMAGE:-localhost/quorate:0.12.0}
   restart: unless-stopped
   # On a busy machine, an orderly stop can take longer than the default of 10 s.
   stop_grace_period: 30s
