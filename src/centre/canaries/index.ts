@@ -20,6 +20,8 @@ export {
   type NewVerdict,
   parsePasses,
   parseVerdicts,
+  readFailure,
+  type Trial,
   verdictsKeyOf,
   verdictsSuffix,
   writeVerdict,

@@ -13,6 +13,7 @@ import {
 } from "../../settings/index.ts";
 import { escapeBytes } from "../values/index.ts";
 import {
+  countAtStart,
   Fleet,
   type FleetOptions,
   type MachineRow,
@@ -39,8 +40,9 @@ export interface CanaryRun extends Canary {
   readonly digest: string;
   /** The revision of the statuses. */
   readonly seenAt: number;
-  /** A machine has stored a failure of this start, whatever it reports now. */
+  /** Since this start, a machine has stored a failure or a process has exited. A suspension does not change that. */
   readonly hasFailed: boolean;
+  readonly processesAtStart: number;
   readonly isTried: boolean;
   readonly obstacle: () => Promise<Obstacle | undefined>;
   /** The requested keys that none of its machines reads. */
@@ -86,15 +88,20 @@ async function runOf(fleet: Fleet, request: Request, canary: Canary): Promise<Ca
     (change) => !sources.some(([first]) => readsPatch(first!.status, [change])),
   );
   const name = nameOfCanary(pointer);
-  const hasFailed = fleet.canaryFailures.some((each) => each.slot === slot && each.canary === name);
+  const verdict = await fleet.judge(question);
+  const isStored = fleet.canaryFailures.some((each) => each.slot === slot && each.canary === name);
+  // An edited request has other changes, and a copied cluster has other machines.
+  const isAsStarted =
+    request.revision === pointer.revision && (pointer.cluster ?? fleet.cluster) === fleet.cluster;
   const present = members.filter((each) => each.life === "running" || each.modRevision > startedAt);
   return {
     ...canary,
     seenAt: fleet.revision,
-    hasFailed,
-    isTried: hasFailed || present.some((each) => hasTried(each, pointer.revision)),
+    hasFailed: isAsStarted && (isStored || verdict.exited.length > 0),
+    processesAtStart: countAtStart(since, members) ?? verdict.rows.length,
+    isTried: isStored || present.some((each) => hasTried(each, pointer.revision)),
     obstacle: () => obstacleToCanary(fleet, { changes, choice: pointer }),
-    verdict: await fleet.judge(question),
+    verdict,
     digest: digestOfChanges(changes),
     unreadKeys: unread.map(({ key }) => key),
   };

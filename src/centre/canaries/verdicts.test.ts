@@ -17,6 +17,18 @@ test("only a pass of the same changes ends a failure", () => {
   assert.deepEqual(after(["a", "failed"], ["a", "passed"]), []);
 });
 
+test("a pass must have been tried as thoroughly as every earlier failure", () => {
+  const rest = { digest: "a", time: "", cause: "", request: 1, startedAt: 2, revision: 3 };
+  const first = withVerdict([], { ...rest, outcome: "failed", processes: 2 })!;
+  const both = withVerdict(first, { ...rest, outcome: "failed", processes: 1, holdMs: 30 })!;
+  const clears = (processes: number, holdMs: number): boolean =>
+    withVerdict(both, { ...rest, outcome: "passed", processes, holdMs })?.length === 0;
+  assert.deepEqual(
+    [clears(2, 30), clears(3, 60), clears(1, 30), clears(2, 0)],
+    [true, true, false, false],
+  );
+});
+
 test("a full record drops a failure last", () => {
   const others = Array.from({ length: 150 }, (_, at): [string, "unconfirmed"] => [
     String(at),

@@ -23,8 +23,10 @@ const verdictShape = v.object({
   outcome: v.picklist(["failed", "unconfirmed"]),
   /** It was not started, because no machine could take it. To 0.11.0, it is only unconfirmed. */
   isSkipped: v.optional(v.boolean()),
-  /** How many processes a failed canary had. With fewer, the one that has failed may be missing. */
+  /** How many processes a failed canary had at its start. With fewer, the one that has failed may be missing. */
   processes: v.optional(v.number()),
+  /** The hold during which it has failed. A shorter one may end before the failure. */
+  holdMs: v.optional(v.number()),
   time: v.pipe(v.string(), v.maxLength(causeLengthMax)),
   cause: v.pipe(v.string(), v.maxLength(causeLengthMax)),
 });
@@ -59,38 +61,62 @@ export function parsePasses(bytes: Uint8Array | undefined): Pass[] {
   return Array.isArray(parsed) ? parsed : [];
 }
 
-export type NewVerdict =
-  | StoredVerdict
-  | (Pass & { readonly outcome: "passed"; readonly processes: number });
+/** How thoroughly a canary was tried. */
+export type Trial = Pick<StoredVerdict, "processes" | "holdMs">;
 
-/** Returns the slot's next verdicts, newest first, or undefined if they stay. Only a pass with as many processes ends a failure. */
+export type NewVerdict = StoredVerdict | (Pass & Trial & { readonly outcome: "passed" });
+
+const covers = ({ processes = 0, holdMs = 0 }: Trial, other: Trial): boolean =>
+  processes >= (other.processes ?? 0) && holdMs >= (other.holdMs ?? 0);
+
+const largerOf = (a: number | undefined, b: number | undefined): number | undefined =>
+  (a ?? 0) > (b ?? 0) ? a : b;
+
+/** Returns the slot's next verdicts, newest first, or undefined if they stay. A pass ends a failure only if it was tried as thoroughly. */
 export function withVerdict(
   stored: readonly StoredVerdict[],
   verdict: NewVerdict,
 ): StoredVerdict[] | undefined {
   const earlier = stored.find(({ digest }) => digest === verdict.digest);
   const others = stored.filter((each) => each !== earlier);
-  if (earlier?.outcome === "failed" && (verdict.processes ?? 0) < (earlier.processes ?? 0))
-    return undefined;
-  if (verdict.outcome === "passed") return earlier && others;
+  if (verdict.outcome === "passed") return earlier && covers(verdict, earlier) ? others : undefined;
   if (verdict.outcome === "unconfirmed" && earlier?.outcome === "failed") return undefined;
-  const all = [{ ...verdict, cause: verdict.cause.slice(0, causeLengthMax) }, ...others];
+  const latest = {
+    ...verdict,
+    cause: verdict.cause.slice(0, causeLengthMax),
+    processes: largerOf(verdict.processes, earlier?.processes),
+    holdMs: largerOf(verdict.holdMs, earlier?.holdMs),
+  };
+  const all = [latest, ...others];
   if (all.length <= verdictsMax) return all;
   const dropped = others.findLast((each) => each.outcome !== "failed") ?? others.at(-1);
   return all.filter((each) => each !== dropped);
 }
 
+function verdictsIn(bytes: Uint8Array | undefined): StoredVerdict[] {
+  const parsed = bytes && parseVerdicts(bytes);
+  return Array.isArray(parsed) ? parsed : [];
+}
+
 /** Returns undefined if the record stays as it is. */
 function nextRecord(bytes: Uint8Array | undefined, verdict: NewVerdict): Uint8Array | undefined {
-  const parsed = bytes && parseVerdicts(bytes);
-  const stored = Array.isArray(parsed) ? parsed : [];
+  const stored = verdictsIn(bytes);
   const verdicts = withVerdict(stored, verdict);
   let passes = parsePasses(bytes);
   if (verdict.outcome === "passed") {
-    const { outcome: _, processes: __, ...pass } = verdict;
+    const pass = v.parse(passShape, verdict);
     passes = [pass, ...passes.filter(({ digest }) => digest !== pass.digest)].slice(0, verdictsMax);
   } else if (verdicts === undefined) return undefined;
   return encodeUtf8(JSON.stringify({ version: 1, verdicts: verdicts ?? stored, passes }));
+}
+
+export async function readFailure(
+  etcd: Etcd,
+  slot: string,
+  digest: string,
+): Promise<StoredVerdict | undefined> {
+  const stored = verdictsIn((await etcd.get(verdictsKeyOf(slot)))?.bytes);
+  return stored.find((each) => each.digest === digest && each.outcome === "failed");
 }
 
 /** A record that cannot be read is replaced. A full cluster refuses this write, but still deletes a pointer. */

@@ -16,6 +16,8 @@ export interface WatchResult {
   readonly outcome: "passed" | "failed" | "ended" | "timeout" | "skipped";
   readonly runs: readonly CanaryRun[];
   readonly whySkipped?: string;
+  /** True if it has failed after it had been green. */
+  readonly hasFailedInHold?: boolean;
 }
 
 /** A status can be some seconds old, so an outage may show only after the start. An exit counts against the canary. */
@@ -53,6 +55,7 @@ export async function watchCanaries(
     };
   };
   let hold: Hold | undefined;
+  let wasGreen = false;
   let readsSinceFailure = 0;
   for await (const { runs, whySkipped, ...reading } of polled(read, options)) {
     for (const [at, { verdict }] of runs.entries())
@@ -62,14 +65,15 @@ export async function watchCanaries(
       return { outcome: "ended", runs };
     if (whySkipped !== undefined) return { outcome: "skipped", runs, whySkipped };
     const outcomes = runs.map(({ verdict }) => verdict.outcome);
+    const failed = { outcome: "failed", runs, hasFailedInHold: wasGreen } as const;
     // A machine that skips or overrides a key will continue to do so.
-    if (outcomes.includes("failed") || outcomes.includes("partial"))
-      return { outcome: "failed", runs };
+    if (outcomes.includes("failed") || outcomes.includes("partial")) return failed;
     const isGreen = outcomes.every((outcome) => outcome === "delivered");
     if (runs.some(({ hasFailed }) => hasFailed)) {
-      if (++readsSinceFailure > reportReadsMax) return { outcome: "failed", runs };
+      if (++readsSinceFailure > reportReadsMax) return failed;
       continue;
     }
+    wasGreen ||= isGreen;
     hold = withReading(hold, { ...reading, isGreen, nowMs: nowMs() });
     if (isComplete(hold, holdMs)) return { outcome: "passed", runs };
   }

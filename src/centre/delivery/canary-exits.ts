@@ -35,9 +35,29 @@ interface Picked {
   readonly replaced: ReadonlySet<string>;
 }
 
-function hasEndedSince(since: Baseline, process: Process, { replaced }: Picked): boolean {
+const listedIn = ({ processes = {} }: Baseline, members: readonly Process[]): Process[] =>
+  members.filter(({ id }) => Object.hasOwn(processes, id));
+
+/** A process reports again when a sibling starts. One that has not was dead already, and only seemed to run. */
+const wasDead = ({ life, modRevision, status }: Process, listed: readonly Process[]): boolean =>
+  life === "silent" &&
+  listed.some(
+    (each) => each.createRevision > modRevision && placeOf(each.status) === placeOf(status),
+  );
+
+/** How many processes ran at the start, including those that have left no status. Undefined if that is not known. */
+export function countAtStart(since: Baseline, members: readonly Process[]): number | undefined {
+  const listed = listedIn(since, members);
+  const dead = listed.filter((each) => wasDead(each, listed));
+  return since.processes && Object.keys(since.processes).length - dead.length;
+}
+
+function hasEndedSince(since: Baseline, process: Process, { members, replaced }: Picked): boolean {
   if (process.modRevision > since.revision) return true;
-  if (since.processes !== undefined) return Object.hasOwn(since.processes, process.id);
+  if (since.processes !== undefined) {
+    const listed = listedIn(since, members);
+    return listed.includes(process) && !wasDead(process, listed);
+  }
   // Nothing tells when it went silent.
   return process.life === "silent" && !replaced.has(process.key);
 }
@@ -71,20 +91,13 @@ export function countsAgainst(
 
 /** The names of the processes that ran at the start, and have no successor. In a group, it may have any name. */
 export function unreplacedAmong(
-  { pointer, since: { processes = {} } }: Started,
+  { pointer, since }: Started,
   members: readonly Process[],
 ): string[] {
   const places = groupBy(members, ({ status }) => (pointer.machines ? placeOf(status) : ""));
   return [...places.values()].flatMap((same) => {
-    const listed = same.filter(({ id }) => Object.hasOwn(processes, id));
-    // A process reports again when a sibling starts. One that has not was dead already, and only seemed to run.
-    const first = listed.filter(
-      ({ life, modRevision, status }) =>
-        life !== "silent" ||
-        !listed.some(
-          (each) => each.createRevision > modRevision && placeOf(each.status) === placeOf(status),
-        ),
-    );
+    const listed = listedIn(since, same);
+    const first = listed.filter((each) => !wasDead(each, listed));
     const running = same.filter(({ life }) => life === "running");
     const ended = first.filter(({ life }) => life !== "running");
     const count = Math.max(0, first.length - running.length);

@@ -3,7 +3,7 @@
 // etcd. A status is stored text that anybody with the permission may have written, so it is checked before it is used.
 export { Fleet, type FleetOptions } from "./fleet.ts";
 export { type Trouble, readTroubles } from "./troubles.ts";
-export { baselineOf } from "./canary-exits.ts";
+export { baselineOf, countAtStart } from "./canary-exits.ts";
 export type { Question } from "./judge.ts";
 export { slotOfProcess } from "./members.ts";
 export {

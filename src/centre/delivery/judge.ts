@@ -221,7 +221,7 @@ export function judge(question: Question, selected: Selected, facts: Facts): Ver
     missing.push(row.name);
     ended.push(rowOf({ ...row, id: "" }, { state: "silent", detail: "It has left no status." }));
   }
-  const names = { exited: [...new Set(exited)], missing: since ? missing : [...new Set(missing)] };
+  const names = { exited: [...new Set(exited)], missing: [...new Set(missing)] };
   return verdictOf({ rows, ended, ...names, mayBeMore }, subject);
 }
 

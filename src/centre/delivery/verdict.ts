@@ -44,7 +44,7 @@ export interface Verdict {
   readonly ended: readonly MachineRow[];
   /** The names of the machines on which a process has exited since the canary began. */
   readonly exited: readonly string[];
-  /** The names of the silent or stopped machines whose programs may still run without it. For a canary, one for each process that it lacks. */
+  /** The names of the silent or stopped machines whose programs may still run without it. For a canary, those whose process has no successor. */
   readonly missing: readonly string[];
   /** The user's roles or a limit hide some statuses. */
   readonly mayBeMore: boolean;

@@ -197,14 +197,13 @@ async function keepsFailureOfAbsent(t: TestContext): Promise<void> {
   await shop.shows(/1 of 1 running machine has the current settings.\n/);
   run.child.kill("SIGTERM");
   await run.status;
-  const passes = async () =>
-    assert.match((await change("canary", "--machine=web0", "--hold=0s")).err, /has passed/);
-  await passes();
-  assert.match((await change("approve")).err, /problem: .* has failed.* It had 2 processes/);
+  const weaker = await change("canary", "--machine=web0", "--hold=0s");
+  assert.match(weaker.err, /the earlier failure on shop\/prod still counts.*has passed/s);
+  assert.match((await change("approve")).err, /problem: .* has failed.* with at least 2 processes/);
   await change("canary", "--stop");
   shop.start(0, "--watch --min-healthy 200ms", "sleep 1000");
   await shop.shows(/web0: delivered.*web0: delivered/s);
-  await passes();
+  assert.match((await change("canary", "--machine=web0", "--hold=0s")).err, /has passed/);
   assert.equal((await change("approve")).status, 0);
 }
 

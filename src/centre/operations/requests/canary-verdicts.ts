@@ -1,13 +1,15 @@
 // What the canaries of a request mean for its approval. Whatever ends a canary records its verdict first.
-import { escapeForTerminal } from "../../../base/index.ts";
+import { escapeForTerminal, formatDuration } from "../../../base/index.ts";
 import { canaryKeyOf, type CanaryEnding, canaryEndings, slotOf } from "../../../settings/index.ts";
 import { readersOf } from "../../applications/index.ts";
 import {
   type CanaryRun,
   labelOfSlot,
   type NewVerdict,
+  readFailure,
   type RequestCanaries,
   type SlotVerdict,
+  type Trial,
   verdictsKeyOf,
   writeVerdict,
 } from "../../canaries/index.ts";
@@ -20,10 +22,10 @@ import { type Centre, statementOf } from "../centre.ts";
 
 type Outcome = NewVerdict["outcome"];
 
-/** It is `passed` while the canary is green, and undefined if it is suspended, so that its machines say nothing. */
+/** It is `passed` while the canary is green, and undefined if it was suspended before any failure. */
 export function outcomeOf({ status, verdict, hasFailed }: CanaryRun): Outcome | undefined {
-  if (status.kind !== "active") return undefined;
   if (hasFailed) return "failed";
+  if (status.kind !== "active") return undefined;
   if (verdict.outcome === "delivered") return "passed";
   return verdict.outcome === "failed" ? "failed" : "unconfirmed";
 }
@@ -35,8 +37,11 @@ const causeOf = ({ verdict }: CanaryRun): string =>
     .join(" ")
     .replace(/\.$/, "");
 
-const processesOf = ({ verdict }: CanaryRun): number =>
-  verdict.rows.length + verdict.missing.length;
+/** What a pass needs to clear this failure. Empty if any pass does. */
+const needsOf = ({ processes = 0, holdMs = 0 }: Trial): string =>
+  [processes > 1 && `${processes} processes`, holdMs > 0 && `a hold of ${formatDuration(holdMs)}`]
+    .filter(Boolean)
+    .join(" and ");
 
 /** The machines of a failing canary keep changing their states, which must not void an override. */
 function findingOf(slot: string, state: string, detail: string): Finding {
@@ -63,16 +68,14 @@ function stillCounts({ slot, outcome }: SlotVerdict, runs: readonly CanaryRun[])
   return outcome === "failed" && outcomeOf(run) !== "failed";
 }
 
-function findingOfVerdict(
-  { slot, outcome, isSkipped, time, cause, processes = 0 }: SlotVerdict,
-  { downSlots }: RequestCanaries,
-): Finding {
+function findingOfVerdict(verdict: SlotVerdict, { downSlots }: RequestCanaries): Finding {
+  const { slot, outcome, isSkipped, time, cause } = verdict;
   const source = time === undefined ? "as its machine has recorded" : `as recorded at ${time}`;
   let state = isSkipped === true ? "was skipped" : stateOf(outcome);
   if (outcome === "failed" && downSlots.has(slot))
     state = "cannot be repeated while no machine is healthy. It has failed";
-  const need =
-    processes > 1 ? ` It had ${processes} processes, so only a pass with as many clears it.` : "";
+  const needs = needsOf(verdict);
+  const need = needs && ` To clear that, the same programs must pass with at least ${needs}.`;
   return findingOf(slot, state, escapeForTerminal(`, ${source}.${need} ${cause}`));
 }
 
@@ -175,6 +178,7 @@ export async function recordVerdicts(
   centre: Centre,
   runs: readonly CanaryRun[],
   judge: (run: CanaryRun) => Outcome | undefined = finalOutcomeOf,
+  holdMs?: number,
 ): Promise<Finding[]> {
   const { time } = await statementOf(centre, {});
   const warnings: Finding[] = [];
@@ -182,8 +186,8 @@ export async function recordVerdicts(
     const outcome = judge(run);
     // Green at one moment is no pass.
     if (outcome === undefined || outcome === "passed") continue;
-    const count = outcome === "failed" && { processes: processesOf(run) };
-    const verdict = { digest: run.digest, outcome, time, cause: causeOf(run), ...count };
+    const trial = outcome === "failed" && { processes: run.processesAtStart, holdMs };
+    const verdict = { digest: run.digest, outcome, time, cause: causeOf(run), ...trial };
     const result = await writeVerdict(centre.etcd, run.slot, verdict);
     if (result !== "written") warnings.push(unrecorded(run, result));
   }
@@ -194,14 +198,18 @@ export async function recordVerdicts(
 export async function recordPasses(
   { etcd }: Centre,
   runs: readonly CanaryRun[],
+  holdMs: number,
 ): Promise<Finding[]> {
   const warnings: Finding[] = [];
-  for (const run of runs) {
-    const { slot, digest, pointer, startedAt, seenAt } = run;
+  for (const { slot, digest, pointer, startedAt, seenAt, verdict } of runs) {
     const pass = { digest, request: pointer.revision, startedAt, revision: seenAt };
-    const verdict = { ...pass, outcome: "passed", processes: processesOf(run) } as const;
-    const result = await writeVerdict(etcd, slot, verdict);
+    const trial = { processes: verdict.rows.length, holdMs };
+    const result = await writeVerdict(etcd, slot, { ...pass, ...trial, outcome: "passed" });
     if (result !== "written") warnings.push(unrecorded({ slot }, result, "has passed"));
+    const failure = result === "written" && (await readFailure(etcd, slot, digest));
+    if (!failure) continue;
+    const text = `the earlier failure on ${labelOfSlot(slot)} still counts, because only a pass with at least ${needsOf(failure)} clears it. If you cannot run one, the approver must override the check`;
+    warnings.push({ kind: "canary", blocks: false, text });
   }
   return warnings;
 }

@@ -52,23 +52,24 @@ async function watch(centre: Centre, asked: Judging) {
 
 /** A canary that was green for less than its hold has not passed, and one that skips a key never will. */
 function earlyOutcomeOf(run: CanaryRun): ReturnType<typeof outcomeOf> {
-  if (run.status.kind !== "active") return undefined;
+  if (run.status.kind !== "active") return outcomeOf(run);
   return finalOutcomeOf(run) === "failed" || run.verdict.outcome === "partial"
     ? "failed"
     : "unconfirmed";
 }
 
 /** The verdict that was seen counts, even if the machines have recovered since. */
-async function record(centre: Centre, result: WatchResult, startedAt: number): Promise<Finding[]> {
-  const { outcome, runs, whySkipped } = result;
+async function record(centre: Centre, result: WatchResult, asked: Judging): Promise<Finding[]> {
+  const { outcome, runs, whySkipped, hasFailedInHold = false } = result;
+  const { startedAt, holdMs } = asked;
   const own = runs.filter((run) => run.startedAt === startedAt);
-  if (outcome === "passed") return recordPasses(centre, own);
+  if (outcome === "passed") return recordPasses(centre, own, holdMs);
   if (whySkipped !== undefined) {
     const slots = own.map(({ slot }) => slot);
     return recordSkip(centre, { slots, digest: runs[0]!.digest, cause: whySkipped });
   }
   const judged = runs.filter((run) => own.includes(run) || outcomeOf(run) === "failed");
-  return recordVerdicts(centre, judged, earlyOutcomeOf);
+  return recordVerdicts(centre, judged, earlyOutcomeOf, hasFailedInHold ? holdMs : undefined);
 }
 
 /** Follows a canary that runs already, by the same rule. It records only a pass, and leaves the canary running. */
@@ -76,7 +77,7 @@ export async function holdCanary(centre: Centre, asked: Judging): Promise<Judgem
   const result = await watch(centre, asked);
   const own = result.runs.filter(({ startedAt }) => startedAt === asked.startedAt);
   const outcome = own.length === 0 && result.outcome === "passed" ? "ended" : result.outcome;
-  const findings = outcome === "passed" ? await recordPasses(centre, own) : [];
+  const findings = outcome === "passed" ? await recordPasses(centre, own, asked.holdMs) : [];
   return { ...result, outcome, wasStopped: false, findings };
 }
 
@@ -84,7 +85,7 @@ export async function judgeCanary(centre: Centre, asked: Judging): Promise<Judge
   const { etcd, signal } = centre;
   const result = await watch(centre, asked);
   const isOwn = ({ startedAt }: CanaryRun): boolean => startedAt === asked.startedAt;
-  const findings = await record(centre, result, asked.startedAt);
+  const findings = await record(centre, result, asked);
   if (result.outcome === "passed") return { ...result, wasStopped: false, findings };
   const { permissions } = await centre.identify();
   const request = await readOpen(centre, asked.id);
