@@ -27,6 +27,7 @@ export interface Applied {
   readonly record: ChangeRequest["record"];
   /** Says whether the files replace this request, which an earlier run has made for the same environment. */
   readonly supersedes: (request: ChangeRequest) => boolean;
+  readonly beforeWithdrawal: (id: Uint8Array) => Promise<void>;
 }
 
 interface Version {
@@ -101,6 +102,8 @@ async function withRequests<Result>(
 ): Promise<Result> {
   let found = await search(etcd, wanted);
   for (let round = 1; ; round++) {
+    for (const { id, isOwn } of found.superseded)
+      if (isOwn) await wanted.applied?.beforeWithdrawal(id);
     try {
       return await write(found);
     } catch (error) {

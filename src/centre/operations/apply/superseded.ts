@@ -24,6 +24,7 @@ import {
   scopeOf,
 } from "../../review/index.ts";
 import type { Centre } from "../centre.ts";
+import { recordVerdictsOf } from "../requests/canary-verdicts.ts";
 
 interface Run {
   readonly files: Files;
@@ -68,6 +69,7 @@ export async function appliedOf(centre: Centre, run: Run): Promise<Applied> {
       scope ??= scopeOf({ known: snapshot.known, overwrites }, files, changes);
       return supersedes(run, scope, request);
     },
+    beforeWithdrawal: (id) => recordVerdictsOf(centre, id),
   };
 }
 

@@ -7,6 +7,7 @@ import {
   labelOfSlot,
   type NewVerdict,
   readFailure,
+  readRuns,
   type RequestCanaries,
   type SlotVerdict,
   type Trial,
@@ -15,14 +16,14 @@ import {
 } from "../../canaries/index.ts";
 import { verdictLines } from "../../delivery/index.ts";
 import { mayHideKeys, unwritable } from "../../permissions/index.ts";
-import type { RequestReview } from "../../requests/index.ts";
+import { readRequest, type RequestReview } from "../../requests/index.ts";
 import type { Finding } from "../../review/index.ts";
 import { escapeBytes } from "../../values/index.ts";
 import { type Centre, statementOf } from "../centre.ts";
 
 type Outcome = NewVerdict["outcome"];
 
-/** It is `passed` while the canary is green, and undefined if it was suspended before any failure. */
+/** It is `passed` while the canary is green, and undefined if it is suspended and has not failed. */
 export function outcomeOf({ status, verdict, hasFailed }: CanaryRun): Outcome | undefined {
   if (hasFailed) return "failed";
   if (status.kind !== "active") return undefined;
@@ -192,6 +193,14 @@ export async function recordVerdicts(
     if (result !== "written") warnings.push(unrecorded(run, result));
   }
   return warnings;
+}
+
+/** Call it before a request is replaced, because its canaries cannot be judged afterwards. */
+export async function recordVerdictsOf(centre: Centre, id: Uint8Array): Promise<void> {
+  const { etcd, signal } = centre;
+  const { permissions } = await centre.identify();
+  const facts = await readRequest(etcd, id, { signal });
+  if (facts) await recordVerdicts(centre, await readRuns(etcd, facts, { permissions, signal }));
 }
 
 /** Only this clears an earlier failure. */

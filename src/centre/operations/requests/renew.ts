@@ -15,6 +15,7 @@ import { type Centre, statementOf } from "../centre.ts";
 import { mergeTexts } from "../edit/merge.ts";
 import { type Outcome, planOf, type Refusal } from "../plan.ts";
 import { reviewChange } from "../reviewed-change.ts";
+import { recordVerdictsOf } from "./canary-verdicts.ts";
 import { jsonFindings, type Releasing, type RequestPlan } from "./release.ts";
 import { overwritesOf, readReviewed, refusalsOf, requestWarning } from "./stored.ts";
 import { openSummaryOf } from "./summary.ts";
@@ -136,7 +137,9 @@ export async function renewRequest(centre: Centre, asked: Releasing): Promise<Re
     refusal: withdraw ?? invalid ?? (isStored ? alreadyStored : undefined),
     async write({ overrides }) {
       const statement = await statementOf(centre, { reason: asked.reason, overrides });
-      const revision = await commit(centre.etcd, planRenewal(request, changes, statement));
+      const renewing = planRenewal(request, changes, statement);
+      await recordVerdictsOf(centre, request.id);
+      const revision = await commit(centre.etcd, renewing);
       return { kind: "written", revision };
     },
   });
