@@ -10,6 +10,7 @@ export const releases = {
   "0.9.0": "89e309b6b22e9193e54789286c16150465f8f765",
   "0.10.0": "2fc961e1cc54689cc1e8b76f50c19e3ffa39cc68",
   "0.11.0": "17e6231fe73bc1a03c6a22fd0356c841455c9d0e",
+  "0.12.0": "46dcc5b7206eaf2ad36b25c63f3a06fcd826beb2",
 };
 
 export const lastRelease = Object.values(releases).at(-1)!;
